@@ -7,6 +7,7 @@
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
+#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace guide {
 namespace {
@@ -134,12 +135,14 @@ const toml::table* find_table(const toml::table& parent, const std::string& key,
   return node == nullptr ? nullptr : node->as_table();
 }
 
-std::size_t parse_count(const toml::table& table, const std::string& key, int first_line) {
+// `least` if the key is missing.
+std::size_t parse_count(const toml::table& table, const std::string& key, int first_line,
+                        std::int64_t least = 1, std::int64_t most = kMaxNodes) {
   const auto* node = table.get(key);
-  if (node == nullptr) return 1;
-  const auto n = node->value<std::int64_t>();
-  if (!n || *n < 1 || *n > std::int64_t{kMaxNodes})
-    fail_at(*node, first_line, key + " takes a number from 1 to " + std::to_string(kMaxNodes));
+  const auto n = node == nullptr ? least : node->value<std::int64_t>();
+  if (!n || *n < least || *n > most)
+    fail_at(*node, first_line,
+            key + " takes a number from " + std::to_string(least) + " to " + std::to_string(most));
   return static_cast<std::size_t>(*n);
 }
 
@@ -153,7 +156,8 @@ bool is_valid_name(const std::string& name) {
 world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
                               Assignments& assignments) {
   reject_unknown_keys(table, first_line,
-                      {"name", "kind", "count", "shards", "to", "settings", "on"}, "[[group]]");
+                      {"name", "kind", "count", "shards", "preload", "to", "settings", "on"},
+                      "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
   if (kind == nullptr) fail_at(table, first_line, "a [[group]] needs a `kind`");
@@ -171,6 +175,7 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
     fail_at(name != nullptr ? *name : table, first_line, "a group's name must be one short word");
   group.shards = parse_count(table, "shards", first_line);
   group.count = parse_count(table, "count", first_line) * group.shards;
+  group.preload = parse_count(table, "preload", first_line, 0, interfaces::kMaxPreloaded);
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
     if (list == nullptr)
@@ -360,6 +365,7 @@ std::string format_group(const world::System& system, const world::Group& group)
                     "\nkind = " + toml_quoted(group.kind->name) +
                     "\ncount = " + std::to_string(group.shard_size()) + "\n";
   if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
+  if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
   std::vector<std::string> to = group.to;
   std::erase_if(to, [&](const std::string& name) {
     const world::Group* const other = system.find(name);

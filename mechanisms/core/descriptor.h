@@ -56,6 +56,8 @@ struct Descriptor {
   std::string_view title{};     // `Raft cluster`
   std::string_view summary{};   // One sentence.
   std::string_view products{};  // Some that work this way, so that a search for them finds it.
+  std::string_view
+      variant_of{};  // A kind that does the same job, and stands for both on the canvas.
   NodeCategory purpose{};
   bool common = false;    // Most systems have one, so it is offered first.
   std::size_t nodes = 1;  // The usual size of a group.
@@ -73,6 +75,8 @@ struct Descriptor {
   Properties properties{};  // With default settings, in a group of the usual size.
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};
+  // Likewise for its own connections to stores that have a client library.
+  std::string_view library_defaults{};
   Companion companion{};
 
   constexpr bool generates_load() const { return !load.rate.empty(); }

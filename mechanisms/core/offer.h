@@ -14,10 +14,10 @@
 namespace core {
 
 // Anything that requires one of these works with anything that provides it.
-enum class Interface : std::uint8_t { store, endpoint, topic, lock, membership, clock };
+enum class Interface : std::uint8_t { store, endpoint, topic, lock, membership, clock, traces };
 constexpr auto names(Interface) {
-  return std::array<std::string_view, 6>{"store", "endpoint",   "topic",
-                                         "lock",  "membership", "clock"};
+  return std::array<std::string_view, 7>{"store",      "endpoint", "topic", "lock",
+                                         "membership", "clock",    "traces"};
 }
 using Interfaces = EnumSet<Interface>;
 
@@ -59,6 +59,7 @@ struct Offer {
   std::vector<std::string> topics{};     // With Function::send: those that the system uses, sorted.
   bool has_one_topic = false;            // All its messages are in one queue.
   bool is_side_cache = false;            // It holds only what its callers put there.
+  std::uint64_t preloaded = 0;           // Keys: see interfaces/store/preloaded.h.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};
   std::vector<Guarantee> guarantees{};

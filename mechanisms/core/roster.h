@@ -19,9 +19,11 @@ struct Connection {
   // Any of them takes any request, and passes it on to the node that has the data.
   bool forwards = false;
   Offer offer{};
-  // A line to a topic publishes, and a line from it subscribes. There may be both.
+  // A line to a topic publishes, and a line from it subscribes. There may be both. A line to the
+  // node's own companion, or to a collector of traces, does neither.
   bool calls = true;
   bool subscribes = false;
+  bool reports_traces = false;
   // If the group has a client library (interfaces/call.h): its address within this node, for each
   // shard. The shards have equal shares of `nodes`, in order.
   std::vector<NodeId> libraries{};

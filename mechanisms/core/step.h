@@ -33,8 +33,8 @@
 //       For clients: an external request. Returns the operation's ID, or 0 if it is not supported.
 //   using Requests = core::Types<..>;
 //       What it sends upstream. Only kinds that handle all of these can be its upstreams.
-//   using LaterRequests = core::Types<..>;
-//       Replaces Requests for all upstream groups but the first.
+//   using OtherRequests = core::Types<..>;
+//       What it sends to upstreams of a second sort, which handle these instead.
 //   using ConnectionSettings = ..;
 //   void on_connection_setting(Step&, std::size_t connection, name, value);
 //       It calls through interfaces, so each connection has settings of its own, and any kind with

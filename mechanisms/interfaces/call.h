@@ -69,6 +69,10 @@ struct Subscribe {
   std::string topic, group;
   FIELDS(Subscribe, topic, group)
 };
+// Leaves the group. Messages that are already on their way are still delivered.
+struct Unsubscribe {
+  FIELDS(Unsubscribe)
+};
 struct Delivery {
   std::uint64_t id{};     // Echoed in the acknowledgement.
   std::uint64_t trace{};  // That of the call that published it.
@@ -80,6 +84,12 @@ struct Acknowledge {
   std::uint64_t id{};
   bool processed{};  // Otherwise the message is delivered again, after a pause.
   FIELDS(Acknowledge, id, processed)
+};
+
+// To a collector of traces: the node has served a request.
+struct Span {
+  core::Duration latency{};
+  FIELDS(Span, latency)
 };
 
 }  // namespace interfaces

@@ -39,18 +39,11 @@ inline constexpr core::Descriptor kService{
     .common = true,
     .nodes = 2,
     .guarantees = {"Every request is answered exactly once"},
+    .usual_role = "service",
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store, core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
-             core::Interface::lock, core::Interface::membership},
-};
-
-inline constexpr core::Descriptor kServiceClient{
-    .name = "service-client",
-    .title = "Service clients",
-    .summary = "Key-value clients of a service, proxy, cache, sharded store or Raft store.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
+             core::Interface::lock, core::Interface::membership, core::Interface::traces},
 };
 
 }  // namespace descriptors

@@ -48,7 +48,7 @@ std::string QueueInvariants::after(const RequestQueue& requests) {
 
 std::string UpstreamInvariants::check_bounds(const UpstreamClient& upstream) {
   std::string why = check_breakers(upstream);
-  const std::size_t inside = upstream.bulkhead().active_calls(),
+  const std::size_t inside = upstream.bulkhead().calls_in_fullest_compartment(),
                     room = upstream.bulkhead().capacity();
   if (grew_beyond(inside, inside_, room))
     why = format_violation("the bulkhead is over capacity", inside, "its capacity is", room);

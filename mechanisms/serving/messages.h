@@ -46,6 +46,7 @@ struct Request {
   std::uint64_t trace{};
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
          attempt, version, epoch, lease, within, expected, endpoint, trace)
+  std::uint64_t tenant() const { return user >> 32; }  // The load generator of its user.
   std::uint64_t trace_id() const { return trace != 0 ? trace : operation; }
   core::TrafficClass traffic() const {
     return attempt > 0 ? core::TrafficClass::again : core::TrafficClass::ordinary;
@@ -70,11 +71,12 @@ enum class Status : std::uint8_t {
   mismatch,
   unsupported,  // Not done, and a retry will not help. `value` says why.
   aborted,      // Not done: it conflicted with another transaction. A retry may succeed.
+  standby,      // Not done: this node is not in service. Ask another.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 13>{
+  return std::array<std::string_view, 14>{
       "ok",        "absent", "overloaded", "limited",  "late",        "unavailable", "failed",
-      "timed_out", "moved",  "conflict",   "mismatch", "unsupported", "aborted"};
+      "timed_out", "moved",  "conflict",   "mismatch", "unsupported", "aborted",     "standby"};
 }
 constexpr bool is_answered(Status s) {
   return s == Status::ok || s == Status::absent || s == Status::mismatch;
@@ -99,8 +101,9 @@ struct Reply {
   FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease,
          siblings, reason)
   core::TrafficClass traffic() const {
-    return is_answered(status) || status == Status::moved ? core::TrafficClass::ordinary
-                                                          : core::TrafficClass::failed;
+    return is_answered(status) || status == Status::moved || status == Status::standby
+               ? core::TrafficClass::ordinary
+               : core::TrafficClass::failed;
   }
   core::CallIds call() const { return {0, id, true}; }
 };
@@ -121,8 +124,9 @@ struct ProbeReply {
   std::uint64_t id{};
   bool healthy{};
   std::uint32_t busy_percent{};
+  bool standby{};  // It is not in service, which is no failure.
   static constexpr bool kReply = true;
-  FIELDS(ProbeReply, id, healthy, busy_percent)
+  FIELDS(ProbeReply, id, healthy, busy_percent, standby)
 };
 
 // A key has a newer value, so older cached values are invalid.

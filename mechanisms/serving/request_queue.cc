@@ -57,6 +57,14 @@ void RequestQueue::on_request(Step& step, core::NodeId from, const Request& requ
   admit(step, ticket);
 }
 
+// A copy of a request that it has accepted must not send the caller elsewhere.
+void RequestQueue::turn_away(Step& step, core::NodeId from, const Request& request) {
+  if (request.id == 0 || copies_.is_duplicate(from, request.id)) return;
+  Reply reply = make_reply(Status::standby);
+  reply.id = request.id;
+  step.send(from, reply);
+}
+
 void RequestQueue::send_reply(Step& step, core::NodeId to, Reply reply) {
   if (to == core::kNobody) own_replies_.push_back(std::move(reply));
   else step.send(to, reply);

@@ -146,6 +146,8 @@ class RequestQueue {
 
   // `from` is kNobody for the node's own, such as a message of a topic: see take_own_replies().
   void on_request(Step& step, core::NodeId from, const Request& request);
+  // For a node that is not in service.
+  void turn_away(Step& step, core::NodeId from, const Request& request);
   // `reachable`: whether the node's upstreams are reachable.
   void on_probe(Step& step, core::NodeId from, const Probe& probe, bool reachable);
   // Call first when a worker finishes. If the ticket was a health check, answers it and returns

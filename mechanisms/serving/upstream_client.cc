@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "mechanisms/core/check.h"
+#include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
 
 namespace serving {
@@ -28,6 +29,7 @@ bool is_failure(Status status) {
     case Status::mismatch:
     case Status::unsupported:
     case Status::aborted:
+    case Status::standby:
       return false;
   }
   return false;
@@ -182,7 +184,7 @@ void UpstreamClient::begin(Step& step, Call call) {
   const auto [it, fresh] = calls_.emplace(next_id(), std::move(call));
   CHECK(fresh);
   if (!settings_.use_bulkhead) return start_attempt(step, it);
-  switch (bulkhead_.enter(step.now, it->first)) {
+  switch (bulkhead_.enter(step.now, it->first, compartment_of(it->second.request))) {
     case resilience::Bulkhead::Admission::entered:
       it->second.inside = true;
       return start_attempt(step, it);
@@ -201,8 +203,14 @@ void UpstreamClient::begin(Step& step, Call call) {
   }
 }
 
-void UpstreamClient::leave_bulkhead(Step& step) {
-  const auto next = bulkhead_.leave(step.now);
+resilience::Bulkhead::Compartment UpstreamClient::compartment_of(const Request& request) const {
+  if (settings_.bulkhead.per == resilience::BulkheadScope::all) return 0;
+  return settings_.bulkhead.per == resilience::BulkheadScope::user ? request.user
+                                                                   : request.tenant();
+}
+
+void UpstreamClient::leave_bulkhead(Step& step, const Request& request) {
+  const auto next = bulkhead_.leave(step.now, compartment_of(request));
   if (!next) return;
   step.cancel_timer(UpstreamTimer::room, *next);
   const auto call = calls_.find(*next);
@@ -386,6 +394,7 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
     return on_part_reply(step, call, reply, one.within, from);
   if (is_final(reply.status)) return end(step, call, reply, from);
   if (reply.status == Status::moved) return on_redirect(step, call, reply, from);
+  if (reply.status == Status::standby) return on_standby(step, call, from);
   on_attempt_failed(step, call, reply, from);
 }
 
@@ -440,6 +449,11 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
   if (call.uncertain && !is_answered(reply.status)) reply.status = Status::timed_out;
   // One part's shard sequence number is not comparable with the others'.
   if (call.stamp != 0) reply.version = call.stamp;
+  if (reply.status == Status::absent && call.request.function == Function::get &&
+      interfaces::is_preloaded(call.request.key, callee_.preloaded)) {
+    reply.status = Status::ok;
+    reply.value = interfaces::kPreloadedValue;
+  }
   if (is_answered(reply.status)) {
     sample(step, metrics_->answered);
     sample(step, metrics_->latency, core::to_ms(step.now - call.began));
@@ -450,7 +464,7 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
   calls_.erase(it);
   if (done.gathering != 0) on_part_ended(step, done, is_answered(reply.status));
   else ended_.push_back({done.tag, std::move(reply), from, done.made});
-  if (done.inside) leave_bulkhead(step);
+  if (done.inside) leave_bulkhead(step, done.request);
 }
 
 std::optional<UpstreamClient::Result> UpstreamClient::take_result() {
@@ -506,7 +520,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       if (it == probes_.end()) return;
       const core::NodeId target = it->second;
       probes_.erase(it);
-      pool_.on_check(step.now, target, false);
+      if (!standby_.contains(target)) pool_.on_check(step.now, target, false);
       return report_metrics(step);
     }
     case UpstreamTimer::gather: {

@@ -24,6 +24,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -181,17 +182,20 @@ class UpstreamClient {
   void start_attempt(Step& step, Calls::iterator call);
   void on_attempt_failed(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
   void on_redirect(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
+  void on_standby(Step& step, Calls::iterator call, core::NodeId from);
   void end(Step& step, Calls::iterator call, Reply reply, core::NodeId from);
   // Ends an attempt and updates its target and breaker. An empty `failed` says nothing about the
   // target's health.
   Attempt close_attempt(Step& step, std::uint64_t id, std::optional<bool> failed);
   void abandon_attempt(Step& step, std::uint64_t id);
-  void leave_bulkhead(Step& step);
+  resilience::Bulkhead::Compartment compartment_of(const Request& request) const;
+  void leave_bulkhead(Step& step, const Request& request);
   core::NodeId choose_target(Step& step, Call& call);
   core::NodeId choose_read_replica(const partitioning::Shard& shard, const Call& call);
   core::NodeId choose_from_pool(Step& step, const Request& request, std::vector<core::NodeId> but);
   void request_table(Step& step);
   void probe(Step& step, core::NodeId target);
+  void set_standby(Step& step, core::NodeId target, bool standby);
   void query_registry(Step& step);
   bool is_registry(core::NodeId node) const;
   void schedule_probes(Step& step);
@@ -231,6 +235,8 @@ class UpstreamClient {
   // cut off the tail, lower its own threshold and hedge more and more.
   std::map<std::uint64_t, core::Time> orphans_;
   std::map<std::uint64_t, core::NodeId> probes_;  // Unanswered probes.
+  std::set<core::NodeId>
+      standby_;  // Out of the pool at their own wish, and probed until that ends.
   // A callee that waits in vain for another can say so only after our own timeout. Its last such
   // reply explains the next timeouts.
   std::string late_reason_;

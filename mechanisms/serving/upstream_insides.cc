@@ -33,7 +33,7 @@ void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerVie
       breakers.push_back({each ? shown_node(of) : middle, breaker.state(), !each});
   }
   if (settings_.use_bulkhead)
-    all.gates.push_back({middle, bulkhead_.active_calls(), bulkhead_.capacity(),
+    all.gates.push_back({middle, bulkhead_.calls_in_fullest_compartment(), bulkhead_.capacity(),
                          static_cast<std::uint32_t>(bulkhead_.waiting_count()), false});
   if (settings_.route == RoutingMode::table) {
     all.owners = partitioning::ownership_of(table_);

@@ -59,6 +59,7 @@ struct Callee {
   std::string name{};
   std::vector<core::NodeId> nodes{};
   std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
+  std::uint64_t preloaded = 0;            // As in core::Offer.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
   friend bool operator==(const Callee&, const Callee&) = default;
 };

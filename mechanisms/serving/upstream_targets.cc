@@ -42,6 +42,7 @@ std::string UpstreamClient::run_admin_command(Step& step, std::string_view verb,
   balancing::AdminState state{};
   if (core::parse(verb, state)) {
     pool_.set_state(step.now, target, state);
+    standby_.erase(target);
   } else {
     if (!core::parse(text, weight) || !(weight >= 0.001 && weight <= 1000))
       return "the weight must be a number from 0.001 to 1000";
@@ -57,7 +58,7 @@ void UpstreamClient::schedule_probes(Step& step) {
     const std::uint64_t key = make_id(targets_[i]);
     step.cancel_timer(UpstreamTimer::probe, key);
     // Stagger the checks.
-    if (settings_.health_checks)
+    if (settings_.health_checks || standby_.contains(targets_[i]))
       step.set_timer(
           UpstreamTimer::probe, key,
           settings_.health.interval * static_cast<int>(i) / static_cast<int>(targets_.size()));
@@ -65,9 +66,10 @@ void UpstreamClient::schedule_probes(Step& step) {
 }
 
 void UpstreamClient::probe(Step& step, core::NodeId target) {
-  if (!settings_.health_checks) return;
+  const bool is_awaited = standby_.contains(target);
+  if (!settings_.health_checks && !is_awaited) return;
   step.set_timer(UpstreamTimer::probe, make_id(target), settings_.health.interval);
-  if (pool_.state(target) == balancing::AdminState::maint) return;
+  if (pool_.state(target) == balancing::AdminState::maint && !is_awaited) return;
   const std::uint64_t id = next_id();
   probes_[id] = target;
   step.send(target, Probe{id});
@@ -79,8 +81,27 @@ void UpstreamClient::on_probe_reply(Step& step, core::NodeId from, const ProbeRe
   if (it == probes_.end() || it->second != from) return;
   probes_.erase(it);
   step.cancel_timer(UpstreamTimer::silence, reply.id);
-  pool_.on_check(step.now, from, reply.healthy);
+  set_standby(step, from, reply.standby);
+  if (settings_.health_checks && !reply.standby) pool_.on_check(step.now, from, reply.healthy);
   report_metrics(step);
+}
+
+void UpstreamClient::set_standby(Step& step, core::NodeId target, bool standby) {
+  using balancing::AdminState;
+  if (!standby && standby_.erase(target) > 0) pool_.set_state(step.now, target, AdminState::ready);
+  if (!standby || pool_.state(target) != AdminState::ready) return;
+  standby_.insert(target);
+  pool_.set_state(step.now, target, AdminState::maint);
+  step.set_timer(UpstreamTimer::probe, make_id(target), settings_.health.interval);
+}
+
+// The request was not looked at, so asking another node is no retry.
+void UpstreamClient::on_standby(Step& step, Calls::iterator call, core::NodeId from) {
+  set_standby(step, from, true);
+  if (call->second.over == core::kNobody && ++call->second.moves <= targets_.size())
+    return start_attempt(step, call);
+  on_attempt_failed(step, call, failure(Status::unavailable, "has taken a node out of service"),
+                    from);
 }
 
 void UpstreamClient::advance(Step& step) {

@@ -25,7 +25,9 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
     : names_(roster.names), one_pool_(options.one_pool), connections_(roster.upstream) {
   if (one_pool_ && !connections_.empty()) {
     clients_.emplace_back(0, kUpstream,
-                          Callee{.name = connections_[0].group, .nodes = roster.servers()},
+                          Callee{.name = connections_[0].group,
+                                 .nodes = roster.servers(),
+                                 .preloaded = connections_[0].offer.preloaded},
                           settings_of(connections_[0], options.flaws));
     clients_.back().set_flaws(options.flaws);
     return;
@@ -43,6 +45,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                           Callee{.name = connection.group,
                                  .nodes = connection.nodes,
                                  .libraries = connection.libraries,
+                                 .preloaded = connection.offer.preloaded,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},
                           settings_of(connection, options.flaws));
     clients_.back().set_flaws(options.flaws);

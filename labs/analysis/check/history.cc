@@ -1,6 +1,7 @@
 #include "labs/analysis/check/history.h"
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace check {
 
@@ -46,7 +47,8 @@ void History::end(const core::Completion& c, bool result_known) {
   operation.outcome = c.outcome;
   // A failure's value is the reason why it was refused, so it says nothing about the key.
   const bool refused = c.outcome == core::Outcome::failed && c.value;
-  if (!refused) operation.result = c.value;
+  // To the checkers, a preloaded value is the initial state, like that of a key that is absent.
+  if (!refused && c.value != interfaces::kPreloadedValue) operation.result = c.value;
   operation.siblings = c.siblings;
   operation.version = c.version;
   operation.result_known = result_known && !refused;

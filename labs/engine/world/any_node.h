@@ -133,7 +133,7 @@ class Kind {
   std::vector<std::string> hedge_timers;  // Those that start a second attempt beside a slow one.
   std::vector<core::TypeId> understands;  // Messages that others may send it,
   std::vector<Request> requests;  // those that nodes to which it is connected must understand,
-  std::vector<Request> later_requests;  // if any, those for all such groups after the first,
+  std::vector<Request> other_requests;  // or else these, if there are any,
   std::vector<Request> awaits;          // and those that it needs in order to start.
   std::vector<core::AdminCommand> admin_commands;
   std::vector<const core::Metric*> metrics;

@@ -108,8 +108,8 @@ class KindOf final : public Kind {
     classify_parts(auxiliary);
     if constexpr (requires { typename Node::Requests; })
       requests = requests_of(typename Node::Requests{});
-    if constexpr (requires { typename Node::LaterRequests; })
-      later_requests = requests_of(typename Node::LaterRequests{});
+    if constexpr (requires { typename Node::OtherRequests; })
+      other_requests = requests_of(typename Node::OtherRequests{});
     needs_upstream = !requests.empty() && !requires { Node::kUpstreamIsOptional; };
     if constexpr (requires { typename Node::StartupMessages; })
       awaits = requests_of(typename Node::StartupMessages{});

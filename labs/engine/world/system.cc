@@ -24,10 +24,18 @@ bool sends_message(const Kind& kind, const Kind::Request& request) {
                      [&](const auto& item) { return item.type == request.type; });
 }
 
-bool can_call(const Kind& caller, const Kind& callee, const Requests& requests) {
+bool can_call(const Kind& caller, const Kind& callee) {
   if (caller.calls_interfaces() && callee.library != nullptr)
     return !(caller.descriptor.uses & callee.descriptor.provides).empty();
-  return first_unhandled_request(callee, requests) == nullptr;
+  return first_unhandled_request(callee, caller.requests) == nullptr ||
+         (!caller.other_requests.empty() &&
+          first_unhandled_request(callee, caller.other_requests) == nullptr);
+}
+
+// Such as the monitors of a sharded store, if there are some for each shard.
+bool accompanies_each_shard(const Group& companion, const Group& store) {
+  return store.kind->descriptor.companion.kind == companion.kind->name &&
+         companion.shards == store.shards;
 }
 
 template <class Fits>
@@ -67,25 +75,25 @@ std::string missing_upstream_error(const System& system, const std::vector<const
     if (group.kind->needs_upstream && group.to.empty())
       return describe_group(group) +
              " is connected to nothing. Set its `to` to a group of one of these kinds: " +
-             list_matching_kinds(kinds, [&](const Kind& kind) {
-               return can_call(*group.kind, kind, group.kind->requests);
-             });
+             list_matching_kinds(kinds,
+                                 [&](const Kind& kind) { return can_call(*group.kind, kind); });
   const Group* const lost = find_unserved_group(system);
   if (lost == nullptr) return "";
   return "the requests of " + describe_group(*lost) +
          " go round in a cycle. They must reach one of these kinds: " +
          list_matching_kinds(kinds, [&](const Kind& kind) {
-           return !kind.needs_upstream && can_call(*lost->kind, kind, lost->kind->requests);
+           return !kind.needs_upstream && can_call(*lost->kind, kind);
          });
 }
 
-std::string sharding_error(const Group& group) {
+std::string sharding_error(const System& system, const Group& group) {
   if (group.shards == 1) return "";
-  if (!can_be_sharded(*group.kind))
-    return group.owner.empty()
-               ? describe_group(group) +
-                     " cannot have `shards`: it is not a store, or it spreads its keys itself"
-               : "";
+  const auto is_accompanied = [&](const Group& store) {
+    return is_connected_to(group, store) && accompanies_each_shard(group, store);
+  };
+  if (!can_be_sharded(*group.kind) && std::ranges::none_of(system.groups, is_accompanied))
+    return describe_group(group) +
+           " cannot have `shards`: it is not a store, or it spreads its keys itself";
   return group.count % group.shards == 0
              ? ""
              : "the nodes of " + describe_group(group) + " cannot be divided into equal shards";
@@ -127,36 +135,34 @@ std::string connection_error(const Group& from, const Group& to,
     if (std::ranges::count(to.kind->understands, core::type_id<interfaces::Delivery>) > 0)
       return "";
     return describe_group(to) + " cannot subscribe to " + describe_group(from) +
-           "; only a service can. To publish, draw the line the other way";
+           "; only a service or a stream job can. To publish, draw the line the other way";
   }
-  const bool later =
-      !from.kind->later_requests.empty() && !from.to.empty() && from.to.front() != to.name;
-  const Requests& requests = later ? from.kind->later_requests : from.kind->requests;
+  const Requests& requests = from.kind->requests;
   if (requests.empty())
     return describe_group(from) + " sends no requests: it cannot be connected to another group";
-  if (can_call(*from.kind, *to.kind, requests)) {
-    const bool hashes_keys = from.kind->calls_interfaces() || !from.owner.empty();
-    if (to.shards == 1 || hashes_keys) return "";
+  if (can_call(*from.kind, *to.kind)) {
+    if (to.shards == 1 || from.kind->calls_interfaces() || accompanies_each_shard(from, to))
+      return "";
     return describe_group(from) + " cannot spread keys over the shards of " + describe_group(to) +
            "; users, a service, a proxy or a cache can";
   }
   if (from.kind->calls_interfaces())
     return describe_group(from) + " cannot be connected to " + describe_group(to) +
            ", which provides none of what it uses (" + from.kind->descriptor.uses.to_text() +
-           "); these do: " + list_matching_kinds(kinds, [&](const Kind& kind) {
-             return can_call(*from.kind, kind, requests);
-           });
+           "); these do: " +
+           list_matching_kinds(kinds, [&](const Kind& kind) { return can_call(*from.kind, kind); });
   const auto* missing = first_unhandled_request(*to.kind, requests);
   return describe_group(from) + " cannot be connected to " + describe_group(to) +
-         ", which does not handle its " + missing->name +
-         "; these do: " + list_matching_kinds(kinds, [&](const Kind& kind) {
-           return can_call(*from.kind, kind, requests);
-         });
+         ", which does not handle its " + missing->name + "; these do: " +
+         list_matching_kinds(kinds, [&](const Kind& kind) { return can_call(*from.kind, kind); });
 }
 
 std::string connection_error(const System& system, const std::vector<const Kind*>& kinds) {
-  for (const Group& group : system.groups)
-    if (auto why = sharding_error(group); !why.empty()) return why;
+  for (const Group& group : system.groups) {
+    if (auto why = sharding_error(system, group); !why.empty()) return why;
+    if (group.preload > 0 && !can_be_preloaded(*group.kind))
+      return describe_group(group) + " cannot have `preload`: only a store can";
+  }
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)
       if (is_connected_to(from, to))

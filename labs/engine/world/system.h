@@ -58,6 +58,7 @@ struct Group {
   // Its `count` nodes form this many independent stores of equal size. Callers hash keys over them.
   std::size_t shards = 1;
   std::string owner{};  // For a companion that was added to the system: the group that brought it.
+  std::uint64_t preload = 0;  // For a store: how many keys it has from the start.
 
   // Set by connect_groups().
   std::vector<core::Connection> connections{};

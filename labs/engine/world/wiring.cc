@@ -5,6 +5,7 @@
 
 #include "labs/engine/world/connected_kind.h"
 #include "labs/engine/world/connected_node.h"
+#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace world {
 namespace {
@@ -54,6 +55,15 @@ core::Connection make_connection(const System& system, const Group& callee) {
   return connection;
 }
 
+core::Connection make_outgoing_connection(const System& system, const Group& caller,
+                                          const Group& callee) {
+  core::Connection connection = make_connection(system, callee);
+  connection.reports_traces = callee.kind->descriptor.provides.contains(core::Interface::traces);
+  connection.calls =
+      !connection.reports_traces && callee.kind->name != caller.kind->descriptor.companion.kind;
+  return connection;
+}
+
 // Without their offers.
 std::vector<core::Connection> connections_of(const System& system, const Group& group) {
   std::vector<core::Connection> connections;
@@ -64,7 +74,7 @@ std::vector<core::Connection> connections_of(const System& system, const Group& 
     if (const Group* callee = system.find(name); callee != nullptr &&
                                                  !is_subscription(group, *callee) &&
                                                  connection_to(*callee) == connections.end())
-      connections.push_back(make_connection(system, *callee));
+      connections.push_back(make_outgoing_connection(system, group, *callee));
   for (const Group& topic : system.groups) {
     if (!has_line(topic, group) || !is_subscription(topic, group)) continue;
     if (connection_to(topic) == connections.end())
@@ -108,6 +118,7 @@ bool update_contract(const System& system, Group& group) {
     connection.offer = offer;
   }
   core::Contract contract = contract_of(group);
+  if (group.preload > 0) interfaces::offer_preloaded(contract.offer, group.preload);
   if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
   if (contract.offer.has_one_topic && contract.error.empty())
     contract.error = shared_queue_error(system, group);
@@ -187,6 +198,10 @@ bool is_subscription(const Group& from, const Group& to) {
 
 bool can_be_sharded(const Kind& kind) {
   return kind.library != nullptr && kind.descriptor.provides.contains(core::Interface::store);
+}
+
+bool can_be_preloaded(const Kind& kind) {
+  return !kind.calls_interfaces() && kind.descriptor.provides.contains(core::Interface::store);
 }
 
 void add_implied_parts(System& system,

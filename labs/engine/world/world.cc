@@ -84,9 +84,10 @@ void World::add_shard(std::size_t group_index, std::size_t shard, const core::No
       .peers = {}, .upstream = group.connections, .names = names, .group = group.name};
   for (std::size_t i = 1; i <= group.shard_size(); ++i)
     roster.peers.emplace_back(slots_.size() + i);
-  // Each shard has a companion of its own.
+  // Each shard has companions of its own. Only those who call through interfaces see all shards.
   for (core::Connection& connection : roster.upstream) {
-    if (connection.group != group.owner) continue;
+    if (group.kind->calls_interfaces() || system_.find(connection.group)->shards != group.shards)
+      continue;
     const std::size_t size = connection.nodes.size() / group.shards;
     const auto nodes = std::span(connection.nodes).subspan(shard * size, size);
     connection.nodes = std::vector(nodes.begin(), nodes.end());

@@ -10,7 +10,6 @@
 #include "mechanisms/coordination/library.h"
 #include "mechanisms/coordination/recipes/descriptors.h"
 #include "mechanisms/coordination/recipes/lock_client.h"
-#include "mechanisms/coordination/recipes/locked_store.h"
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<election::Elector>(kinds, descriptors::kElector);
@@ -18,5 +17,4 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<coordination::Server, coordination::Library>(kinds, descriptors::kCoordination);
   catalog::add<coordination::Client>(kinds, descriptors::kCoordinationClient);
   catalog::add<coordination::LockClient>(kinds, descriptors::kLockClient);
-  catalog::add<coordination::LockedStore>(kinds, descriptors::kLockedStore);
 }

@@ -9,9 +9,7 @@
 #include "mechanisms/messaging/clients/producer.h"
 #include "mechanisms/messaging/events/descriptors.h"
 #include "mechanisms/messaging/events/ledger.h"
-#include "mechanisms/messaging/events/order_service.h"
 #include "mechanisms/messaging/fanout/descriptors.h"
-#include "mechanisms/messaging/fanout/feed.h"
 #include "mechanisms/messaging/fanout/fork_join.h"
 #include "mechanisms/messaging/log/controller.h"
 #include "mechanisms/messaging/log/descriptors.h"
@@ -34,9 +32,7 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<messaging::Consumer>(kinds, descriptors::kConsumer);
   catalog::add<messaging::Queue, messaging::QueueLibrary>(kinds, descriptors::kQueue);
   catalog::add<messaging::Worker>(kinds, descriptors::kWorker);
-  catalog::add<events::OrderService>(kinds, descriptors::kOrderService);
   catalog::add<events::Ledger>(kinds, descriptors::kLedger);
-  catalog::add<fanout::Feed>(kinds, descriptors::kFeed);
   catalog::add<fanout::ForkJoin>(kinds, descriptors::kForkJoin);
   catalog::add<actors::Host>(kinds, descriptors::kActorHost);
   catalog::add<pubsub::TopicBroker, pubsub::TopicLibrary>(kinds, descriptors::kTopicBroker);

@@ -6,8 +6,6 @@
 #include "mechanisms/replication/leaderless/descriptors.h"
 #include "mechanisms/replication/leaderless/invariants.h"
 #include "mechanisms/replication/leaderless/library.h"
-#include "mechanisms/replication/quorum_store/descriptors.h"
-#include "mechanisms/replication/quorum_store/quorum_store.h"
 #include "mechanisms/replication/single_leader/client.h"
 #include "mechanisms/replication/single_leader/descriptors.h"
 #include "mechanisms/replication/single_leader/invariants.h"
@@ -20,5 +18,4 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<single_leader::Monitor>(kinds, descriptors::kMonitor);
   catalog::add<leaderless::Replica, leaderless::Library>(kinds, descriptors::kDynamo);
   catalog::add<leaderless::Client>(kinds, descriptors::kDynamoClient);
-  catalog::add<serving::QuorumStore>(kinds, descriptors::kQuorumStore);
 }

@@ -1,5 +1,4 @@
 #include "labs/engine/catalog/family.h"
-#include "mechanisms/serving/client.h"
 #include "mechanisms/serving/descriptors.h"
 #include "mechanisms/serving/proxy.h"
 #include "mechanisms/serving/service/service.h"
@@ -9,5 +8,4 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<serving::Users>(kinds, descriptors::kUsers);
   catalog::add<serving::Proxy>(kinds, descriptors::kProxy);
   catalog::add<serving::Service>(kinds, descriptors::kService);
-  catalog::add<serving::Client>(kinds, descriptors::kServiceClient);
 }

@@ -10,6 +10,5 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<streams::Source>(kinds, descriptors::kStreamSource);
   catalog::add<streams::Worker>(kinds, descriptors::kStreamWorker);
   catalog::add<streams::Job>(kinds, descriptors::kStreamJob);
-  catalog::add<sampling::TracedService>(kinds, descriptors::kTracedService);
-  catalog::add<sampling::Collector>(kinds, descriptors::kTraceCollector);
+  catalog::add<sampling::Collector, sampling::Tracer>(kinds, descriptors::kTraceCollector);
 }

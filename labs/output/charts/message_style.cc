@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "labs/engine/catalog/kinds.h"
 
@@ -14,8 +15,18 @@ namespace {
 constexpr std::size_t kOrder[] = {1, 4, 0, 2, 3, 5, 7};
 constexpr std::size_t kOrders = sizeof kOrder / sizeof *kOrder;
 
+// Each color with each glyph once. Two neighbors share a glyph for as long as that is possible.
 MessageStyle style_at(std::size_t place) {
-  return {kOrder[place % kOrders], static_cast<Glyph>(place / 2 % 5)};
+  constexpr std::size_t kGlyphs = 5;
+  static const std::vector<MessageStyle> styles = [] {
+    std::vector<MessageStyle> all;
+    std::set<std::pair<std::size_t, std::size_t>> seen;
+    for (std::size_t i = 0; all.size() < kOrders * kGlyphs; ++i)
+      if (seen.emplace(i % kOrders, i / 2 % kGlyphs).second)
+        all.push_back({kOrder[i % kOrders], static_cast<Glyph>(i / 2 % kGlyphs)});
+    return all;
+  }();
+  return styles[place % styles.size()];
 }
 
 // The most frequent message in most mechanisms gets the plainest style.
@@ -87,7 +98,7 @@ MessageStyle style_of_message(std::string_view name) {
   if (const auto it = places.find(name); it != places.end()) return style_at(it->second);
   std::size_t letters = 0;  // A run from a newer version: any stable number will do.
   for (const char c : name) letters = letters * 31 + static_cast<unsigned char>(c);
-  return style_at(letters % (kOrders * 5));
+  return style_at(letters);
 }
 
 DashPattern dash_of_message(std::string_view name) {

@@ -9,6 +9,7 @@ inline constexpr core::Descriptor kPbft{
     .title = "PBFT cluster",
     .summary = "A replica of a key-value store that stays correct while some replicas lie.",
     .products = "BFT-SMaRt",
+    .variant_of = "raft",
     .purpose = core::NodeCategory::data,
     .nodes = 4,
     .guarantees = {"Linearizable for each key",

@@ -1,15 +1,13 @@
 #include "mechanisms/coordination/recipes/lock_client.h"
 
 #include "mechanisms/core/check.h"
-#include "mechanisms/core/fingerprint.h"
 
 namespace coordination {
 
 LockClient::LockClient(const core::Roster& roster, const Settings& settings, Durable)
     : id_(roster.self),
       names_(roster.names),
-      services_(roster.upstream.empty() ? std::vector<core::NodeId>{} : roster.upstream[0].nodes),
-      stores_(roster.upstream.size() < 2 ? std::vector<core::NodeId>{} : roster.upstream[1].nodes),
+      services_(roster.servers()),
       settings_(settings),
       session_(services_, 0) {
   CHECK(!services_.empty());
@@ -163,7 +161,7 @@ void LockClient::on_lock_acquired(Step& step) {
   step.count(kAcquired);
   step.timing(kWait, core::to_ms(step.now - queued_));
   step.set_timer(TimerKind::let_go, settings_.hold);
-  write_under_lock(step);
+  check_lease(step);
 }
 
 core::Time LockClient::lease_end() const {
@@ -177,27 +175,14 @@ core::Time LockClient::lease_end() const {
                            static_cast<double>(lease->length.count()) * share));
 }
 
-void LockClient::write_under_lock(Step& step) {
+void LockClient::check_lease(Step& step) {
   if (session_.lease() && step.now >= lease_end())
     return on_lock_lost(step, "its session may have ended");
-  step.set_timer(TimerKind::write, settings_.write_every);
-  const bool sure = session_.lease().has_value() || !settings_.check_lease;
-  if (stores_.empty() || reads_ || !sure) return;
-  const std::string file(base_name(lock_));
-  step.send(stores_[core::fingerprint(0, file) % stores_.size()],
-            WriteFile{.number = ++last_write_,
-                      .file = file,
-                      .token = token_,
-                      .value = names_.of(id_) + "." + std::to_string(last_write_)});
-}
-
-void LockClient::on_message(Step& step, core::NodeId, const FileWritten& m) {
-  if (holds_lock() && !m.accepted && m.newest > token_)
-    on_lock_lost(step, "another client has written since");
+  step.set_timer(TimerKind::check_lease, settings_.check_every);
 }
 
 void LockClient::release_lock(Step& step) {
-  step.cancel_timer(TimerKind::write);
+  step.cancel_timer(TimerKind::check_lease);
   step.cancel_timer(TimerKind::let_go);
   stage_ = Stage::leaving;
   if (!lock_node_.empty()) retained_nodes_.push_back(lock_node_);
@@ -213,7 +198,7 @@ void LockClient::on_lock_lost(Step& step, const std::string& why) {
   step.log("loses " + std::string(base_name(lock_)) + ": " + why);
   step.count(kLost);
   ++lost_;
-  step.cancel_timer(TimerKind::write);
+  step.cancel_timer(TimerKind::check_lease);
   step.cancel_timer(TimerKind::let_go);
   session_.close(step);
   become_idle(step);
@@ -224,8 +209,8 @@ void LockClient::on_timer(Step& step, core::Timer<TimerKind> timer) {
     case TimerKind::queue_up:
       if (stage_ == Stage::idle && settings_.active) request_lock(step);
       return;
-    case TimerKind::write:
-      return holds_lock() ? write_under_lock(step) : void();
+    case TimerKind::check_lease:
+      return holds_lock() ? check_lease(step) : void();
     case TimerKind::let_go:
       return holds_lock() ? release_lock(step) : void();
   }

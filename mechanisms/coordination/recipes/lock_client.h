@@ -1,10 +1,9 @@
-// Clients that take turns. Each queues for a lock in a coordination service, holds it for a while,
-// and meanwhile writes to the store that the lock protects (locked_store.h), if it is connected to
-// one. A client that never releases the lock is an elected leader.
+// Clients that take turns. Each queues for a lock, a semaphore or a barrier in a coordination
+// service, and holds it for a while. A client that never releases the lock is an elected leader.
 //
 // Guarantee: while clocks run at a steady rate, no two clients with `check_lease` believe that they
-// hold the same lock at the same time. A write from an earlier holder can still arrive late;
-// fencing tokens protect against that.
+// hold the same lock at the same time. What an earlier holder has sent can still arrive late;
+// fencing tokens protect against that (`fenced` in interfaces/endpoint/handler.h).
 #pragma once
 #include <array>
 #include <optional>
@@ -13,9 +12,9 @@
 #include <vector>
 
 #include "mechanisms/coordination/recipes/lock_queue.h"
-#include "mechanisms/coordination/recipes/locked_store.h"
 #include "mechanisms/coordination/session_client.h"
 #include "mechanisms/core/ground_truth.h"
+#include "mechanisms/core/picture.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/metrics.h"
 #include "mechanisms/traffic/clients/outcomes.h"
@@ -52,13 +51,13 @@ struct LockSettings {
   bool watch_all = false;
   core::Duration think = std::chrono::milliseconds(100);
   core::Duration hold = std::chrono::milliseconds(200);
-  core::Duration write_every = std::chrono::milliseconds(50);
+  core::Duration check_every = std::chrono::milliseconds(50);
   bool check_lease = true;
   double max_drift = 0.01;
   SessionSettings session;
   LockFlaws flaws;
   FIELDS(LockSettings, active, recipe, permits, readers, locks, nesting, watch_all, think, hold,
-         write_every, check_lease, max_drift, session, flaws)
+         check_every, check_lease, max_drift, session, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"active", "", "", "", "The client keeps queueing for a lock on its own."},
       core::Setting{"recipe", "", "", "", "What the clients share."},
@@ -76,9 +75,9 @@ struct LockSettings {
                     "Every waiter watches the whole queue. Off: each watches its predecessor."},
       core::Setting{"think", "0", "1h", "", "How long a client waits before it queues again."},
       core::Setting{"hold", "0", "1000h", "", "How long it holds the lock."},
-      core::Setting{"write_every", "1ms", "1h", "", "How often a holder writes to the store."},
+      core::Setting{"check_every", "1ms", "1h", "", "How often a holder checks its lease."},
       core::Setting{"check_lease", "", "", "",
-                    "Before each write, a holder checks by its own clock whether its session may "
+                    "A holder checks by its own clock whether its session may "
                     "have ended."},
       core::Setting{"max_drift", "0", "0.4", "",
                     "The maximum clock drift, as a fraction. A holder gives up slightly early to "
@@ -100,9 +99,9 @@ inline constexpr core::Metric kDeadlocks{"lock_deadlocks_total", core::Metric::K
 
 class LockClient {
  public:
-  enum class TimerKind : std::uint8_t { queue_up, write, let_go };
+  enum class TimerKind : std::uint8_t { queue_up, check_lease, let_go };
   friend constexpr auto names(TimerKind) {
-    return std::array<std::string_view, 3>{"queue_up", "write", "let_go"};
+    return std::array<std::string_view, 3>{"queue_up", "check_lease", "let_go"};
   }
   struct Insides {
     std::string lock, place;
@@ -130,9 +129,8 @@ class LockClient {
     std::map<core::NodeId, std::uint64_t> times_set_;
     std::optional<core::Time> disturbed_;
   };
-  using Messages = core::Types<SessionReply, FileWritten>;
+  using Messages = core::Types<SessionReply>;
   using Requests = core::Types<Hello>;
-  using LaterRequests = core::Types<WriteFile>;
   using Timers = core::Types<TimerKind, SessionTimer>;
   using Durable = core::NoDurableState;
   using Settings = LockSettings;
@@ -145,7 +143,6 @@ class LockClient {
   LockClient(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step) { on_settings(step, settings_); }
   void on_message(Step& step, core::NodeId from, const SessionReply& m);
-  void on_message(Step& step, core::NodeId from, const FileWritten& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, core::Timer<SessionTimer> timer) {
     session_.on_timer(step, timer.kind);
@@ -156,7 +153,7 @@ class LockClient {
   core::RoleInfo role_info() const;
 
   bool holds_lock() const { return stage_ == Stage::holding; }
-  // Whether it would write now, by its own clock.
+  // Whether it would act now, by its own clock.
   bool assumes_lock_at(core::Time now) const { return holds_lock() && now < lease_end(); }
   friend bool operator==(const LockClient&, const LockClient&) = default;
 
@@ -181,7 +178,7 @@ class LockClient {
   void request_second_lock(Step& step);
   void check_deadlock(Step& step, const ReadResult& waits);
   void on_lock_acquired(Step& step);
-  void write_under_lock(Step& step);
+  void check_lease(Step& step);
   void release_lock(Step& step);
   void on_lock_lost(Step& step, const std::string& why);
   void become_idle(Step& step);
@@ -190,7 +187,7 @@ class LockClient {
 
   core::NodeId id_;
   core::NodeNames names_;
-  std::vector<core::NodeId> services_, stores_;
+  std::vector<core::NodeId> services_;
   Settings settings_;
   SessionClient session_;
   Stage stage_ = Stage::idle;
@@ -199,7 +196,7 @@ class LockClient {
   // Its node in the queue of the first lock, and its published wait.
   std::vector<std::string> retained_nodes_;
   bool reads_ = false;
-  std::uint64_t token_ = 0, last_write_ = 0;
+  std::uint64_t token_ = 0;
   core::Time queued_{};
   std::uint64_t acquired_ = 0, lost_ = 0;
 };

@@ -16,11 +16,11 @@ LogSubscriber::LogSubscriber(const core::Roster& roster, std::uint32_t concurren
       inbox_(roster.self, concurrency) {}
 
 void LogSubscriber::subscribe(Step& step, const interfaces::Subscribe& m) {
-  if (is_subscribed() && m.group != options_.group)
+  if (has_group() && m.group != options_.group)
     return step.refuse("it is already a member of the group " + options_.group);
-  options_.group = m.group;
   if (std::ranges::count(options_.topics, m.topic) == 0) options_.topics.push_back(m.topic);
-  if (!std::exchange(options_.active, true)) start(step);
+  options_.active = true;
+  if (std::exchange(options_.group, m.group).empty()) start(step);
 }
 
 void LogSubscriber::process_batch(Step& step, Partition partition) {
@@ -44,7 +44,7 @@ void LogSubscriber::on_acknowledge(Step& step, const interfaces::Acknowledge& m)
 
 void LogLibrary::on_message(Step& step, core::NodeId from, const Leaders& m) {
   publisher_.on_message(step, from, m);
-  if (subscriber_.is_subscribed()) subscriber_.on_message(step, from, m);
+  if (subscriber_.has_group()) subscriber_.on_message(step, from, m);
 }
 
 void LogLibrary::on_settings(Step& step, const Settings& settings) {

@@ -16,7 +16,8 @@ class LogSubscriber final : public GroupMember {
   LogSubscriber(const core::Roster& roster, std::uint32_t concurrency);
   void subscribe(Step& step, const interfaces::Subscribe& m);
   void on_acknowledge(Step& step, const interfaces::Acknowledge& m);
-  bool is_subscribed() const { return options_.active; }
+  void unsubscribe() { options_.active = false; }
+  bool has_group() const { return !options_.group.empty(); }
   Inbox& inbox() { return inbox_; }
   const Inbox& inbox() const { return inbox_; }
   friend bool operator==(const LogSubscriber&, const LogSubscriber&) = default;
@@ -48,8 +49,9 @@ class LogLibrary {
     std::uint64_t unprocessed{};
     FIELDS(Insides, unacknowledged, assigned, unprocessed)
   };
-  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
-                               Leaders, ProduceReply, PollReply, GroupReply, CommitReply>;
+  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Unsubscribe,
+                               interfaces::Acknowledge, Leaders, ProduceReply, PollReply,
+                               GroupReply, CommitReply>;
   using Timers = core::Types<BatchTimer, PublishTimer, MemberTimer, InboxTimer>;
   using Durable = core::NoDurableState;
   using Step = core::Step;
@@ -66,6 +68,9 @@ class LogLibrary {
   }
   void on_message(Step& step, core::NodeId, const interfaces::Subscribe& m) {
     subscriber_.subscribe(step, m);
+  }
+  void on_message(Step&, core::NodeId, const interfaces::Unsubscribe&) {
+    subscriber_.unsubscribe();
   }
   void on_message(Step& step, core::NodeId, const interfaces::Acknowledge& m) {
     subscriber_.on_acknowledge(step, m);

@@ -4,15 +4,6 @@
 
 namespace descriptors {
 
-inline constexpr core::Descriptor kOrderService{
-    .name = "order-service",
-    .title = "Order services",
-    .summary = "Five services that handle orders through events in a log.",
-    .purpose = core::NodeCategory::messaging,
-    .nodes = 5,
-    .guarantees = {"An event takes effect once", "With the outbox, no event is lost"},
-};
-
 inline constexpr core::Descriptor kLedger{
     .name = "ledger",
     .title = "Event-sourced ledger",

@@ -55,6 +55,7 @@ void TopicLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscr
   const std::string name = "$share/" + m.group;
   if (!name_.empty() && name != name_) return step.refuse("it is already a member of " + name_);
   name_ = name;
+  wants_more_ = true;
   filters_[m.topic] = true;
   subscribed_ = false;
   fetch(step);
@@ -64,7 +65,7 @@ void TopicLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscr
 // is alive.
 void TopicLibrary::fetch(Step& step) {
   step.set_timer(TimerKind::fetch, std::chrono::milliseconds(500));
-  const std::size_t prefetch = 2 * std::size_t{settings_.concurrency};
+  const std::size_t prefetch = wants_more_ ? 2 * std::size_t{settings_.concurrency} : 0;
   request_ = {.number = request_.number + 1,
               .name = name_,
               .acknowledged = processed_,

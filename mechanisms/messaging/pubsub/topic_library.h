@@ -39,8 +39,9 @@ class TopicLibrary {
     fetch,  // The broker has not answered.
   };
   friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"fetch"}; }
-  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
-                               PublishReply, SubscriptionReply, Publications>;
+  using Messages =
+      core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Unsubscribe,
+                  interfaces::Acknowledge, PublishReply, SubscriptionReply, Publications>;
   using Timers =
       core::Types<messaging::BatchTimer, messaging::PublishTimer, messaging::InboxTimer, TimerKind>;
   using Durable = core::NoDurableState;
@@ -53,6 +54,7 @@ class TopicLibrary {
     publisher_.publish(step, m, m.topic);
   }
   void on_message(Step& step, core::NodeId from, const interfaces::Subscribe& m);
+  void on_message(Step&, core::NodeId, const interfaces::Unsubscribe&) { wants_more_ = false; }
   void on_message(Step& step, core::NodeId from, const interfaces::Acknowledge& m);
   void on_message(Step& step, core::NodeId from, const PublishReply& m);
   void on_message(Step& step, core::NodeId from, const SubscriptionReply& m);
@@ -81,6 +83,7 @@ class TopicLibrary {
   messaging::Inbox inbox_;
   std::string name_;  // Of the subscription; empty: there is none.
   Filters filters_;
+  bool wants_more_ = false;
   bool subscribed_ = false;        // The broker has confirmed the filters.
   NextSharedMessages request_;     // The last one. A ChangeSubscription uses only its number.
   std::vector<Offset> processed_;  // Not yet known to have reached the broker, oldest first.

@@ -17,11 +17,12 @@ void QueueLibrary::start(Step& step) {
 
 void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscribe& m) {
   topic_ = m.topic;
+  wants_more_ = true;
   take_jobs(step);
 }
 
 void QueueLibrary::take_jobs(Step& step) {
-  if (topic_.empty() || is_taking_ || attempts_.size() >= settings_.concurrency) return;
+  if (!wants_more_ || is_taking_ || attempts_.size() >= settings_.concurrency) return;
   is_taking_ = true;
   const auto room = static_cast<std::uint32_t>(settings_.concurrency - attempts_.size());
   step.send(queue_, TakeJob{.number = ++number_, .most = room});

@@ -27,8 +27,8 @@ class QueueLibrary {
     take,  // No job has come, and the queue may have lost the request.
   };
   friend constexpr auto names(TimerKind) { return std::array<std::string_view, 1>{"take"}; }
-  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Acknowledge,
-                               Leaders, ProduceReply, Job>;
+  using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Unsubscribe,
+                               interfaces::Acknowledge, Leaders, ProduceReply, Job>;
   using Timers = core::Types<BatchTimer, PublishTimer, TimerKind>;
   using Durable = core::NoDurableState;
   using Step = core::Step;
@@ -40,6 +40,7 @@ class QueueLibrary {
     publisher_.publish(step, m, kEventsTopic);
   }
   void on_message(Step& step, core::NodeId from, const interfaces::Subscribe& m);
+  void on_message(Step&, core::NodeId, const interfaces::Unsubscribe&) { wants_more_ = false; }
   void on_message(Step& step, core::NodeId from, const interfaces::Acknowledge& m);
   void on_message(Step& step, core::NodeId from, const Leaders& m) {
     publisher_.on_message(step, from, m);
@@ -62,9 +63,10 @@ class QueueLibrary {
   core::NodeId id_, queue_;
   Settings settings_;
   CallPublisher publisher_;
-  std::string topic_;         // What the subscriber calls the queue; empty: it has none.
-  std::uint64_t number_ = 0;  // Of the last Take,
-  bool is_taking_ = false;    // which is still open.
+  std::string topic_;  // What the subscriber calls the queue; empty: it has none.
+  bool wants_more_ = false;
+  std::uint64_t number_ = 0;                 // Of the last Take,
+  bool is_taking_ = false;                   // which is still open.
   std::map<JobId, std::uint32_t> attempts_;  // Of the jobs that the caller has.
 };
 

@@ -1,9 +1,9 @@
-// A service (store_front.h) in front of a store whose keys are divided into ranges, each with its
+// A service (store_frontend.h) in front of a store whose keys are divided into ranges, each with its
 // own Raft or Multi-Paxos group on the store's nodes. Ranges are split, merged and moved, and their
 // leaders balanced, while serving (mechanisms/consensus/store/ranges.h).
 #pragma once
 #include "mechanisms/consensus/store/ranges.h"
-#include "mechanisms/replication/quorum_store/store_frontend.h"
+#include "mechanisms/partitioning/ranges/store_frontend.h"
 
 namespace serving {
 

@@ -25,15 +25,22 @@ Monitor::Monitor(const core::Roster& roster, const Settings& settings, Durable d
   rest_ = (nodes_.size() + 1) * static_cast<std::uint64_t>(place);
   primary_ = chosen_;
   for (const core::NodeId node : nodes_) replica_status_[node];
+  if (monitors_.size() > 1)
+    election_.add_recovered(0, {roster, settings.election_settings(), durable.election.take(0)});
 }
 
 void Monitor::start(Step& step) {
+  election_.start(step);
   reset_detector(step.now);
   run_check_round(step);
 }
 
 void Monitor::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
+  if (monitors_.size() > 1)
+    election_.with_part(step, 0, [&](raft::Server& server) {
+      server.on_settings(step, settings.election_settings());
+    });
   reset_detector(step.now);
   step.set_timer(TimerKind::check, settings_.interval);
 }
@@ -63,7 +70,7 @@ void Monitor::run_check_round(Step& step) {
   }
   send_health_checks(step);
   request_step_down(step);
-  if (!settings_.active || !primary_is_dead(step.now)) return;
+  if (!settings_.active || !is_in_charge() || !primary_is_dead(step.now)) return;
   if (settings_.ask_replicas && replicas_reach_primary(step.now)) {
     if (!std::exchange(logged_deferral_, true)) {
       step.log("cannot reach the primary, but replicas can: no promotion");
@@ -300,6 +307,10 @@ std::string Monitor::on_admin_command(Step& step, std::string_view line) {
   if (planned) return begin_switchover(step, tokens[1]);
   begin_failover(step, "is told to replace the primary");
   return "";
+}
+
+core::RoleInfo Monitor::role_info() const {
+  return {failover_ ? "promoting" : is_in_charge() ? "monitor" : "standby", epoch_};
 }
 
 Monitor::Insides Monitor::insides() const {

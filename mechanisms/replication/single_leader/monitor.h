@@ -16,8 +16,10 @@
 // ask the replicas whether they still hear the primary (`ask_replicas`) and wait for the lease to
 // expire, but it cannot be both certain and fast.
 //
-// Multiple monitors never start the same epoch. However, only the monitor that granted a lease
-// knows about it, so use a single monitor with leases.
+// Several monitors elect a leader by Raft, as orchestrator's do. All of them watch, and only the
+// leader fails over, so one that is cut off from the others does no harm. They never start the same
+// epoch. However, only the monitor that granted a lease knows about it, so use a single monitor with
+// leases.
 #pragma once
 #include <array>
 #include <map>
@@ -25,6 +27,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
@@ -55,11 +58,12 @@ struct MonitorSettings {
   core::Duration lease{};
   bool ask_replicas = false;
   core::Duration switchover_timeout = std::chrono::seconds(2);
+  core::Span election_timeout = raft::Settings{}.election_timeout;
   // Phi replaces `threshold`, and SWIM adds to it.
   membership::FailureDetector::Settings detection;
   MonitorFlaws flaws;
   FIELDS(MonitorSettings, active, interval, threshold, quorum, lease, ask_replicas,
-         switchover_timeout, detection, flaws)
+         switchover_timeout, election_timeout, detection, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"active", "", "", "",
                     "Whether the monitor fails over automatically; off: it only watches."},
@@ -77,14 +81,26 @@ struct MonitorSettings {
                     "Do not fail over while replicas can still reach the primary."},
       core::Setting{"switchover_timeout", "1ms", "1h", "",
                     "How long a switchover may block writes while the new primary catches up, "
-                    "before it is cancelled."}};
+                    "before it is cancelled."},
+      core::Setting{
+          "election_timeout", "1ms", "1h", "",
+          "With several monitors: one that hears from no leader for a random time in this "
+          "range stands for election."}};
+  raft::Settings election_settings() const {
+    raft::Settings settings;
+    settings.election_timeout = election_timeout;
+    settings.heartbeat = election_timeout.low / 3;
+    return settings;
+  }
 };
 
 class Monitor {
+  using Election = core::Parts<raft::Server, "election">;
   membership::SwimAgent swim_;
+  Election election_;  // One, unless it is the only monitor. Its log holds no commands.
 
  public:
-  static constexpr std::tuple kParts{&Monitor::swim_};
+  static constexpr std::tuple kParts{&Monitor::swim_, &Monitor::election_};
   enum class TimerKind : std::uint8_t {
     check,  // Health-check every node, or resend the fence.
   };
@@ -100,7 +116,8 @@ class Monitor {
   struct Durable {
     SavePrimary watched;
     membership::SwimAgent::DurableMembers swim{};
-    static constexpr std::tuple kParts{&Durable::swim};
+    core::DurableParts<raft::Server, "election"> election{};
+    static constexpr std::tuple kParts{&Durable::swim, &Durable::election};
     using Writes = core::Types<SavePrimary>;
     void apply(const SavePrimary& write) { watched = write; }
     void write_snapshot(core::Step& step) const { step.persist(watched); }
@@ -131,8 +148,10 @@ class Monitor {
       core::AdminCommand{
           "switchover NODE",
           "Make this node the primary as soon as it has the current primary's whole log."}};
-  static constexpr std::array kMetrics{&kChecksFailed, &kHeldBack,     &kFailovers,
-                                       &kSwitchovers,  &kFailoverTime, &kMayBeLost};
+  static constexpr auto kMetrics =
+      core::concat_metrics(std::array{&kChecksFailed, &kHeldBack, &kFailovers, &kSwitchovers,
+                                      &kFailoverTime, &kMayBeLost},
+                           raft::Server::kMetrics);
 
   Monitor(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -140,10 +159,11 @@ class Monitor {
   void on_message(Step& step, core::NodeId from, const FenceReply& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
+  void on_part(Step&, Election& part, std::uint64_t) { part.find(0)->drain_notifications(); }
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
-  core::RoleInfo role_info() const { return {failover_ ? "promoting" : "monitor", epoch_}; }
+  core::RoleInfo role_info() const;
   friend bool operator==(const Monitor&, const Monitor&) = default;
 
  private:
@@ -177,6 +197,7 @@ class Monitor {
     friend bool operator==(const Switchover&, const Switchover&) = default;
   };
 
+  bool is_in_charge() const { return monitors_.size() < 2 || election_.find(0)->is_leader(); }
   void run_check_round(Step& step);
   void reset_detector(core::Time now);
   bool primary_is_dead(core::Time now) const;

@@ -209,6 +209,9 @@ core::Contract ServiceSettings::contract(const core::GroupContext& group) const 
     result.error = "the handlers `read` and `write` serve get and put, so it needs both or neither";
   }
   offer_interchangeable_nodes(result.offer, group);
+  if (scaling.minimum(group.nodes) == 1)
+    revoke_guarantee(result.offer, Property::available,
+                     "`" + group.name + "` may have only one node in service");
   if (result.error.empty()) result.error = unused_connection_error(result, group);
   return result;
 }

@@ -34,7 +34,7 @@ HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::
   binding(Placeholder::key) = request_.key;
   binding(Placeholder::value) = request_.value;
   binding(Placeholder::user) = std::to_string(request_.user & 0xffffffff);
-  binding(Placeholder::tenant) = std::to_string(request_.user >> 32);
+  binding(Placeholder::tenant) = std::to_string(request_.tenant());
   binding(Placeholder::second) = std::to_string(now.time_since_epoch() / std::chrono::seconds(1));
   if (plan_->trigger.type == handlers::Trigger::Type::timer)
     binding(Placeholder::tick) = std::to_string(now.time_since_epoch() / plan_->trigger.period);

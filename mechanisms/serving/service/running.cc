@@ -65,6 +65,9 @@ void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply re
     outbox_.on_row_written(step, id, reply.status);
   if (!is_answered(reply.status) && open.run.task(index).action->source.fallback)
     step.count(kFallbacks);
+  if (open.run.task(index).action->call.function == Function::acquire &&
+      reply.status == Status::ok && !std::exchange(open.holds_lock, true))
+    ++held_locks_;
   open.run.on_reply(index, std::move(reply));
 }
 
@@ -84,9 +87,18 @@ void Service::finish_handler(Step& step, Ticket ticket) {
   for (const HandlerRun::FollowUp& release : run.lock_releases())
     calls_.begin(call_context(step),
                  {.request = release.request, .connection = release.connection});
+  held_locks_ -= entry.mapped().holds_lock;
   const Reply reply = run.final_reply();
+  report_span(step, *queue_.find(ticket));
   announce_changes(step, *queue_.find(ticket), reply);
   queue_.answer(step, ticket, reply);
+}
+
+void Service::report_span(Step& step, const RequestQueue::OpenRequest& open) const {
+  if (open.from == core::kNobody && !deliveries_.contains(open.request.id)) return;  // A timer.
+  for (const core::Connection& connection : upstreams_.connections())
+    if (connection.reports_traces)
+      step.send(connection.libraries.front(), interfaces::Span{.latency = step.now - open.came});
 }
 
 // Others may hold the old value, and the caller now has the new one.

@@ -7,6 +7,13 @@
 
 namespace serving {
 
+// Periods count from the clock's zero, so that all nodes agree on {tick} as far as their clocks do.
+static void schedule_period(Step& step, core::Duration period) {
+  const core::Duration elapsed = (step.now.time_since_epoch() % period + period) % period;
+  step.set_timer(Service::TimerKind::period, static_cast<std::uint64_t>(period.count()),
+                 period - elapsed);
+}
+
 Service::Service(const core::Roster& roster, const Settings& settings, Durable durable)
     : swim_(roster, std::move(durable.swim)),
       id_(roster.self),
@@ -16,7 +23,8 @@ Service::Service(const core::Roster& roster, const Settings& settings, Durable d
       upstreams_(roster, {.has_cache_metrics = true, .flaws = settings.flaws}),
       outbox_({std::move(durable.entries)}),
       deduplicator_(settings.remember),
-      invalidations_(settings.track) {
+      invalidations_(settings.track),
+      scaler_(roster, settings.scaling) {
   make_plans(settings.on, roster.upstream, plans_);
 }
 
@@ -24,7 +32,11 @@ void Service::start(Step& step) {
   queue_.start(step);
   upstreams_.start(step);
   outbox_.start(step);
-  start_triggers(step);
+  scaler_.start(step);
+  for (const auto& [name, plan] : plans_)
+    if (plan->trigger.type == handlers::Trigger::Type::timer)
+      schedule_period(step, plan->trigger.period);
+  update_subscriptions(step);
   drain_results(step);
 }
 
@@ -35,6 +47,8 @@ void Service::on_settings(Step& step, const Settings& settings) {
   queue_.set(step, settings_.requests);
   invalidations_.set(step, settings_.track);
   upstreams_.set_flaws(step, settings_.flaws);
+  scaler_.set(step, settings_.scaling, work_so_far(step.now));
+  update_subscriptions(step);
   drain_results(step);
 }
 
@@ -50,26 +64,22 @@ std::uint64_t Service::new_operation(Step& step) const {
 
 // --- Calls, messages and timers all wait in the same queue.
 
-// Periods count from the clock's zero, so that all nodes agree on {tick} as far as their clocks do.
-static void schedule_period(Step& step, core::Duration period) {
-  const core::Duration elapsed = (step.now.time_since_epoch() % period + period) % period;
-  step.set_timer(Service::TimerKind::period, static_cast<std::uint64_t>(period.count()),
-                 period - elapsed);
-}
-
-void Service::start_triggers(Step& step) {
+void Service::update_subscriptions(Step& step) {
+  if (std::exchange(is_subscribed_, scaler_.is_serving()) == scaler_.is_serving()) return;
   for (const auto& [name, plan] : plans_) {
     const handlers::Trigger& trigger = plan->trigger;
-    if (trigger.type == handlers::Trigger::Type::timer) schedule_period(step, trigger.period);
     if (trigger.type != handlers::Trigger::Type::message) continue;
     for (const core::NodeId library :
          std::ranges::find(upstreams_.connections(), trigger.group, &core::Connection::group)
              ->libraries)
-      step.send(library, interfaces::Subscribe{.topic = trigger.topic, .group = group_});
+      if (is_subscribed_)
+        step.send(library, interfaces::Subscribe{.topic = trigger.topic, .group = group_});
+      else step.send(library, interfaces::Unsubscribe{});
   }
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Request& m) {
+  if (!scaler_.is_serving()) return queue_.turn_away(step, from, m);
   queue_.on_request(step, from, m);
   drain_results(step);  // It may have displaced a message from the queue.
 }
@@ -94,7 +104,7 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
 void Service::start_periodic_handlers(Step& step, core::Duration period) {
   schedule_period(step, period);
   for (const auto& [name, plan] : plans_) {
-    if (plan->trigger.period != period) continue;
+    if (plan->trigger.period != period || !scaler_.is_serving()) continue;
     Request request;
     request.id = request.operation = new_operation(step);
     request.function = Function::call;
@@ -189,14 +199,26 @@ void Service::on_timer(Step& step, core::Timer<OutboxTimer> timer) {
   drain_results(step);
 }
 
+void Service::on_timer(Step& step, core::Timer<ScalerTimer> timer) {
+  scaler_.on_timer(step, timer.kind, work_so_far(step.now));
+  update_subscriptions(step);
+}
+
 void Service::on_timer(Step& step, UpstreamClient::Timer timer) {
   upstreams_.on_timer(step, timer);
   drain_results(step);
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Probe& m) {
+  if (!scaler_.is_serving()) return step.send(from, ProbeReply{.id = m.id, .standby = true});
   queue_.on_probe(step, from, m, upstreams_.reachable(step.now));
   drain_results(step);
+}
+
+core::RoleInfo Service::role_info() const {
+  if (held_locks_ > 0) return {"holder", 0};
+  if (scaler_.is_serving()) return {"service", 0};
+  return {scaler_.phase() == Scaler::Phase::starting ? "starting" : "standby", 0};
 }
 
 void Service::report_metrics(Step& step) {

@@ -21,10 +21,10 @@
 
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/serving/invariants.h"
+#include "mechanisms/serving/outbox.h"
 #include "mechanisms/serving/service/action_calls.h"
 #include "mechanisms/serving/service/handler_run.h"
 #include "mechanisms/serving/service/memory_store.h"
-#include "mechanisms/serving/service/outbox.h"
 
 namespace serving {
 
@@ -83,11 +83,11 @@ class Service {
     membership::SwimAgent::DurableMembers swim;
     static constexpr std::tuple kParts{&Durable::swim};
   };
-  using Messages =
-      WithUpstreamMessages<Request, Probe, Invalidate, interfaces::Delivery, membership::JoinSwim>;
+  using Messages = WithUpstreamMessages<Request, Probe, Invalidate, interfaces::Delivery,
+                                        membership::JoinSwim, LoadReport, WantedNodes>;
   using Requests = core::Types<Request>;
   static constexpr bool kUpstreamIsOptional = true;  // Without a store, it keeps the data itself.
-  using Timers = core::Types<QueueTimer, UpstreamTimer, TimerKind, OutboxTimer>;
+  using Timers = core::Types<QueueTimer, UpstreamTimer, TimerKind, OutboxTimer, ScalerTimer>;
   using Settings = ServiceSettings;
   using ConnectionSettings = serving::ConnectionSettings;
   using Step = core::Step;
@@ -95,8 +95,8 @@ class Service {
   static constexpr auto kMetrics = core::concat_metrics(
       kQueueMetrics,
       std::array{&kCacheHits, &kCacheMisses, &kInvalidationsLost, &kMessagesProcessed, &kTimerRuns,
-                 &kFallbacks, &kCompensations, &kOutboxLength, &resilience::kIdempotentReplays,
-                 &resilience::kIdempotencyConflicts},
+                 &kFallbacks, &kCompensations, &kOutboxLength, &kWantedNodes,
+                 &resilience::kIdempotentReplays, &resilience::kIdempotencyConflicts},
       kAnnouncingMetrics, metrics_of(kUpstream), metrics_of(kCacheUpstream), kScatterMetrics);
 
   Service(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -115,10 +115,18 @@ class Service {
   void on_message(Step& step, core::NodeId, const membership::JoinSwim& m) {
     swim_.join_group(step, m);
   }
+  void on_message(Step& step, core::NodeId from, const LoadReport& m) {
+    scaler_.on_message(step, from, m);
+  }
+  void on_message(Step& step, core::NodeId from, const WantedNodes& m) {
+    scaler_.on_message(step, from, m);
+    update_subscriptions(step);
+  }
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, core::Timer<OutboxTimer> timer);
+  void on_timer(Step& step, core::Timer<ScalerTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
   void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
@@ -127,7 +135,7 @@ class Service {
     return upstreams_.on_admin_command(step, line);
   }
   Insides insides() const { return shown_; }
-  core::RoleInfo role_info() const { return {"service", 0}; }
+  core::RoleInfo role_info() const;
 
   using Invariants = PathInvariants<Service>;
   const RequestQueue* request_queue() const { return &queue_; }
@@ -140,6 +148,7 @@ class Service {
     HandlerRun run;
     std::vector<std::uint64_t>
         held_messages{};  // In the outbox, until the current step's put ends.
+    bool holds_lock = false;
     friend bool operator==(const OpenRun&, const OpenRun&) = default;
   };
   // A message that is being processed.
@@ -150,13 +159,17 @@ class Service {
   };
 
   // Starting handlers (service.cc).
-  void start_triggers(Step& step);
+  void update_subscriptions(Step& step);
   void start_periodic_handlers(Step& step, core::Duration period);
   void begin_handler(Step& step, Ticket ticket);
   void on_own_reply(Step& step, const Reply& reply);
   void drain_results(Step& step);
   void report_metrics(Step& step);
   std::uint64_t new_operation(Step& step) const;
+  Scaler::Work work_so_far(core::Time now) const {
+    return {.busy_time = queue_.workers().busy_time(now),
+            .workers = queue_.settings().work.workers};
+  }
 
   // Running them (running.cc).
   void advance(Step& step, Ticket ticket);
@@ -164,6 +177,7 @@ class Service {
   bool hold_messages(Step& step, OpenRun& open, const PlannedCall& write);
   void finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply);
   void finish_handler(Step& step, Ticket ticket);
+  void report_span(Step& step, const RequestQueue::OpenRequest& open) const;
   void announce_changes(Step& step, const RequestQueue::OpenRequest& open, const Reply& reply);
   Reply execute_in_memory(Step& step, const Request& request);
   ActionCalls::Context call_context(Step& step) { return {step, upstreams_, settings_.on_write}; }
@@ -181,6 +195,9 @@ class Service {
   MemoryStore memory_;
   WriteDeduplicator deduplicator_;
   InvalidationPublisher invalidations_;
+  Scaler scaler_;
+  bool is_subscribed_ = false;
+  std::size_t held_locks_ = 0;  // Runs that have acquired one.
   Insides shown_;
 };
 

@@ -4,6 +4,7 @@
 #include "mechanisms/serving/invalidation_publisher.h"
 #include "mechanisms/serving/request_queue.h"
 #include "mechanisms/serving/service/plan.h"
+#include "mechanisms/serving/service/scaler.h"
 #include "mechanisms/serving/upstream_options.h"
 #include "mechanisms/serving/write_deduplicator.h"
 
@@ -23,9 +24,10 @@ struct ServiceSettings {
   bool idempotent = true;
   WriteDeduplicator::Settings remember;
   InvalidationPublisher::Settings track;
+  ScalingSettings scaling;
   ConnectionFlaws flaws;
   FIELDS(ServiceSettings, on, requests, hold_workers, errors, on_write, idempotent, remember, track,
-         flaws)
+         scaling, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"on", "", "", "", "The steps of this handler, such as `work 3ms; db.get`."},
       core::Setting{"hold_workers", "", "", "",
@@ -36,12 +38,15 @@ struct ServiceSettings {
       core::Setting{"idempotent", "", "", "",
                     "In its own memory, a retried write with the same ID is applied only once."}};
   core::Contract contract(const core::GroupContext& group) const;
-  core::LoadModel load_model(std::size_t) const {
+  core::LoadModel load_model(std::size_t nodes) const {
     using CacheWrite = core::LoadModel::CacheWrite;
     core::LoadModel model{.service = requests.work.service_model(),
                           .forwarding = core::LoadModel::Forwarding::cache_aside,
                           .routes_by_key = true};
     model.service->blocks = hold_workers;
+    if (!scaling.autoscale.on && nodes > 0)  // Fewer nodes do the work of all.
+      model.service->slowdown *=
+          static_cast<double>(nodes) / static_cast<double>(scaling.minimum(nodes));
     if (on_write == CacheWritePolicy::update) model.cache_write = CacheWrite::update;
     if (on_write == CacheWritePolicy::keep) model.cache_write = CacheWrite::keep;
     return model;

@@ -24,10 +24,15 @@ inline constexpr core::Descriptor kStreamWorker{
 inline constexpr core::Descriptor kStreamJob{
     .name = "stream-job",
     .title = "Stream job",
-    .summary = "Runs a query on stream workers, takes checkpoints and publishes the results.",
+    .summary =
+        "Counts and sums a topic's messages by key and window, and writes the results to a store "
+        "or topic.",
     .products = "Flink",
     .purpose = core::NodeCategory::streams,
     .guarantees = {"With checkpoints, every event that is not late counts exactly once"},
+    .usual_role = "running",
+    .uses = {core::Interface::store, core::Interface::topic},
+    .companion = {.kind = "stream-worker", .is_called = true},
 };
 
 }  // namespace descriptors

@@ -1,6 +1,6 @@
-// One partition of a job's input. It can be replayed from any offset. Each event is computed from
-// the seed, its offset and the traffic settings at the time it arrived, so a billion events take a
-// few bytes.
+// One partition of a job's input. It can be replayed from any offset. Generated events are computed
+// from the seed, their offset and the traffic settings at the time they arrived, so a billion take a
+// few bytes. Those that come from a topic are recorded.
 #pragma once
 #include <vector>
 
@@ -47,13 +47,16 @@ struct Segment {
 
 struct EventLog {
   std::vector<Segment> segments;
-  FIELDS(EventLog, segments)
+  // If it has no segments: its events, and the offset of the first.
+  std::vector<Event> recorded{};
+  std::uint64_t first_recorded{};
+  FIELDS(EventLog, segments, recorded, first_recorded)
 
   // The number of events that have arrived by `now`, which is not before the last segment's start.
   std::uint64_t end(Millis now) const;
   Event read(std::uint64_t offset) const;
-  // Without the segments that end before this offset.
-  EventLog since(std::uint64_t offset) const;
+  // Enough to read these offsets.
+  EventLog slice(std::uint64_t from, std::uint64_t until) const;
 };
 
 }  // namespace streams

@@ -4,16 +4,43 @@
 
 namespace streams {
 
+void Job::Durable::apply(const Checkpoint& write) {
+  checkpoint = write;
+  output = write.output;
+  if (!write.snapshot.barriers.empty())
+    input.truncate(write.snapshot.barriers.back().position.offset, write.snapshot.state);
+}
+
+void Job::Durable::write_snapshot(Step& step) const {
+  step.persist(AttemptEpoch{epoch});
+  step.persist(checkpoint);
+  step.persist(output);
+  step.persist(input);
+  DurableOutbox::write_snapshot(step);
+}
+
 Job::Job(const core::Roster& roster, const Settings& settings, Durable durable)
-    : names_(roster.names), settings_(settings), data_(std::move(durable)) {
+    : id_(roster.self),
+      group_(roster.group),
+      names_(roster.names),
+      settings_(settings),
+      upstreams_(roster, {}),
+      results_({std::exchange(durable.entries, {})}),
+      data_(std::move(durable)) {
   if (roster.self != roster.peers.front()) return;
-  for (const core::NodeId worker : roster.servers()) workers_[worker] = {};
+  for (const core::Connection& connection : roster.upstream)
+    if (!connection.calls && !connection.subscribes)
+      for (const core::NodeId worker : connection.nodes) workers_[worker] = {};
 }
 
 void Job::start(Step& step) {
   if (workers_.empty()) return;
   polled_at_ = step.now;
   start_new_attempt(step, "the job was down");
+  upstreams_.start(step);
+  results_.start(step);
+  subscribe(step);
+  send_results(step);
   step.set_timer(JobTimer::poll, settings_.poll);
 }
 
@@ -26,6 +53,9 @@ void Job::on_settings(Step& step, const Settings& settings) {
 }
 
 void Job::on_timer(Step& step, core::Timer<JobTimer>) {
+  step.set_timer(JobTimer::poll, settings_.poll);
+  if (results_.is_full()) return;  // Backpressure from a store or topic that takes nothing.
+  advance_input(step);
   if (const std::string reason = reason_to_restart(); !reason.empty())
     start_new_attempt(step, reason);
   since_trigger_ += std::max(settings_.poll, step.now - std::exchange(polled_at_, step.now));
@@ -38,7 +68,6 @@ void Job::on_timer(Step& step, core::Timer<JobTimer>) {
     worker.silent += settings_.poll;
     if (worker.receiver.try_request(step.now)) step.send(id, make_poll_request(worker));
   }
-  step.set_timer(JobTimer::poll, settings_.poll);
 }
 
 std::string Job::reason_to_restart() const {
@@ -62,6 +91,7 @@ void Job::on_message(Step& step, core::NodeId from, const AttemptFailed& m) {
 
 void Job::start_new_attempt(Step& step, const std::string& reason) {
   save(step, AttemptEpoch{data_.epoch + 1});
+  reader_.stop();
   tasks_ = 0;
   for (auto& [id, worker] : workers_) {
     worker = {worker.silent};
@@ -83,7 +113,8 @@ PollResults Job::make_poll_request(const WorkerState& worker) const {
                    .checkpoint = triggered_,
                    .deployed = worker.deployed};
   if (worker.deployed || !worker.task) return poll;
-  poll.task = TaskAssignment{settings_.query, *worker.task, tasks_, settings_.buffer};
+  poll.task =
+      TaskAssignment{settings_.query, *worker.task, tasks_, settings_.buffer, reads_topics()};
   poll.restore = {data_.checkpoint.snapshot.barriers,
                   data_.checkpoint.window_state_for(settings_.query)};
   std::size_t tasks = tasks_;
@@ -107,6 +138,7 @@ void Job::on_message(Step& step, core::NodeId from, const WindowResults& m) {
     worker.snapshot = batch.snapshot;
     commit_if_complete(step);
   }
+  send_results(step);
 }
 
 void Job::receive_rows(Step& step, const WorkerState& worker, const std::vector<ResultRow>& rows) {
@@ -139,7 +171,7 @@ void Job::commit_if_complete(Step& step) {
 }
 
 // Returns the output with these rows added. They become visible when it is saved.
-OutputSummary Job::publish(Step& step, const std::vector<ResultRow>& rows) const {
+OutputSummary Job::publish(Step& step, const std::vector<ResultRow>& rows) {
   OutputSummary output = data_.output;
   if (rows.empty()) return output;
   Millis oldest = rows.front().window.until;
@@ -147,6 +179,7 @@ OutputSummary Job::publish(Step& step, const std::vector<ResultRow>& rows) const
     output.add(row);
     oldest = std::min(oldest, row.window.until);
   }
+  queue_results(step, rows);
   step.count(metrics::kRows, static_cast<double>(rows.size()));
   step.timing(metrics::kLatency, std::max(0.0, core::to_ms(step.now - core::kStart) - oldest));
   return output;

@@ -8,13 +8,18 @@
 // the results that came before them. After a failure, and to rescale, it divides the last
 // checkpoint among the live workers, and the sources rewind.
 //
+// If the job subscribes to topics, it is a source itself (topic_input.h). Each committed result goes
+// to the stores and topics that it is connected to, as `KEY:START` = `COUNT SUM`, with the window's
+// start in milliseconds. A result that is sent twice is the same both times.
+//
 // Guarantee, while checkpoints are on: the published results and the checkpointed state are what a
 // single machine computes from the same input. Only the first node of a group runs the job.
 #pragma once
-#include "mechanisms/core/step.h"
-#include "mechanisms/streams/processing/channel.h"
+#include "mechanisms/core/contract.h"
+#include "mechanisms/serving/outbox.h"
 #include "mechanisms/streams/processing/checkpoint.h"
-#include "mechanisms/streams/processing/metrics.h"
+#include "mechanisms/streams/processing/partition_reader.h"
+#include "mechanisms/streams/processing/topic_input.h"
 
 namespace streams {
 
@@ -29,13 +34,17 @@ struct JobFlaws {
 };
 
 struct JobSettings {
+  std::string topic;
   Query query;
   std::uint32_t parallelism = 2, buffer = 1000;
   core::Duration checkpoint_every = 500ms, poll = 50ms, timeout = 500ms;
   bool verify = true;
   JobFlaws flaws;
-  FIELDS(JobSettings, query, parallelism, buffer, checkpoint_every, poll, timeout, verify, flaws)
+  FIELDS(JobSettings, topic, query, parallelism, buffer, checkpoint_every, poll, timeout, verify,
+         flaws)
   static constexpr std::array kDeclared{
+      core::Setting{"topic", "", "", "",
+                    "Of the topics that it subscribes to, count only this one."},
       core::Setting{"parallelism", "1", "64", "workers",
                     "How many workers share the keys. The others are spares."},
       core::Setting{"buffer", "10", "100000", "events",
@@ -49,6 +58,7 @@ struct JobSettings {
       core::Setting{
           "verify", "", "", "",
           "Compare each checkpoint with what a single machine computes. This doubles the work."}};
+  core::Contract contract(const core::GroupContext& group) const;
 };
 
 enum class JobTimer : std::uint8_t { poll };
@@ -56,27 +66,28 @@ constexpr auto names(JobTimer) { return std::array<std::string_view, 1>{"poll"};
 
 class Job {
  public:
-  using Messages = core::Types<WindowResults, AttemptFailed>;
+  using Messages = serving::WithUpstreamMessages<WindowResults, AttemptFailed, FetchEvents,
+                                                 interfaces::Delivery>;
   using Requests = core::Types<PollResults>;
-  using Timers = core::Types<JobTimer>;
+  using OtherRequests = core::Types<serving::Request>;
+  using Timers = core::Types<JobTimer, serving::UpstreamTimer, serving::OutboxTimer>;
+  using ConnectionSettings = serving::ConnectionSettings;
   using Settings = JobSettings;
   using Step = core::Step;
-  struct Durable {
-    using Writes = core::Types<AttemptEpoch, Checkpoint, OutputSummary>;
+  struct Durable : serving::DurableOutbox {
+    using Writes = core::Types<AttemptEpoch, Checkpoint, OutputSummary, InputEvent, TopicInput,
+                               serving::OutboxEntry, serving::RemoveOutboxEntry>;
     std::uint64_t epoch = 0;
     Checkpoint checkpoint;
     OutputSummary output;
+    TopicInput input;
+    using DurableOutbox::apply;
     void apply(const AttemptEpoch& write) { epoch = write.epoch; }
-    void apply(const Checkpoint& write) {
-      checkpoint = write;
-      output = write.output;
-    }
+    void apply(const Checkpoint& write);
     void apply(const OutputSummary& write) { output = write; }
-    void write_snapshot(Step& step) const {
-      step.persist(AttemptEpoch{epoch});
-      step.persist(checkpoint);
-      step.persist(output);
-    }
+    void apply(const InputEvent& write) { input.append(write); }
+    void apply(const TopicInput& write) { input = write; }
+    void write_snapshot(Step& step) const;
   };
   struct Insides {
     std::uint64_t attempt{}, checkpoint{}, uncommitted{};
@@ -93,9 +104,11 @@ class Job {
    private:
     Checkpoint previous_;
   };
-  static constexpr std::array kMetrics{&metrics::kLatency, &metrics::kRows,
-                                       &metrics::kCheckpointTime, &metrics::kCheckpoints,
-                                       &metrics::kRestarts};
+  static constexpr auto kMetrics = core::concat_metrics(
+      std::array{&metrics::kLatency, &metrics::kRows, &metrics::kCheckpointTime,
+                 &metrics::kCheckpoints, &metrics::kRestarts, &metrics::kArrived, &metrics::kLag,
+                 &metrics::kBackpressure, &metrics::kReplayed, &serving::kOutboxLength},
+      serving::metrics_of(serving::kUpstream));
 
   Job(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -103,6 +116,19 @@ class Job {
   void on_message(Step& step, core::NodeId from, const AttemptFailed& m);
   void on_timer(Step& step, core::Timer<JobTimer>);
   void on_settings(Step& step, const Settings& settings);
+
+  // Topics and stores (job_connections.cc).
+  void on_message(Step& step, core::NodeId from, const interfaces::Delivery& m);
+  void on_message(Step& step, core::NodeId from, const FetchEvents& m);
+  void on_message(Step& step, core::NodeId from, const serving::UpstreamMessage auto& m) {
+    upstreams_.on_message(step, from, m);
+    send_results(step);
+  }
+  void on_timer(Step& step, core::Timer<serving::UpstreamTimer> timer);
+  void on_timer(Step& step, core::Timer<serving::OutboxTimer> timer);
+  void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
+                             std::string_view value);
+
   Insides insides() const {
     return {data_.epoch, data_.checkpoint.number, before_barrier_.size() + after_barrier_.size(),
             data_.output};
@@ -124,15 +150,25 @@ class Job {
   PollResults make_poll_request(const WorkerState& worker) const;
   void receive_rows(Step& step, const WorkerState& worker, const std::vector<ResultRow>& rows);
   void commit_if_complete(Step& step);
-  OutputSummary publish(Step& step, const std::vector<ResultRow>& rows) const;
+  OutputSummary publish(Step& step, const std::vector<ResultRow>& rows);
+  bool reads_topics() const;
+  void subscribe(Step& step);
+  void advance_input(Step& step);
+  void queue_results(Step& step, const std::vector<ResultRow>& rows);
+  void send_results(Step& step);
   void save(Step& step, const auto& write) {
     step.persist(write);
     data_.apply(write);
   }
 
+  core::NodeId id_;
+  std::string group_;
   core::NodeNames names_;
   Settings settings_;
+  serving::Upstreams upstreams_;
+  serving::Outbox results_;  // It has taken its entries from data_.
   Durable data_;
+  PartitionReader reader_;  // Of data_.input.
   std::map<core::NodeId, WorkerState> workers_;
   std::uint32_t tasks_ = 0;
   // Checkpoints of this attempt. One is in progress at a time.

@@ -31,7 +31,8 @@ struct TaskAssignment {
   static constexpr std::uint32_t kMaxTasks = 64, kMaxBuffer = 100'000;
   Query query;
   std::uint32_t index{}, count{}, buffer{};
-  FIELDS(TaskAssignment, query, index, count, buffer)
+  bool reads_topics{};  // The job itself is one more source, the last.
+  FIELDS(TaskAssignment, query, index, count, buffer, reads_topics)
   bool valid() const {
     return query.valid() && index < count && count <= kMaxTasks && buffer <= kMaxBuffer;
   }

@@ -1,15 +1,7 @@
-// Reads one partition of the input, filters and maps its events, and routes them to the workers by
-// key. job.h has the overview.
-//
-// An event is late if it is behind the watermark of its own partition. Flink decides that at the
-// window, where it depends on how the partitions happen to interleave. Deciding it here means that
-// a replay drops exactly the same events.
+// One partition of generated input, for loads far beyond what real requests could make.
 #pragma once
 #include "mechanisms/core/picture.h"
-#include "mechanisms/core/step.h"
-#include "mechanisms/streams/processing/channel.h"
-#include "mechanisms/streams/processing/messages.h"
-#include "mechanisms/streams/processing/metrics.h"
+#include "mechanisms/streams/processing/partition_reader.h"
 
 namespace streams {
 
@@ -58,15 +50,11 @@ class Source {
   void on_message(Step& step, core::NodeId from, const FetchEvents& m);
   void on_timer(Step& step, core::Timer<SourceTimer>);
   void on_settings(Step& step, const Settings& settings);
-  Insides insides() const { return {end(), position_.offset, barrier_offset_}; }
+  Insides insides() const { return {end(), reader_.offset(), reader_.barrier_offset()}; }
   core::RoleInfo role_info() const { return {"source", 0}; }
 
  private:
   std::uint64_t end() const { return data_.log.end(data_.until); }
-  bool is_backpressured() const;
-  void rewind(Step& step, const FetchEvents& m);
-  void read_batch(Step& step);
-  void inject_barrier();
   void save(Step& step, const auto& write) {
     step.persist(write);
     data_.apply(write);
@@ -74,11 +62,7 @@ class Source {
 
   Settings settings_;
   Durable data_;
-  TaskAssignment task_;
-  // By task. Empty after a crash, until the next attempt.
-  std::vector<Outbox<EventBatch>> outboxes_;
-  SourcePosition position_;
-  std::uint64_t checkpoint_ = 0, barrier_offset_ = 0;  // For the last barrier.
+  PartitionReader reader_;
 };
 
 }  // namespace streams

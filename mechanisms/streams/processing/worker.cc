@@ -6,27 +6,26 @@ void Worker::on_message(Step& step, core::NodeId from, const PollResults& m) {
   if (m.task && !m.task->valid()) core::throw_malformed("an invalid task");
   if (m.epoch > epoch_ && m.deployed) failed_ = std::max(failed_, m.epoch);  // Its disk was wiped.
   if (m.epoch <= failed_) return step.send(from, AttemptFailed{failed_});
-  if (m.epoch > epoch_) start_task(step, m);
+  if (m.epoch > epoch_) start_task(step, from, m);
   outbox_.acknowledge(m.next);
   if (!inputs_.empty()) process_inputs(step);
   report_metrics(step);
   step.send(
       from,
       WindowResults{.epoch = epoch_, .first = outbox_.first_sequence(), .batches = outbox_.peek()});
-  for (std::size_t i = 0; i < inputs_.size(); ++i) {
-    InputChannel& input = inputs_[i];
+  for (InputChannel& input : inputs_) {
     const std::size_t credit = task_.buffer - std::min<std::size_t>(task_.buffer, input.load);
     if (input.receiver.try_request(step.now))
-      step.send(sources_[i], FetchEvents{.epoch = epoch_,
-                                         .next = input.receiver.next_sequence(),
-                                         .credit = credit,
-                                         .checkpoint = m.checkpoint,
-                                         .task = task_,
-                                         .start = input.start});
+      step.send(input.source, FetchEvents{.epoch = epoch_,
+                                          .next = input.receiver.next_sequence(),
+                                          .credit = credit,
+                                          .checkpoint = m.checkpoint,
+                                          .task = task_,
+                                          .start = input.start});
   }
 }
 
-void Worker::start_task(Step& step, const PollResults& m) {
+void Worker::start_task(Step& step, core::NodeId job, const PollResults& m) {
   step.persist(AttemptEpoch{m.epoch});
   epoch_ = m.epoch;
   failed_ = epoch_ - 1;
@@ -36,15 +35,19 @@ void Worker::start_task(Step& step, const PollResults& m) {
   closed_ = {};
   budget_ = 0;
   inputs_.clear();
-  for (std::size_t i = 0; m.task && i < sources_.size(); ++i)
-    inputs_.push_back({m.restore.position(i), m.restore.position(i).watermark});
+  std::vector<core::NodeId> sources = sources_;
+  std::erase(sources, job);
+  if (task_.reads_topics) sources.push_back(job);
+  for (std::size_t i = 0; m.task && i < sources.size(); ++i)
+    inputs_.push_back({.source = sources[i],
+                       .start = m.restore.position(i),
+                       .watermark = m.restore.position(i).watermark});
 }
 
 void Worker::on_message(Step&, core::NodeId from, const Events& m) {
-  const auto source = static_cast<std::size_t>(std::find(sources_.begin(), sources_.end(), from) -
-                                               sources_.begin());
-  if (m.epoch != epoch_ || source >= inputs_.size()) return;
-  InputChannel& input = inputs_[source];
+  const auto found = std::ranges::find(inputs_, from, &InputChannel::source);
+  if (m.epoch != epoch_ || found == inputs_.end()) return;
+  InputChannel& input = *found;
   for (const EventBatch& batch : input.receiver.accept(m.first, m.batches)) {
     input.queue.push_back(batch);
     input.load += batch.credit_cost();

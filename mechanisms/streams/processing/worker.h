@@ -4,6 +4,7 @@
 #pragma once
 #include <deque>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/streams/processing/channel.h"
 #include "mechanisms/streams/processing/messages.h"
@@ -28,12 +29,20 @@ struct WorkerSettings {
   FIELDS(WorkerSettings, capacity, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"capacity", "10", "100000000", "/s", "Events that a worker can process."}};
+  // Tells the job which sources it has.
+  core::Contract contract(const core::GroupContext& group) const {
+    core::Contract result;
+    for (const core::Connection& source : group.connections)
+      result.offer.topics.push_back(source.group);
+    return result;
+  }
 };
 
 class Worker {
  public:
   using Messages = core::Types<PollResults, Events, AttemptFailed>;
   using Requests = core::Types<FetchEvents>;
+  static constexpr bool kUpstreamIsOptional = true;  // The job may read a topic instead.
   using StartupMessages = core::Types<PollResults>;  // From the job.
   using Timers = core::Types<>;
   using Settings = WorkerSettings;
@@ -73,6 +82,7 @@ class Worker {
 
  private:
   struct InputChannel {
+    core::NodeId source;
     SourcePosition start;
     Millis watermark = 0;
     Receiver receiver{};
@@ -81,7 +91,7 @@ class Worker {
     std::optional<Barrier> barrier{};  // Reached, and waiting for those of the other sources.
   };
 
-  void start_task(Step& step, const PollResults& m);
+  void start_task(Step& step, core::NodeId job, const PollResults& m);
   void process_inputs(Step& step);
   std::optional<std::size_t> next_input() const;
   std::size_t barrier_count() const;

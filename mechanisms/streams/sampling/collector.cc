@@ -16,10 +16,17 @@ std::string format_estimate(const Estimate& estimate) {
 
 }  // namespace
 
-void Collector::on_message(core::Step&, core::NodeId, const TraceReport& m) {
+void Collector::on_settings(core::Step& step, const Settings& settings) {
+  if (std::exchange(settings_, settings).policy == settings.policy) return;
+  for (const core::NodeId tracer : tracers_) step.send(tracer, SamplingPolicy{settings.policy});
+}
+
+void Collector::on_message(core::Step& step, core::NodeId from, const TraceReport& m) {
   for (const Stratum& stratum : m.strata)
     if (stratum.kept.size() > stratum.seen) core::throw_malformed("more traces than requests");
   if (reports_.insert(m.id).second) strata_.insert(strata_.end(), m.strata.begin(), m.strata.end());
+  tracers_.insert(from);
+  step.send(from, SamplingPolicy{settings_.policy});
 }
 
 void Collector::on_timer(core::Step& step, core::Timer<TimerKind>) {

@@ -5,13 +5,15 @@
 #pragma once
 #include <set>
 
-#include "mechanisms/streams/sampling/traced_service.h"
+#include "mechanisms/core/picture.h"
+#include "mechanisms/streams/sampling/tracer.h"
 
 namespace sampling {
 
 struct CollectorSettings {
+  Policy policy;
   bool weighted = true;
-  FIELDS(CollectorSettings, weighted)
+  FIELDS(CollectorSettings, policy, weighted)
   static constexpr std::array kDeclared{core::Setting{
       "weighted", "", "", "", "Weight each trace by the number of requests that it represents."}};
 };
@@ -35,14 +37,15 @@ class Collector {
   Collector(const core::Roster&, const Settings& settings, Durable) : settings_(settings) {}
   // Half a period out of step with the services, so that their reports arrive in between.
   void start(core::Step& step) { step.set_timer(TimerKind::period, kPeriod / 2); }
-  void on_message(core::Step&, core::NodeId, const TraceReport& m);
+  void on_message(core::Step& step, core::NodeId from, const TraceReport& m);
   void on_timer(core::Step& step, core::Timer<TimerKind>);
-  void on_settings(core::Step&, const Settings& settings) { settings_ = settings; }
+  void on_settings(core::Step& step, const Settings& settings);
   Insides insides() const { return {estimate_}; }
   core::RoleInfo role_info() const { return {estimate_ ? "estimating" : "waiting", 0}; }
 
  private:
   Settings settings_;
+  std::set<core::NodeId> tracers_;
   std::set<std::uint64_t> reports_;  // Those of this period,
   std::vector<Stratum> strata_;      // and their contents.
   std::optional<Estimate> estimate_;

@@ -1,4 +1,4 @@
-// Metrics of traced services and their collector.
+// Metrics of tracers and their collector.
 #pragma once
 #include "mechanisms/core/metric.h"
 

@@ -53,6 +53,7 @@ class Sampler {
   explicit Sampler(const Policy& policy)
       : policy_(policy), strata_(policy.method == Method::tail ? 2 : 1) {}
   void offer(std::uint32_t latency, core::Rng& rng);
+  const Policy& policy() const { return policy_; }
   const std::vector<Stratum>& strata() const { return strata_; }
 
  private:

@@ -189,7 +189,7 @@ const std::set<std::string> kLabsWithoutFlaw{
     "ring-versus-modulo", "salted-keys", "cross-shard-queries", "compacted-log",
     // The mistake is in the design, and every node is correct.
     "slow-payment", "cache-before-raft", "noisy-tenant", "three-bad-combinations",
-    "partition-cascade",
+    "partition-cascade", "outbox", "celebrity-post", "two-hold-the-lock",
     // These measure a correct system.
     "staleness", "measured-staleness", "how-long-to-wait",
     // Only reads by lease have a flaw: see raft-stale-reads.

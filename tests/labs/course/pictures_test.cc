@@ -70,11 +70,6 @@ TEST(KindPictures, EveryKindDrawsItsInsides) {
     if (system.groups[0].kind->requests.empty() && system.groups[0].kind->awaits.empty())
       undrawn.play(system);
   }
-  world::System service_and_clients;
-  service_and_clients.groups.push_back({"service", catalog::find_kind("service"), 1, {}, {}});
-  service_and_clients.groups.push_back(
-      {"clients", catalog::find_kind("service-client"), 1, {"service"}, {}});
-  undrawn.play(service_and_clients);
   EXPECT_EQ(undrawn.kinds, std::set<std::string>{});
 }
 

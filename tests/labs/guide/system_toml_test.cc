@@ -252,11 +252,9 @@ TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
        "`kv-client` is connected to nothing. Set its `to` to a group of one of these kinds: raft, "
        "paxos"},
       {"{kind = 'dynamo', count = 1}", "R = 2 and W = 2 need at least 2 nodes"},
-      {"{kind = 'locked-store'}, {kind = 'lock-client', to = ['locked-store']}",
-       "these do: coordination"},
-      {"{name = 'a', kind = 'coordination'}, {name = 'b', kind = 'coordination'}, {kind = "
-       "'lock-client', to = ['a', 'b']}",
-       "these do: locked-store"},
+      {"{kind = 'raft'}, {kind = 'lock-client', to = ['raft']}", "these do: coordination"},
+      {"{kind = 'stream-job'}", "it has no input"},
+      {"{kind = 'service', preload = 5}", "cannot have `preload`"},
       {"{kind = 'controller'}", "one of these kinds: broker"},
       {"{kind = 'proxy'}, {kind = 'users', to = ['proxy']}", "`proxy` is connected to nothing"},
       {"{name = 'a', kind = 'proxy', to = ['b']}, {name = 'b', kind = 'proxy', to = ['a']}",

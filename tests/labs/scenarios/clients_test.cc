@@ -15,10 +15,7 @@ struct InvokedKeys : record::Listener {
 };
 
 const std::pair<std::string, std::string> kStoresAndClients[] = {
-    {"raft", "kv-client"},
-    {"dynamo", "dynamo-client"},
-    {"coordination", "coordination-client"},
-    {"service", "service-client"}};
+    {"raft", "kv-client"}, {"dynamo", "dynamo-client"}, {"coordination", "coordination-client"}};
 
 TEST(LoadShapes, BurstsAndRampsWorkForEveryStore) {
   for (const auto& [store, client] : kStoresAndClients) {
@@ -72,47 +69,48 @@ TEST(LoadShapes, SkewAndHotKeysChooseTheAccountsAndListsOfTransactions) {
   EXPECT_LT(share("transfers=0", "l1"), 0.15);
 }
 
-const std::string kServiceClients =
-    "clients service-client 2 >front sessions=3 think=10ms keys=5 appends=0.3 deletes=0.1 "
-    "timeout=50ms give_up=500ms";
+const std::string kClosedLoop =
+    "clients users 2 >front rate=0 sessions=3 think=10ms keys.count=5 mix.reads=0.5 "
+    "mix.appends=0.3 "
+    "mix.deletes=0.1 deadline=300ms";
 
 void expect_linearizable_through(Scenario system, const std::string& faults) {
   system.run("wait 2s");
   EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; ops unknown == 0"));
   system.run("duplicate all 10%; loss all 5%; wait 1s;" + faults + "; loss all off; wait 2s");
-  EXPECT_TRUE(system.shows("ops unknown > 0; gained(client_retries_total) > 0"));
+  EXPECT_TRUE(system.shows("ops unknown > 0"));
   EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; linearizable; no violation"));
 }
 
 // The service would apply a repeated append twice.
-TEST(ServiceClient, DrivesAServiceDirectlyOrBehindAProxyOrACache) {
+TEST(Users, DriveAServiceDirectlyOrBehindAProxyOrACache) {
   const std::string store = " service 1 time=1ms idempotent=off";
-  expect_linearizable_through(Scenario({"front" + store, kServiceClients}),
+  expect_linearizable_through(Scenario({"front" + store, kClosedLoop}),
                               "pause front; wait 1s; resume front");
   expect_linearizable_through(
-      Scenario({"store service 1 time=1ms", "front proxy 2 >store", kServiceClients}),
+      Scenario({"store service 1 time=1ms", "front proxy 2 >store", kClosedLoop}),
       "crash F1; wait 1s; restart F1");
-  expect_linearizable_through(
-      Scenario(
-          {"store service 1 time=1ms", "front cache 1 >store mode=write_through", kServiceClients}),
-      "wait 1s");
+  expect_linearizable_through(Scenario({"store service 1 time=1ms",
+                                        "front cache 1 >store mode=write_through", kClosedLoop}),
+                              "wait 1s");
 }
 
-TEST(ServiceClient, FollowsRedirectsOfShardsAndOfRaftRanges) {
+TEST(Users, FollowRedirectsOfShardsAndOfRaftRanges) {
   expect_linearizable_through(
-      Scenario({"front shard 3 time=1ms", "placement placement 1 >front", kServiceClients}),
+      Scenario({"front shard 3 time=1ms", "placement placement 1 >front", kClosedLoop}),
       "crash F1; wait 1s; restart F1");
-  expect_linearizable_through(Scenario({"front ranges 3 time=1ms ranges=4", kServiceClients}),
+  expect_linearizable_through(Scenario({"front ranges 3 time=1ms ranges=4", kClosedLoop}),
                               "crash F1; wait 1s; restart F1");
 }
 
-TEST(ServiceClient, UsesTheInstancesThatARegistryLists) {
+TEST(Users, UseTheInstancesThatARegistryLists) {
   Scenario system(
-      {"servers service 2 time=1ms", "front registry 1 >servers ttl=200ms", kServiceClients});
+      {"servers service 2 time=1ms", "front registry 1 >servers ttl=200ms", kClosedLoop});
+  system.run("wait 500ms");  // The registry starts empty.
   EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; ops unknown == 0"));
   system.run("send F1 deregister S1; wait 500ms; crash S1");
   EXPECT_TRUE(system.run("wait 1s").shows(
-      "ops ok > 100; gained(client_retries_total) == 0; ops unknown == 0"));
+      "ops ok > 100; gained(upstream_timeouts_total) == 0; ops unknown == 0"));
   EXPECT_TRUE(system.run("crash F1; wait 1s").shows("ops ok > 100; ops unknown == 0"));
 }
 

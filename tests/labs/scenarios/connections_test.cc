@@ -85,6 +85,8 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
     for (const world::Kind* to : catalog::kinds()) {
       // A relay sends only what a gateway gives it.
       if (!can_connect(from, to) || from->name == "log-relay") continue;
+      // A job needs a publisher of its topic as well: tests/labs/systems/stream_jobs_test.cc.
+      if (from->name == "stream-job" || to->name == "stream-job") continue;
       SCOPED_TRACE(from->name + " -> " + to->name);
       const world::System system = around_connection(from, to);
       ASSERT_EQ(world::connection_error(system, catalog::kinds()), "");

@@ -1,46 +1,10 @@
-// Orders through events, with and without an outbox, and an event-sourced ledger.
+// An event-sourced ledger.
 #include "tests/labs/scenarios/scenario.h"
 
 namespace {
 
 Scenario on_event_log(const std::string& services) {
   return Scenario({services + " >brokers", "brokers broker 3", "controller controller 1 >brokers"});
-}
-
-TEST(Orders, AreShippedDeclinedOrRefundedAndAllCloseThroughABrokerFailover) {
-  Scenario shop = on_event_log("services order-service 5 rate=20 failures=0.3");
-  shop.run(
-      "wait 1s; crash B1; wait 1s; restart B1; wait 1s; crash B2; set services.rate=0; wait 3s");
-  EXPECT_TRUE(shop.shows("heard /shipped/; heard /declined/; heard /refunded/; no violation"));
-  EXPECT_TRUE(shop.shows(
-      "gained(orders_closed_total) == gained(orders_placed_total); sum(outbox_rows) == 0"));
-}
-
-TEST(Orders, OnlyTheOutboxSurvivesACrashOnEitherSideOfThePublish) {
-  for (const std::string publish : {"after-commit", "before-commit", "outbox"}) {
-    SCOPED_TRACE(publish);
-    Scenario shop = on_event_log("services order-service 5 rate=0 publish=" + publish);
-    const std::string crash = "; send S1 order; wait 50ms; crash S1; heal; restart S1; wait 2s";
-    shop.run("wait 1s; partition S1 -> brokers" + crash + "; partition brokers -> S1" + crash);
-    EXPECT_EQ(shop.value("orders_overdue of S1"), publish == "after-commit" ? 1 : 0);
-    EXPECT_EQ(shop.value("gained(orders_phantom_total)"), publish == "before-commit" ? 1 : 0);
-    EXPECT_EQ(shop.value("gained(orders_closed_total)") == 2, publish == "outbox");
-  }
-}
-
-TEST(Orders, AreAcceptedWhileAServiceIsDown) {
-  Scenario shop = on_event_log("services order-service 5 rate=0 failures=0");
-  EXPECT_TRUE(shop.run("crash S4; send S1 order; wait 2s")
-                  .shows("heard /reserved/; gained(orders_closed_total) == 0"));
-  EXPECT_TRUE(shop.run("restart S4; wait 1s").shows("gained(orders_closed_total) == 1"));
-}
-
-TEST(Orders, TheHistoryShowsAServiceThatIsBehindAndAnEventThatIsReadAgain) {
-  Scenario shop = on_event_log("services order-service 5 rate=20");
-  EXPECT_TRUE(shop.run("wait 1s; crash S4; wait 500ms; set services.rate=0; wait 500ms; mark quiet")
-                  .shows("not caught-up; lossless; duplicate-free"));
-  EXPECT_TRUE(shop.run("restart S4; wait 1s; crash S2; restart S2; wait 1s")
-                  .shows("caught-up; lossless; ordered; phantom-free; not duplicate-free"));
 }
 
 TEST(Ledger, TheHistoryShowsTheEventsThatAWrongSnapshotSkips) {

@@ -83,16 +83,6 @@ TYPED_TEST(BothWorlds, ADurableSubscriptionSurvivesARestartOfTheBroker) {
   EXPECT_TRUE(s.run("crash B1; restart all").reaches(kNothingMissing));
 }
 
-TYPED_TEST(BothWorlds, AnOrderLeavesTheOutboxAfterACrashAndCloses) {
-  ScenarioIn<TypeParam> s({"services order-service 5 >brokers rate=0 publish=outbox",
-                           "brokers broker 1", "controller controller 1 >brokers"});
-  ASSERT_TRUE(
-      s.run("send S1 order").reaches("gained(orders_closed_total) == 1; sum(outbox_rows) == 0"));
-  ASSERT_TRUE(s.run("crash B1; send S1 order").reaches("sum(outbox_rows) == 1"));
-  EXPECT_TRUE(s.run("crash S1; restart all; mark quiet")
-                  .reaches("gained(orders_closed_total) == 1; " + kNothingMissing));
-}
-
 TYPED_TEST(BothWorlds, AProjectionComesBackFromItsSnapshotAndFromTheLog) {
   ScenarioIn<TypeParam> s({"ledger ledger 2 >brokers rate=100 snapshot_every=5", "brokers broker 1",
                            "controller controller 1 >brokers"});
@@ -103,16 +93,6 @@ TYPED_TEST(BothWorlds, AProjectionComesBackFromItsSnapshotAndFromTheLog) {
   EXPECT_TRUE(
       s.run("crash L2; restart L2").reaches("projection_replayed_events of L2 < 10; " + same));
   EXPECT_TRUE(s.run("send L2 rebuild").reaches("projection_replayed_events of L2 > 20; " + same));
-}
-
-TYPED_TEST(BothWorlds, APostReachesEveryInboxAndSurvivesARestart) {
-  ScenarioIn<TypeParam> s({"feed feed 3 posts=0 reads=0 users=30000 strategy=push"});
-  ASSERT_TRUE(s.run("send F1 post 0").reaches("gained(feed_inbox_writes_total) >= 30000"));
-  s.run("crash all; restart all");
-  // A read that times out returns what it has, so ask until one is complete.
-  for (int i = 0; i < 100 && !s.shows("heard /user 29999 sees 1/"); ++i)
-    s.run("send F1 read 29999; wait 100ms");
-  EXPECT_TRUE(s.shows("heard /user 29999 sees 1/; no violation"));
 }
 
 TYPED_TEST(BothWorlds, BackupTasksCoverForADeadWorker) {
@@ -144,8 +124,10 @@ TYPED_TEST(BothWorlds, AStreamJobResumesFromItsCheckpointAfterEveryNodeCrashed) 
 }
 
 TYPED_TEST(BothWorlds, ATailSampleIsBiasedUntilItIsWeighted) {
-  ScenarioIn<TypeParam> s({"services traced-service 2 >collector method=tail",
-                           "collector trace-collector 1 weighted=off"});
+  ScenarioIn<TypeParam> s({"users users 1 >services rate=400",
+                           "services service 1 >collector workers=50 time=2ms shape=constant "
+                           "slow_share=0.1 slow_factor=100",
+                           "collector trace-collector 1 method=tail weighted=off"});
   ASSERT_TRUE(s.reaches("sampling_error_ms of C1 > 50"));
   EXPECT_TRUE(
       s.run("set collector weighted=on")

@@ -28,17 +28,13 @@ const DrivenStore kDrivenStores[] = {
     {"coordination on Paxos",
      {"servers coordination 3 agreement=paxos",
       "clients coordination-client 1 >servers active=off"}},
-    {"service", {"servers service 1", "clients service-client 1 >servers active=off"}},
+    {"service", {"servers service 1", "clients users 1 >servers active=off"}},
     {"users of a service", {"servers service 1", "clients users 1 >servers active=off own.on=on"}},
-    {"proxy",
-     {"servers service 1", "front proxy 1 >servers", "clients service-client 1 >front active=off"}},
+    {"proxy", {"servers service 1", "front proxy 1 >servers", "clients users 1 >front active=off"}},
     {"registry",
-     {"servers service 1", "front registry 1 >servers",
-      "clients service-client 1 >front active=off"}},
-    {"shards", {"servers shard 2", kOneShard, "clients service-client 1 >servers active=off"}},
-    {"users of shards", {"servers shard 2", kOneShard, "clients users 1 >servers active=off"}},
-    {"ranges", {"servers ranges 3 ranges=1", "clients service-client 1 >servers active=off"}},
-    {"quorum-store", {"servers quorum-store 3", "clients service-client 1 >servers active=off"}},
+     {"servers service 1", "front registry 1 >servers", "clients users 1 >front active=off"}},
+    {"shards", {"servers shard 2", kOneShard, "clients users 1 >servers active=off"}},
+    {"ranges", {"servers ranges 3 ranges=1", "clients users 1 >servers active=off"}},
     {"cache alone", {"front cache 1 ttl=1h lock=off", "clients users 1 >front active=off"}},
     {"read-through",
      {"servers service 1", "front cache 1 >servers mode=read_through ttl=1h",
@@ -47,7 +43,7 @@ const DrivenStore kDrivenStores[] = {
      {"servers service 1", "front cache 1 >servers mode=write_through ttl=1h",
       "clients users 1 >front active=off"}},
     {"write-through to Raft",
-     {"servers quorum-store 3", "front cache 1 >servers mode=write_through ttl=1h",
+     {"servers ranges 3 ranges=1", "front cache 1 >servers mode=write_through ttl=1h",
       "clients users 1 >front active=off"}},
     {"write-back",
      {"servers service 1", "front cache 1 >servers mode=write_back ttl=1h",
@@ -57,7 +53,7 @@ const DrivenStore kDrivenStores[] = {
      {"servers service 1", "memory cache 1 ttl=1h", "front service 1 >memory >servers",
       "clients users 1 >front active=off"}},
     {"cache-aside with updates",
-     {"servers quorum-store 3", "memory cache 1 ttl=1h",
+     {"servers ranges 3 ranges=1", "memory cache 1 ttl=1h",
       "front service 1 >memory >servers on_write=update", "clients users 1 >front active=off"}},
 };
 
@@ -189,13 +185,10 @@ TEST(RichOperations, StayLinearizableWhileShardsMoveAndSplit) {
       "split 1 at k1";
   expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement, kRetryingUsers}), faults,
                             kRichFunctions);
-  expect_linearizable_under(Scenario({"front shard 2 time=1ms", placement,
-                                      "clients service-client 1 >front give_up=500ms" + kRichLoad}),
-                            faults, kRichFunctions);
 }
 
 TEST(RichOperations, StayLinearizableOnRaftRangesAndOnACoordinationService) {
-  expect_linearizable_under(Scenario({"front quorum-store 3 time=1ms", kRetryingUsers}),
+  expect_linearizable_under(Scenario({"front ranges 3 ranges=1 time=1ms", kRetryingUsers}),
                             "crash leader; wait 1s; restart all", kRichFunctions);
   expect_linearizable_under(
       Scenario({"front coordination 3", "clients coordination-client 2 >front" + kRichLoad}),
@@ -209,12 +202,12 @@ TEST(RichOperations, TheCheckerCatchesACounterThatARetryIncrementsTwice) {
 }
 
 TEST(PathTransactions, ThatSpanShardsOrRangesFailAndWriteNothing) {
-  const std::string client = "clients service-client 1 >servers active=off";
+  const std::string client = "clients users 1 >servers active=off";
   const auto expect_refusal = [](Scenario system) {
     system.run("wait 2s");
     EXPECT_EQ(result_of(system, "txn put a 1 put b 1 put k0 1 put k5 1 put k9 1 put z 1"),
               "failed");
-    EXPECT_TRUE(system.shows("gained(client_failed_total) == 1"));
+    EXPECT_TRUE(system.shows("gained(user_errors_total) == 1"));
     for (const std::string key : {"a", "b", "k0", "k5", "k9", "z"})
       EXPECT_EQ(result_of(system, "get " + key), "");
     EXPECT_TRUE(system.shows("linearizable"));
@@ -226,7 +219,7 @@ TEST(PathTransactions, ThatSpanShardsOrRangesFailAndWriteNothing) {
 
 TEST(PathTransactions, OnAShardSurviveATornWriteWholeOrNotAtAll) {
   Scenario system(
-      {"servers shard 1", kOneShard, "clients service-client 1 >servers active=off give_up=100ms"});
+      {"servers shard 1", kOneShard, "clients users 1 >servers active=off deadline=100ms"});
   EXPECT_EQ(result_of(system.run("wait 1s; disk S1 torn"), "txn put a 1 put b 1"), "unknown");
   system.run("restart S1; wait 1s");
   const std::string a = result_of(system, "get a");

@@ -22,21 +22,22 @@ std::string why_store_refuses(Scenario& system, const std::string& command) {
   return "";
 }
 
-TEST(OneWordChoosesTheAgreement, OfAQuorumStore) {
+TEST(OneWordChoosesTheAgreement, OfAStoreWithOneRange) {
   for (const std::string agreement : {"raft", "paxos"}) {
     SCOPED_TRACE(agreement);
-    Scenario system({"stores quorum-store 3 time=1ms raft.snapshot_after=20 agreement=" + agreement,
-                     kStoreUsers});
+    Scenario system(
+        {"stores ranges 3 ranges=1 time=1ms raft.snapshot_after=20 agreement=" + agreement,
+         kStoreUsers});
     system.run(kStoreFaults);
-    EXPECT_EQ(system.facts.sent_count("store / AppendEntries") > 0, agreement == "raft");
-    EXPECT_EQ(system.facts.sent_count("store / paxos / Accept") > 0, agreement == "paxos");
+    EXPECT_EQ(system.facts.sent_count("range / AppendEntries") > 0, agreement == "raft");
+    EXPECT_EQ(system.facts.sent_count("range / paxos / Accept") > 0, agreement == "paxos");
     EXPECT_TRUE(
         system.run("crash leader; wait 2s").shows("ops ok > 50; linearizable; no violation"));
   }
 }
 
 TEST(PaxosLeadership, IsTransferredOnRequest) {
-  Scenario system({"stores quorum-store 3 agreement=paxos"});
+  Scenario system({"stores ranges 3 ranges=1 agreement=paxos"});
   EXPECT_TRUE(system.run("send S1 campaign; wait 100ms; send S1 transfer S3; wait 10ms")
                   .shows("S3 is leader"));
   EXPECT_NE(why_store_refuses(system, "send S1 transfer S2").find("not the leader"),

@@ -92,21 +92,25 @@ TEST(Streams, AMillionEventsASecondTakeAFewHundredMessages) {
   EXPECT_LE(s.picture("W1").windows->newest.size(), 10u);
 }
 
+const std::string kSometimesSlow =
+    " service 1 >collector workers=100 time=2ms shape=constant slow_factor=100 slow_share=";
+
 TEST(Sampling, TailSamplingKeepsEverySlowTraceAndIsBiasedWithoutWeights) {
-  Scenario s({"services traced-service 2 >collector method=tail", "collector trace-collector 1"});
-  EXPECT_TRUE(s.run("wait 10s")
-                  .shows("gained(sampling_slow_missed_total) == 0; sampling_error_ms of C1 < 2; no "
-                         "violation"));
+  Scenario s({"users users 1 >services rate=400", "services" + kSometimesSlow + "0.1",
+              "collector trace-collector 1 method=tail"});
+  EXPECT_TRUE(s.run("wait 3s").shows(
+      "gained(sampling_slow_missed_total) == 0; sampling_error_ms of C1 < 2; no violation"));
+  EXPECT_NEAR(s.value("sampling_true_mean_ms of C1"), 0.9 * 2 + 0.1 * 200, 10);
   EXPECT_FALSE(s.shows("heard /biased/"));
   EXPECT_TRUE(s.run("set collector.weighted=off; wait 3s")
                   .shows("heard /biased/; sampling_error_ms of C1 > 50"));
 }
 
 TEST(Sampling, EqualReservoirsOverrepresentAQuietService) {
-  Scenario s({"services traced-service 2 >collector method=reservoir",
-              "collector trace-collector 1 weighted=off"});
-  EXPECT_TRUE(
-      s.run("set S2 rate=200; set S2 stalled=1; wait 4s").shows("sampling_biased of C1 == 1"));
+  Scenario s({"many users 1 >busy rate=600", "few users 1 >quiet rate=60",
+              "busy" + kSometimesSlow + "0", "quiet" + kSometimesSlow + "1",
+              "collector trace-collector 1 method=reservoir reservoir=20 weighted=off"});
+  EXPECT_TRUE(s.run("wait 4s").shows("sampling_biased of C1 == 1"));
   EXPECT_TRUE(s.run("set collector.weighted=on; wait 2s")
                   .shows("sampling_biased of C1 == 0; no violation"));
 }

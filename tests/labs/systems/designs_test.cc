@@ -33,7 +33,7 @@ std::string design_users(const std::string& callee) {
 
 TEST(Designs, TheTemplatesAreHealthy) {
   for (const char* name : {"replicated-partitions", "cached-service", "url-shortener", "news-feed",
-                           "multi-tenant-api"})
+                           "multi-tenant-api", "autoscaled-service"})
     EXPECT_TRUE(SystemRun(design(name)).is_healthy()) << name;
 }
 
@@ -48,11 +48,23 @@ TEST(ReplicatedPartitions, OnRaftSurviveACrashAndStayLinearizable) {
 }
 
 TEST(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixteenFailsOver) {
-  SystemRun run(design_users("db") + group("db", "replica", 3, "shards = 16"));
+  SystemRun run(design("partitioned-primaries"));
   ASSERT_TRUE(run.is_healthy(1s));
   run.apply("crash " + run.nodes_of("db")[0]);
   EXPECT_LT(run.measure(3s).total().failed_share(), 0.15);
   EXPECT_TRUE(run.is_healthy(2s));
+  EXPECT_EQ(run.stats.counter_total("failover_total"), 1);
+}
+
+TEST(ReplicatedPartitions, OnlyTheMonitorThatAMajorityElectsFailsOver) {
+  SystemRun run(design_users("db") + group("db", "replica", 3) +
+                group("watch", "monitor", 3, "to = [\"db\"]"));
+  run.run_for(2s);
+  run.apply("isolate monitor");
+  EXPECT_TRUE(run.is_healthy(1s));
+  EXPECT_EQ(run.stats.counter_total("failover_total"), 0);
+  run.apply("crash primary");
+  EXPECT_TRUE(run.is_healthy(1s));
   EXPECT_EQ(run.stats.counter_total("failover_total"), 1);
 }
 
@@ -140,6 +152,20 @@ TEST(Patterns, PartitionsAndACacheEachMultiplyThroughput) {
             2 * cached.metric("shortener", "service_cache_misses_total"));
 }
 
+TEST(Patterns, WithSwimADeadServiceLeavesTheListAndASilentOneThatOthersReachStays) {
+  SystemRun run(design_users("names") +
+                group("names", "registry", 1,
+                      "to = [\"app\"]\nsettings = { detector = \"swim\", push = true }") +
+                group("app", "service", 4, "on.view = [\"db.get via cache\"]") +
+                group("cache", "cache", 2) + group("db", "raft", 3, "shards = 2"));
+  ASSERT_TRUE(run.is_healthy(1s));
+  run.apply("partition names | " + run.nodes_of("app")[1]);
+  run.apply("crash " + run.nodes_of("app")[0]);
+  run.run_for(4s);
+  EXPECT_TRUE(run.is_healthy(1s));
+  EXPECT_EQ(run.metric("names", "registry_instances"), 3);
+}
+
 TEST(Compositions, AStreamWithSnapshotsReplaysOnlyWhatCameAfterTheLast) {
   const auto replayed = [](const std::string& interval) {
     SystemRun run(design("the-checkpoint", {"job.checkpoint_every=" + interval}));
@@ -211,11 +237,11 @@ class ReferenceCache : public record::Listener {
 };
 
 TEST(UrlShortener, ItsHitRateIsWithinTwoPointsOfTheCacheSimulators) {
-  ReferenceCache reference(2 * 30);
-  SystemRun run(design("url-shortener", {"users.request.resolve=0", "users.keys.skew=0"}));
-  run.run_for(8s);  // Writes every link.
+  ReferenceCache reference(2 * 200);
+  SystemRun run(design("url-shortener", {"users.active=off"}));
+  run.run_for(2s);
   run.world.add_listener(&reference);
-  apply_all(run, {"set users.request.resolve=99", "set users.keys.skew=1"});
+  run.apply("set users.active=on");
   EXPECT_TRUE(run.serves(15s));
   const double hits = run.metric("shortener", "service_cache_hits_total");
   const double misses = run.metric("shortener", "service_cache_misses_total");
@@ -288,6 +314,19 @@ TEST(MultiTenantApi, ThreeGatewaysShareALimitAndTheQuietTenantLosesNothing) {
   EXPECT_NEAR((run.metric("globex", "user_answers_total") - before) / 5, 100, 10);
   EXPECT_GT(run.metric("acme", "user_answers_total"), 250);
   EXPECT_EQ(run.metric("acme", "user_errors_total"), 0);
+}
+
+TEST(MultiTenantApi, ABulkheadForEachTenantProtectsTheQuietOneWhenTheLimitDoesNot) {
+  const auto quiet_errors = [](const std::string& scope) {
+    SystemRun run(design("multi-tenant-api", {"globex.rate=600", "acme.rate=20",
+                                              "gateways.to.api.bulkhead.per=" + scope}));
+    run.apply("crash counters");
+    run.run_for(4s);
+    EXPECT_EQ(run.stats.violation(), "");
+    return run.metric("acme", "user_errors_total");
+  };
+  EXPECT_EQ(quiet_errors("tenant"), 0);
+  EXPECT_GT(quiet_errors("all"), 20);
 }
 
 TEST(MultiTenantApi, WithoutItsCountersItFailsOpenOrClosed) {

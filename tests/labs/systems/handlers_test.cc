@@ -67,8 +67,8 @@ TEST(Handlers, WorkKeepsAWorkerBusyAndWaitingDoesNot) {
 }
 
 TEST(Handlers, TwoWritesOfOneRequestToOneStoreBothHappen) {
-  SystemRun run(users_of("app", "active = false") + group("db", "quorum-store", 3) +
-                service_with("app", R"(
+  SystemRun run(users_of("app", "active = false") +
+                group("db", "ranges", 3, "settings = { ranges = 1 }") + service_with("app", R"(
       on.write-both = ["db.put a {value}", "db.put b {value}"]
       on.read-b = ["db.get b"])"));
   run.run_for(2s);

@@ -28,10 +28,13 @@ class StoredKeys : public record::Listener {
     if (event.kind != record::EventKind::fact) return;
     const auto fact = core::decode<core::KeyFact>(body);
     if (fact.proposed || !fact.key.starts_with(prefix_)) return;
-    if (fact.value.empty()) ids.erase(fact.key.substr(prefix_.size()));
-    else ids.insert(fact.key.substr(prefix_.size()));
+    const std::string id = fact.key.substr(prefix_.size());
+    values[id] = fact.value;
+    if (fact.value.empty()) ids.erase(id);
+    else ids.insert(id);
   }
   std::set<std::string> ids;
+  std::map<std::string, std::string> values;
 
  private:
   std::string prefix_;
@@ -110,6 +113,25 @@ TEST(Shop, WithAnOutboxEveryMailFollows) {
 
 TEST(Shop, WithoutAnOutboxMailsAreLost) {
   EXPECT_GT(orders_without_mail("events.publish placed", false), 0u);
+}
+
+TEST(Shop, TheStreamsTotalsEqualTheStoresThroughCrashes) {
+  SystemRun run(template_system("shop", {"users.request.browse=0", "users.rate=50"}));
+  StoredKeys orders(run, "order:"), windows(run, "k");
+  for (const char* command :
+       {"mark calm", "crash sales-stream-worker", "restart all", "crash sales", "restart all",
+        "partition events -> orders", "heal", "load off"}) {
+    run.apply(command);
+    run.run_for(1200ms);
+  }
+  run.run_for(3s);
+  std::map<std::string, int> stored, counted;
+  for (const auto& [id, product] : orders.values) ++stored[product];
+  for (const auto& [window, result] : windows.values)
+    counted["k" + window.substr(0, window.find(':'))] += std::stoi(result);
+  EXPECT_GT(orders.ids.size(), 150u);
+  EXPECT_EQ(counted, stored);
+  EXPECT_EQ(run.stats.violation(), "");
 }
 
 // The trace of one checkout, sent by hand after this command.

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "mechanisms/caching/server/cache_server.h"
+#include "mechanisms/partitioning/ranges/range_store.h"
 #include "mechanisms/partitioning/shards/placement_driver.h"
 #include "mechanisms/partitioning/shards/server_invariants.h"
-#include "mechanisms/replication/quorum_store/quorum_store.h"
 #include "mechanisms/serving/proxy.h"
 #include "mechanisms/serving/service/service.h"
 #include "mechanisms/serving/users.h"
@@ -42,7 +42,7 @@ struct Scripted {
 
 using Node = small_world::AnyNode<serving::Users, serving::Service, serving::Proxy,
                                   serving::CacheServer, sharding::Server, sharding::PlacementDriver,
-                                  serving::QuorumStore, Scripted>;
+                                  serving::RangeStore, Scripted>;
 
 // A group that a node calls. It offers every operation of a store.
 struct Upstream {

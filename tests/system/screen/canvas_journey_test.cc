@@ -23,7 +23,7 @@ TEST(CanvasJourney, ASystemIsBuiltRunAndEditedWithoutTheKeyboard) {
   };
   put("users", 15);
   put("service", 48);
-  put("quorum-store", 82);
+  put("raft", 82);
   const auto pull = [&](const std::string& from, const std::string& to) {
     const Seen seen = screen.seen();
     const auto out = seen.boxes.at("out:" + from), box = seen.boxes.at("box:" + to);
@@ -31,7 +31,7 @@ TEST(CanvasJourney, ASystemIsBuiltRunAndEditedWithoutTheKeyboard) {
     EXPECT_TRUE(screen.wait_for("line:" + from + ">" + to));
   };
   pull("users", "service");
-  pull("service", "quorum-store");
+  pull("service", "raft");
   screen.click("button:Run");
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9 && s.has("node:U1"); }));
   screen.click("button:Edit system");

@@ -326,7 +326,7 @@ void SystemCanvas::draw_diagnostic() {
   if (trouble.to >= draft.spots.size()) return;
   const ImVec2 least = region_min(), greatest = region_max();
   const BoxPosition box = draft.spots[trouble.to];
-  const ImVec2 below = diagram_.to_screen({box.x, box.y + kBoxSize.y + 12});
+  const ImVec2 below = diagram_.to_screen(BoxPosition{box.x, box.y + kBoxSize.y + 12});
   const float width = std::min(px(360), greatest.x - least.x - px(24));
   const ImVec2 at{safe_clamp(below.x, least.x + px(12), greatest.x - width - px(12)),
                   safe_clamp(below.y, least.y + px(12), greatest.y - diagnostic_height_ - px(12))};

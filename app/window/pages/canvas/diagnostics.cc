@@ -10,14 +10,6 @@
 namespace window {
 namespace {
 
-// Whether the connection works when `from` is already connected to these groups.
-bool can_connect_after(std::vector<std::string> earlier, const world::Kind& from,
-                       const world::Kind& to) {
-  world::Group caller{from.name, &from, 1, {}, {}};
-  caller.to = std::move(earlier);
-  return world::connection_error(caller, {to.name, &to, 1, {}, {}}, {}).empty();
-}
-
 constexpr std::size_t kMaxHelps = 2;
 
 // The `misfit` message without its backticks and the list of kinds, which are offered as buttons
@@ -35,7 +27,7 @@ Diagnostic connection_diagnostic(const world::System& system, std::size_t from, 
   const auto purpose = called.descriptor.purpose;
   for (const world::Kind* const offered : catalog::kinds())
     if (trouble.helps.empty() && offered->takes_operations == caller.takes_operations &&
-        can_connect_after({}, *offered, called))
+        can_connect(*offered, called))
       trouble.helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
   // Prefer a kind with the same leader model, such as a Raft-based store for a Raft cluster.
   for (const bool alike : {true, false})
@@ -43,7 +35,7 @@ Diagnostic connection_diagnostic(const world::System& system, std::size_t from, 
       if (trouble.helps.size() < kMaxHelps &&
           alike == (offered->leading_role == called.leading_role) &&
           offered->descriptor.purpose == purpose && offered->awaits.empty() &&
-          can_connect_after({}, caller, *offered))
+          can_connect(caller, *offered))
         trouble.helps.push_back(
             {offered, false, "Use a " + std::string(offered->descriptor.title)});
   return trouble;
@@ -77,11 +69,26 @@ Diagnostic unconnected_diagnostic(const world::System& system, std::size_t which
                      {}};
   for (const bool self_contained : {true, false})
     for (const world::Kind* const offered : catalog::kinds())
-      if (trouble.helps.size() < kMaxHelps && can_connect_after({}, *group.kind, *offered) &&
+      if (trouble.helps.size() < kMaxHelps && can_connect(*group.kind, *offered) &&
           offered != &group.kind->unconnected() &&
           self_contained == (!offered->needs_upstream && offered->awaits.empty()))
         trouble.helps.push_back({offered, false, "Add " + std::string(offered->descriptor.title)});
   return trouble;
+}
+
+// The topics that a group could subscribe to, if that is all it lacks.
+std::vector<Diagnostic::Fix> missing_inputs(const world::System& system, std::size_t which) {
+  std::vector<Diagnostic::Fix> helps;
+  for (const world::Kind* const offered : catalog::kinds()) {
+    const world::Group input{"(input)", offered, 1, {system.groups[which].name}, {}};
+    if (helps.size() == kMaxHelps || !world::is_subscription(input, system.groups[which])) continue;
+    world::System trial = system;
+    trial.groups.push_back(input);
+    world::connect_groups(trial);
+    if (trial.groups[which].contract.error.empty())
+      helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
+  }
+  return helps;
 }
 
 // A mistake in a callee makes its callers fail too, so only it is reported.
@@ -95,7 +102,7 @@ void add_contract_diagnostics(const world::System& system, std::vector<Diagnosti
       troubles.push_back({.to = i,
                           .title = group.name + " cannot work like this",
                           .words = simplify_message(group.contract.error),
-                          .helps = {}});
+                          .helps = missing_inputs(system, i)});
   }
 }
 
@@ -106,12 +113,15 @@ bool has_out_port(const world::Kind& kind) {
 }
 
 bool is_building_block(const world::Kind& kind) {
-  return kind.calls_interfaces() || !kind.descriptor.operations.empty();
+  const core::Descriptor& about = kind.descriptor;
+  const bool stands_between = !about.provides.empty() && !about.uses.empty();
+  return kind.calls_interfaces() || !about.operations.empty() || kind.library != nullptr ||
+         stands_between;
 }
 
 bool can_connect(const world::Kind& from, const world::Kind& to) {
-  return can_connect_after({}, from, to) ||
-         (!from.later_requests.empty() && can_connect_after({"another group"}, from, to));
+  return world::connection_error({from.name, &from, 1, {}, {}}, {to.name, &to, 1, {}, {}}, {})
+      .empty();
 }
 
 bool is_callable(const world::Kind& kind) {

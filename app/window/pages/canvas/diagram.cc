@@ -109,22 +109,15 @@ ImVec2 Diagram::to_screen(BoxPosition spot) const {
           top_left_.y + shift_.y + spot.y * pixels_per_unit()};
 }
 
-ImVec2 Diagram::port_position(const Draft& draft, std::size_t which, bool out) const {
-  const BoxPosition& spot = draft.spots[which];
-  return to_screen({spot.x + (out ? kBoxSize.x : 0), spot.y + kBoxSize.y / 2});
+std::vector<ImVec2> Diagram::to_screen(const LinePoints& line) const {
+  std::vector<ImVec2> points;
+  for (const BoxPosition point : line) points.push_back(to_screen(point));
+  return points;
 }
 
-std::vector<ImVec2> connection_curve(ImVec2 from, ImVec2 to, float unit) {
-  constexpr int kParts = 28;
-  const float bend = std::max(36 * unit, std::abs(to.x - from.x) / 2);
-  std::vector<ImVec2> points;
-  for (int i = 0; i <= kParts; ++i) {
-    const float t = static_cast<float>(i) / kParts, s = 1 - t;
-    const float a = s * s * s, b = 3 * s * s * t, c = 3 * s * t * t, d = t * t * t;
-    points.push_back({a * from.x + b * (from.x + bend) + c * (to.x - bend) + d * to.x,
-                      (a + b) * from.y + (c + d) * to.y});
-  }
-  return points;
+ImVec2 Diagram::port_position(const Draft& draft, std::size_t which, bool out) const {
+  const BoxPosition& spot = draft.spots[which];
+  return to_screen(BoxPosition{spot.x + (out ? kBoxSize.x : 0), spot.y + kBoxSize.y / 2});
 }
 
 }  // namespace window

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "app/window/pages/canvas/diagnostics.h"
+#include "app/window/pages/canvas/line_routes.h"
 #include "app/window/widgets/ui_context.h"
 
 namespace window {
@@ -83,12 +84,14 @@ class Diagram {
   void paint_dragged_line(ImDrawList& list, const Draft& draft) const;
   void paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Color ink, ImFont* font,
                    float room, float align = 0) const;
+  std::vector<ImVec2> to_screen(const LinePoints& line) const;
   ImVec2 port_position(const Draft& draft, std::size_t which, bool out) const;
 
   ImVec2 top_left_{}, greatest_{};  // The region's bounds.
   ImVec2 shift_{};                  // The sheet's origin within the region.
   float zoom_ = 1;
   bool fits_ = true, touched_ = false;
+  mutable LineRoutes routes_;
   HitTarget under_;
   Gesture gesture_;
   struct {  // A line dropped on empty space.
@@ -97,8 +100,5 @@ class Diagram {
     BoxPosition spot;
   } open_end_;
 };
-
-// Points along the line between two ports.
-std::vector<ImVec2> connection_curve(ImVec2 from, ImVec2 to, float unit);
 
 }  // namespace window

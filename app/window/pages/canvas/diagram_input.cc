@@ -67,9 +67,7 @@ Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
   }
   for (std::size_t i = 0; i < groups.size(); ++i)
     for (const std::size_t to : callees_of(draft.system, i))
-      if (distance_to_polyline(connection_curve(port_position(draft, i, true),
-                                                port_position(draft, to, false), pixels_per_unit()),
-                               mouse) < px(7))
+      if (distance_to_polyline(to_screen(routes_.between(draft.spots, i, to)), mouse) < px(7))
         return {HitTarget::Kind::line, i, to};
   return {};
 }

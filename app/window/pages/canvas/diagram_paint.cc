@@ -42,8 +42,7 @@ void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
                                 const std::vector<Diagnostic>& troubles) const {
   for (std::size_t i = 0; i < draft.spots.size(); ++i)
     for (const std::size_t to : callees_of(draft.system, i)) {
-      const auto points = connection_curve(port_position(draft, i, true),
-                                           port_position(draft, to, false), pixels_per_unit());
+      const auto points = to_screen(routes_.between(draft.spots, i, to));
       const bool bad =
           std::any_of(troubles.begin(), troubles.end(), [&](const Diagnostic& diagnostic) {
             return diagnostic.from == i && diagnostic.to == to;
@@ -134,10 +133,9 @@ void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
     else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * pixels_per_unit());
     if (under_.box == i && under_.what != HitTarget::Kind::line) bad = !fit;
   }
-  const ImVec2 mouse = ImGui::GetIO().MousePos, end = port_position(draft, source_box, out);
-  paint_curve(list,
-              out ? connection_curve(end, mouse, pixels_per_unit())
-                  : connection_curve(mouse, end, pixels_per_unit()),
+  const BoxPosition mouse = screen_to_diagram(ImGui::GetIO().MousePos),
+                    end = screen_to_diagram(port_position(draft, source_box, out));
+  paint_curve(list, to_screen(out ? gentle_curve(end, mouse) : gentle_curve(mouse, end)),
               bad ? theme().bad : theme().accent, px(2), bad);
 }
 

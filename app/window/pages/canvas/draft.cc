@@ -197,7 +197,8 @@ void rename_group(Draft& draft, std::size_t which, const std::string& name) {
 void change_kind(Draft& draft, std::size_t which, const world::Kind& kind) {
   world::Group& changed = draft.system.groups[which];
   changed.kind = &kind;
-  if (kind.library == nullptr) changed.shards = 1;
+  if (!world::can_be_sharded(kind)) changed.shards = 1;
+  if (!world::can_be_preloaded(kind)) changed.preload = 0;
   changed.count = kind.descriptor.nodes * changed.shards;
   update_wiring(draft);
   for (world::Group& group : draft.system.groups)

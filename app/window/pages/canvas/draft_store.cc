@@ -43,6 +43,7 @@ json to_json(const Draft& draft) {
                                   {"kind", group.kind->name},
                                   {"count", group.count},
                                   {"shards", group.shards},
+                                  {"preload", group.preload},
                                   {"to", group.to},
                                   {"settings", group.settings},
                                   {"x", draft.spots[i].x},
@@ -67,6 +68,7 @@ Draft from_json(const json& document) {
     draft.system.groups.push_back({item.at("name"), kind, item.at("count"), item.at("to"),
                                    item.at("settings"),
                                    std::max<std::size_t>(1, item.value("shards", 1))});
+    draft.system.groups.back().preload = item.value("preload", std::uint64_t{0});
     draft.spots.push_back({item.at("x"), item.at("y")});
   }
   update_wiring(draft);

@@ -70,8 +70,11 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
     gap(6);
     section_heading("Start from");
     offer("Empty", "An empty canvas. Undo restores the current system.", {});
-    for (const auto& item : catalog::templates())
-      offer(std::string(item.title), item.help, {nullptr, &item});
+    gap(4);
+    if (collapsible_header("templates", templates_shown_,
+                           std::to_string(catalog::templates().size())))
+      for (const auto& item : catalog::templates())
+        offer(std::string(item.title), item.help, {nullptr, &item});
     // One row, always there, so that nothing moves under the mouse when the first draft is kept.
     const auto others =
         std::ranges::count_if(drafts, [&](const Draft& item) { return item.id != open; });
@@ -96,6 +99,7 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
     for (const world::Kind* const kind : catalog::kinds()) {
       const core::Descriptor& about = kind->descriptor;
       if (is_building_block(*kind) != building_blocks || !matches_search(about, search_)) continue;
+      if (search_.empty() && !about.variant_of.empty()) continue;
       if (std::exchange(purpose, about.purpose) != about.purpose) {
         gap(8);
         section_heading(core::name_of(about.purpose));

@@ -28,7 +28,7 @@ class MechanismShelf {
                                       const PickedItem& item);
 
   std::string search_;
-  bool dragged_ = false, drafts_shown_ = false, others_shown_ = false;
+  bool dragged_ = false, templates_shown_ = false, drafts_shown_ = false, others_shown_ = false;
 };
 
 }  // namespace window

@@ -10,6 +10,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/format.h"
+#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace window {
 namespace {
@@ -71,12 +72,13 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
   const world::Kind& kind = *draft.system.groups[of_].kind;
   text(kind.descriptor.title, theme().text, ui().fonts.strong);
   paragraph(kind.help);
-  draw_variant(draft);
+  draw_replacement(draft);
   gap(8);
   world::Group& group = draft.system.groups[of_];
   ImGui::Indent(px(10));  // Margin for the changed-setting marks.
+  draw_variant_setting(draft);
   draw_name_field(draft, of_);
-  draw_shards(group);
+  draw_store_layout(group);
   ImGui::Unindent(px(10));
   if (runs_handlers(*group.kind)) {
     handlers_.draw(group);
@@ -129,8 +131,35 @@ void PropertiesPanel::draw_name_field(Draft& draft, std::size_t which) {
     group.count = *count * group.shards;
 }
 
+void PropertiesPanel::draw_variant_setting(Draft& draft) {
+  const auto box_of = [](const world::Kind& kind) {
+    return kind.descriptor.variant_of.empty() ? kind.descriptor.name : kind.descriptor.variant_of;
+  };
+  const world::Kind& kind = *draft.system.groups[of_].kind;
+  core::SettingInfo info{.name = "variant",
+                         .type = core::SettingInfo::Type::choice,
+                         .low = "",
+                         .high = "",
+                         .unit = "",
+                         .help = "How the box does its job.",
+                         .initial = std::string(box_of(kind)),
+                         .choices = {}};
+  for (const world::Kind* const other : catalog::kinds())
+    if (box_of(*other) == box_of(kind)) info.choices.push_back(other->name);
+  if (info.choices.size() < 2) return;
+  const auto accept = [](const void*, std::string_view, std::string_view) { return std::string(); };
+  const auto chosen = setting_control(info,
+                                      {.key = info.name,
+                                       .value = kind.name,
+                                       .changed = kind.name != info.initial,
+                                       .refuse = accept},
+                                      holding_);
+  if (const world::Kind* const other = chosen ? catalog::find_kind(*chosen) : nullptr)
+    change_kind(draft, of_, *other);
+}
+
 // Any store can take the place of another, and any topic that of another.
-void PropertiesPanel::draw_variant(Draft& draft) {
+void PropertiesPanel::draw_replacement(Draft& draft) {
   const world::Kind& kind = *draft.system.groups[of_].kind;
   if (kind.calls_interfaces() || kind.descriptor.operations.empty()) return;
   if (flat_button("Use another kind", "Keeps its name and its lines")) ImGui::OpenPopup("kinds");
@@ -143,29 +172,47 @@ void PropertiesPanel::draw_variant(Draft& draft) {
   ImGui::EndPopup();
 }
 
-void PropertiesPanel::draw_shards(world::Group& group) {
-  if (!world::can_be_sharded(*group.kind)) return;
-  const core::SettingInfo info{
-      .name = "shards",
-      .type = core::SettingInfo::Type::count,
-      .low = "1",
-      .high = "16",
-      .unit = "",
-      .help = "Independent copies of this box. Callers hash the keys over them.",
-      .initial = "1",
-      .choices = {}};
-  const std::string value = std::to_string(group.shards);
-  const auto validate = [](const void*, std::string_view, std::string_view text) -> std::string {
-    std::uint32_t shards = 0;
-    return core::parse(text, shards) && shards >= 1 && shards <= 16 ? "" : "a number from 1 to 16";
+// A number that belongs to the group rather than to its nodes. Its default is the lowest value.
+std::optional<std::uint64_t> PropertiesPanel::draw_number(const std::string& name,
+                                                          std::uint64_t value, NumberRange range,
+                                                          const std::string& help) {
+  const std::string low = std::to_string(range.low), high = std::to_string(range.high),
+                    text = std::to_string(value);
+  const core::SettingInfo info{.name = name,
+                               .type = core::SettingInfo::Type::count,
+                               .low = low,
+                               .high = high,
+                               .unit = "",
+                               .help = help,
+                               .initial = low,
+                               .choices = {}};
+  const auto validate = [](const void* of, std::string_view, std::string_view typed) {
+    const auto [least, most] = *static_cast<const NumberRange*>(of);
+    std::uint64_t number = 0;
+    return core::parse(typed, number) && number >= least && number <= most
+               ? std::string()
+               : "a number from " + std::to_string(least) + " to " + std::to_string(most);
   };
-  const auto chosen = setting_control(
-      info, {.key = info.name, .value = value, .changed = group.shards > 1, .refuse = validate},
-      holding_);
-  if (std::uint32_t shards = 0; chosen && core::parse(*chosen, shards) && shards > 0) {
-    group.count = group.shard_size() * shards;
-    group.shards = shards;
-  }
+  const auto chosen =
+      setting_control(info, {name, text, false, value != range.low, validate, &range}, holding_);
+  if (!chosen || !validate(&range, name, *chosen).empty()) return std::nullopt;
+  core::parse(*chosen, value);
+  return value;
+}
+
+void PropertiesPanel::draw_store_layout(world::Group& group) {
+  if (world::can_be_sharded(*group.kind))
+    if (const auto shards =
+            draw_number("shards", group.shards, {1, 16},
+                        "Independent copies of this box. Callers hash the keys over them.")) {
+      group.count = group.shard_size() * *shards;
+      group.shards = *shards;
+    }
+  if (world::can_be_preloaded(*group.kind))
+    group.preload =
+        draw_number("preload", group.preload, {0, interfaces::kMaxPreloaded},
+                    "How many keys it has from the start. It then has only get and put.")
+            .value_or(group.preload);
 }
 
 void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info) {

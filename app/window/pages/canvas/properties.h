@@ -25,8 +25,14 @@ class PropertiesPanel {
   void draw_group(Draft& draft, Diagram& diagram, const std::vector<guide::Lab>& labs,
                   ActionQueue& actions);
   void draw_name_field(Draft& draft, std::size_t which);
-  void draw_variant(Draft& draft);
-  void draw_shards(world::Group& group);
+  void draw_variant_setting(Draft& draft);
+  void draw_replacement(Draft& draft);
+  struct NumberRange {
+    std::uint64_t low, high;
+  };
+  std::optional<std::uint64_t> draw_number(const std::string& name, std::uint64_t value,
+                                           NumberRange range, const std::string& help);
+  void draw_store_layout(world::Group& group);
   // The group's own, or with a prefix those of one of its connections.
   void draw_settings(world::Group& group, const std::string& prefix = "");
   void draw_setting(world::Group& group, const core::SettingInfo& info);

@@ -12,35 +12,33 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Workers that take turns holding a lock, and the store that it protects. Their clocks are skewed
+// Workers that take turns holding a lock. Their clocks are skewed
 // at random, which must not matter.
 void add_locks(check::Scenario& draw, core::Duration timeout, core::Rng& rng) {
   const auto about = [&](double factor) { return core::text(scale_duration(timeout, factor)); };
   world::Group workers{"workers",
                        require_kind("lock-client"),
                        pick_random<std::size_t>(rng, {2, 3, 5}),
-                       {"servers", "store"},
+                       {"servers"},
                        {}};
   workers.settings = {{"recipe", pick_random(rng, {"lock", "lock", "read-write-lock"})},
                       {"watch_all", pick_random(rng, {"on", "off"})},
                       {"locks", pick_random(rng, {"1", "1", "2"})},
                       {"think", about(pick_random(rng, {0.1, 1.0}))},
                       {"hold", about(pick_random(rng, {0.5, 5.0, 50.0}))},
-                      {"write_every", about(0.2)},
+                      {"check_every", about(0.2)},
                       {"timeout", about(pick_random(rng, {1.0, 3.0}))},
                       {"session_timeout", about(pick_random(rng, {1.0, 4.0}))}};
   draw.system.groups.push_back(std::move(workers));
-  draw.system.groups.push_back({"store", require_kind("locked-store"), 1, {}, {}});
   draw.begin = {"skew workers -" + about(pick_random(rng, {1.0, 20.0}))};
 }
 
-std::vector<check::Scenario::Fault> lock_holder_faults(core::Duration timeout) {
+std::vector<check::Scenario::Fault> lock_holder_faults() {
   return {{"pause holder", "resume all"},
           {"pause holder", "resume all"},
           {"crash holder", "restart all"},
           {"partition holder | servers", "heal"},
-          {"partition holder | servers", "heal"},
-          {"delay holder -> store " + core::text(timeout * 10), "delay all off"}};
+          {"partition holder | servers", "heal"}};
 }
 
 }  // namespace
@@ -89,7 +87,7 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
 
   draw.faults = rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout);
   if (draw.system.groups.size() > 2)
-    for (const auto& more : lock_holder_faults(timeout)) draw.faults.push_back(more);
+    for (const auto& more : lock_holder_faults()) draw.faults.push_back(more);
   draw.gap = scale_duration(timeout, pick_random(rng, {0.5, 2.0, 5.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.1, 0.5, 1.0}));
   draw.safety = std::clamp<core::Duration>(draw.gap * 25, timeout * 30, timeout * 80);

@@ -1,4 +1,4 @@
-// Event-driven services, fan-out and actors under every fault. They generate their own load, so
+// An event-sourced ledger, a parallel job and actors under every fault. They generate their own load, so
 // their roles show whether they recover.
 #include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
@@ -30,18 +30,6 @@ check::Scenario scenario_with_brokers(const world::Group& services, core::Rng& r
 
 }  // namespace
 
-check::Scenario orders_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group services{"services",
-                        require_kind("order-service"),
-                        pick_random<std::size_t>(rng, {3, 5}),
-                        {"brokers"},
-                        {}};
-  services.settings = {{"rate", "6"}, {"failures", pick_random(rng, {"0", "0.3"})}};
-  check::Scenario draw = scenario_with_brokers(services, rng, flaws);
-  draw.unserved = {"overdue"};
-  return draw;
-}
-
 check::Scenario ledger_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group ledger{"ledger", require_kind("ledger"), 3, {"brokers"}, {}};
   ledger.settings = {{"snapshot_every", pick_random(rng, {"0", "3", "10"})},
@@ -51,21 +39,6 @@ check::Scenario ledger_scenario(core::Rng& rng, const std::vector<std::string>& 
   draw.faults.insert(draw.faults.end(), {{"send $ rebuild", ""},
                                          {"set ledger.view=spending", "set ledger.view=balance"}});
   draw.unserved = {"replaying"};
-  return draw;
-}
-
-check::Scenario feed_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group feed{"feed", require_kind("feed"), pick_random<std::size_t>(rng, {3, 4}), {}, {}};
-  feed.settings = {{"strategy", pick_random(rng, {"push", "pull", "hybrid"})},
-                   {"users", pick_random(rng, {"30", "50000"})},
-                   {"friends", "10"}};
-  check::Scenario draw = make_scenario({feed}, kEventPace, rng, flaws);
-  for (const std::string strategy : {"push", "pull", "hybrid"})
-    draw.faults.insert(draw.faults.end(),
-                       {{"set feed.strategy=" + strategy, ""}, {"send F1 post 0", ""}});
-  draw.unserved = {"backlogged"};
-  // Each post of the celebrity is up to half a second of inbox writes.
-  draw.converge = std::chrono::seconds(60);
   return draw;
 }
 

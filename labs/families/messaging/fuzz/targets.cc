@@ -2,8 +2,8 @@
 
 namespace catalog {
 
-check::ScenarioGenerator log_scenario, queue_scenario, exactly_once_scenario, orders_scenario,
-    ledger_scenario, feed_scenario, fork_join_scenario, actors_scenario, pubsub_scenario;
+check::ScenarioGenerator log_scenario, queue_scenario, exactly_once_scenario, ledger_scenario,
+    fork_join_scenario, actors_scenario, pubsub_scenario;
 
 namespace {
 
@@ -26,10 +26,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
   targets.push_back({.name = "queue", .draw = queue_scenario, .flaws = flaws_of({"queue"})});
   targets.push_back(
       {.name = "exactly-once", .draw = exactly_once_scenario, .flaws = exactly_once_flaws()});
-  targets.push_back(
-      {.name = "orders", .draw = orders_scenario, .flaws = flaws_of({"order-service"})});
   targets.push_back({.name = "ledger", .draw = ledger_scenario, .flaws = flaws_of({"ledger"})});
-  targets.push_back({.name = "feed", .draw = feed_scenario, .flaws = flaws_of({"feed"})});
   targets.push_back(
       {.name = "fork-join", .draw = fork_join_scenario, .flaws = flaws_of({"fork-join"})});
   targets.push_back({.name = "actors", .draw = actors_scenario, .flaws = flaws_of({"actor-host"})});

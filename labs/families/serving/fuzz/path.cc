@@ -122,7 +122,7 @@ void configure_request_queue(Values& values, core::Duration pace, core::Rng& rng
 }
 
 world::Group random_stores(core::Duration pace, core::Rng& rng) {
-  world::Group group{"stores", nullptr, 3, {}, {}};
+  world::Group group{"stores", require_kind("ranges"), 3, {}, {}};
   group.settings = {{"workers", pick_random(rng, {"1", "4"})},
                     {"time", core::text(scale_duration(pace, pick_random(rng, {0.01, 0.05})))},
                     {"queue.length", pick_random(rng, {"5", "100"})},
@@ -130,7 +130,7 @@ world::Group random_stores(core::Duration pace, core::Rng& rng) {
                     {"raft.heartbeat", core::text(pace)},
                     {"raft.max_sessions", "100000"}};
   const std::uint64_t variant = rng.below(6);
-  group.kind = require_kind(variant < 4 ? "quorum-store" : "ranges");
+  if (variant < 4) group.settings.emplace_back("ranges", "1");
   group.settings.emplace_back("agreement", variant % 2 == 0 ? "raft" : "paxos");
   return group;
 }

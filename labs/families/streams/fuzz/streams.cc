@@ -48,22 +48,30 @@ check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>&
   return draw;
 }
 
+// A background task blocks each service's only worker at the start of every period, so it matters
+// when a sampler looks.
 check::Scenario sampling_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group services{"services", require_kind("traced-service"), 3, {"collector"}, {}};
-  services.settings = {{"method", pick_random(rng, {"head", "tail", "reservoir"})},
-                       {"rate", pick_random(rng, {"200", "2000"})},
-                       {"stalled", pick_random(rng, {"0.02", "0.5"})},
-                       {"share", pick_random(rng, {"0.05", "0.5"})},
-                       {"reservoir", pick_random(rng, {"5", "150"})}};
-  const world::Group collector{"collector", require_kind("trace-collector"), 1, {}, {}};
+  world::Group services{"services", require_kind("service"), 2, {"collector"}, {}};
+  services.settings = {{"workers", "1"},
+                       {"time", "20us"},
+                       {"queue.length", "1000"},
+                       {"on.view", "work 10us"},
+                       {"on.every-500ms", pick_random(rng, {"work 80ms", "work 300ms"})}};
+  world::Group collector{"collector", require_kind("trace-collector"), 1, {}, {}};
+  collector.settings = {{"method", pick_random(rng, {"head", "tail", "reservoir"})},
+                        {"share", pick_random(rng, {"0.05", "0.5"})},
+                        {"reservoir", pick_random(rng, {"5", "50"})}};
+  const world::Group users{"users",
+                           require_kind("users"),
+                           1,
+                           {"services"},
+                           {{"rate", pick_random(rng, {"100", "1500"})}}};
   check::Scenario draw =
-      make_scenario({services, collector}, std::chrono::milliseconds(200), rng, flaws);
+      make_scenario({services, collector, users}, std::chrono::milliseconds(100), rng, flaws);
   draw.unserved = {"waiting"};
-  // The first service never falls silent: without any requests, the collector is right to wait.
-  draw.faults.insert(draw.faults.end(), {{"crash C1", "restart all"},
-                                         {"set 2 3 rate=0", "set $ rate=5000"},
-                                         {"set $ stalled=1", ""},
-                                         {"set $ method=tail", "set $ method=reservoir"}});
+  draw.faults.insert(draw.faults.end(),
+                     {{"set collector.method=tail", "set collector.method=reservoir"},
+                      {"set services.running=1", "set services.running=0"}});
   return draw;
 }
 

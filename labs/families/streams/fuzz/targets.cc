@@ -9,7 +9,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
                      .draw = streams_scenario,
                      .flaws = flaws_of({"stream-worker", "stream-job"})});
   targets.push_back(
-      {.name = "sampling", .draw = sampling_scenario, .flaws = flaws_of({"traced-service"})});
+      {.name = "sampling", .draw = sampling_scenario, .flaws = flaws_of({"trace-collector"})});
 }
 
 }  // namespace catalog

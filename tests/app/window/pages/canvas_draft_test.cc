@@ -237,6 +237,8 @@ TEST(CanvasDraft, HandlersAndConnectionsFollowTheBoxesThatTheyName) {
   disconnect(draft, index_of("orders"), index_of("x-payment"));
   remove_group(draft, index_of("x-cache"));
   remove_group(draft, index_of("x-events"));
+  EXPECT_NE(validation_error(draft).find("`sales`: it has no input"), std::string::npos);
+  remove_group(draft, index_of("sales"));
   EXPECT_EQ(validation_error(draft), "");
   EXPECT_FALSE(is_connected(draft.system, index_of("orders"), index_of("x-payment")));
 }

@@ -63,24 +63,24 @@ struct Building {
   Tester tester;
 };
 
-TEST(Canvas, ASystemOfSixNodesIsBuiltAndRunByMouseAlone) {
+TEST(Canvas, ASystemOfEightNodesIsBuiltAndRunByMouseAlone) {
   Building b;
   b.tester.click("template:Empty");
   ASSERT_TRUE(b.canvas.draft.system.groups.empty());
   b.put("users", 0.15f, 0.3f);
   b.put("service", 0.45f, 0.3f);
-  b.put("quorum-store", 0.8f, 0.3f);
-  ASSERT_EQ(b.nodes(), 6u) << b.tester.all();
+  b.put("raft", 0.8f, 0.3f);
+  ASSERT_EQ(b.nodes(), 8u) << b.tester.all();
   b.pull("users", "service");
-  b.pull("service", "quorum-store");
-  EXPECT_TRUE(b.tester.sees("line:users>service") && b.tester.sees("line:service>quorum-store"));
+  b.pull("service", "raft");
+  EXPECT_TRUE(b.tester.sees("line:users>service") && b.tester.sees("line:service>raft"));
   save_picture(b.stage, "canvas-six");
   b.tester.click("button:Run");
   EXPECT_TRUE(b.saved.empty());
   EXPECT_FALSE(b.canvas.is_open());
   const auto lab = guide::read_lab("x", program::text_of(wanted<OpenLab>(b.commands).at(0).lab),
                                    catalog::kind_resolver());
-  EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"quorum-store"});
+  EXPECT_EQ(lab.system.groups[1].to, std::vector<std::string>{"raft"});
 }
 
 TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
@@ -185,6 +185,7 @@ TEST(Canvas, BoxesAndLinesAreMovedRemovedAndRestored) {
   EXPECT_EQ(text(), first);
   b.tester.click("button:Redo");
   EXPECT_FALSE(b.tester.sees("box:cache"));
+  b.tester.click("fold:templates");
   b.tester.click("template:Raft cluster");
   b.tester.key({kCtrl, kZ});
   EXPECT_TRUE(b.tester.sees("box:balancer")) << "a template takes nothing away for good";
@@ -290,6 +291,7 @@ TEST(Canvas, ATemplateStartsANewRunInsteadOfChangingTheOldOne) {
   b.playing = &playing;
   b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
   b.tester.frame(2);
+  b.tester.click("fold:templates");
   b.tester.click("template:Raft cluster");
   EXPECT_EQ(b.tester.all().find("Measured: "), std::string::npos);
   b.tester.click("button:Run");

@@ -100,9 +100,9 @@ to = ["store"]
 settings = { workers = 32, time = "1ms" }
 [[group]]
 name = "store"
-kind = "quorum-store"
+kind = "ranges"
 count = 3
-settings = { workers = 2, time = "10ms", queue.length = 50 }
+settings = { ranges = 1, workers = 2, time = "10ms", queue.length = 50 }
 )"}};
 
 // At 20% below the estimate the system is healthy; at 25% above it, requests fail.

@@ -242,8 +242,10 @@ TEST(Fuzz, ALivenessFailureIsShrunkAndReproducedAsALab) {
 // later.
 TEST(Fuzz, ALivenessFailureThatBeginsAfterHealingIsReproducedAsALab) {
   FuzzPlan plan = check::make_plan(*catalog::find_fuzz_target("sampling"), 707246, {});
+  std::erase_if(plan.draw.system.groups.front().settings,
+                [](const auto& setting) { return setting.first == "on.every-500ms"; });
   plan.script = {{plan.draw.safety - std::chrono::milliseconds(990),
-                  world::parse_command("set services rate=0")}};
+                  world::parse_command("set users active=off")}};
   const check::FuzzResult run = check::run_plan(plan);
   ASSERT_EQ(run.failure, Failure::not_alive);
   EXPECT_FALSE(run_lab_text(check::plan_as_lab_file(plan, run)).passed());

@@ -52,9 +52,6 @@ Expectation expectation_for(const std::string& target) {
       // when its winner died before taking over.
       {"log", {.min_operations = 100, .once_failed = {160, 303, 336, 581, 774, 943}}},
       {"queue", {.seeds = 60, .min_operations = 100}},
-      // False alarms: more posts than fit into the time to recover, and no requests at all.
-      {"feed", {.once_failed = {700944}}},
-      {"sampling", {.once_failed = {707246}}},
       {"spanner", {.seeds = 20}},
       {"transactions", {.seeds = 60, .min_operations = 20, .always_decided = true}},
       // 720: a step that survived a torn write did not count as done.

@@ -165,9 +165,12 @@ TEST_F(Followed, QueueingIsDistinguishedFromWork) {
 TEST_F(Followed, WaitingForAMajorityIsDistinguishedFromWork) {
   world::System system;
   system.link.delay = 1ms;
-  system.groups.push_back(
-      group("stores", "quorum-store", 3, {},
-            {{"workers", "1"}, {"time", "20ms"}, {"shape", "constant"}, {"queue.length", "100"}}));
+  system.groups.push_back(group("stores", "ranges", 3, {},
+                                {{"ranges", "1"},
+                                 {"workers", "1"},
+                                 {"time", "20ms"},
+                                 {"shape", "constant"},
+                                 {"queue.length", "100"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"},
                                 {{"to.stores.timeout", "2s"}, {"to.stores.retry.attempts", "1"}}));
   system.groups.push_back(group("users", "users", 1, {"services"},
@@ -349,7 +352,7 @@ TEST_F(Relayed, OnlySynchronousReplicationIsWaitedFor) {
 TEST_F(Relayed, ReplicationThatATimerStartedIsFoundFromTheReply) {
   world::System system;
   system.link.delay = 1ms;
-  system.groups.push_back(group("stores", "quorum-store", 3, {}, {{"time", "2ms"}}));
+  system.groups.push_back(group("stores", "ranges", 3, {}, {{"ranges", "1"}, {"time", "2ms"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"}, {}));
   system.groups.push_back(
       group("users", "users", 1, {"services"}, {{"rate", "40"}, {"mix.reads", "0"}}));

@@ -328,7 +328,6 @@ guide::Lab lab_without_guide(const std::string& groups) {
 // Systems with the kinds and parts that no lab has, and the labs.
 std::vector<guide::Lab> scenarios() {
   std::vector<guide::Lab> all{
-      lab_without_guide("{kind = 'service'}, {kind = 'service-client', to = ['service']}"),
       lab_without_guide("{kind = 'elector', count = 3, settings = {detector = 'swim'}}"),
       lab_without_guide("{kind = 'service', count = 2}, {kind = 'registry', to = ['service'], "
                         "settings = {detector = 'swim'}}"),
@@ -342,8 +341,12 @@ std::vector<guide::Lab> scenarios() {
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated', "
                         "agreement = 'paxos'}}, "
                         "{kind = 'transaction-client', to = ['database']}"),
-      lab_without_guide("{kind = 'quorum-store', count = 3, settings = {agreement = 'paxos'}}, "
-                        "{kind = 'users', to = ['quorum-store']}"),
+      lab_without_guide(
+          "{kind = 'ranges', count = 3, settings = {agreement = 'paxos', ranges = 1}}, "
+          "{kind = 'users', to = ['ranges']}"),
+      lab_without_guide("{kind = 'users', to = ['queue']}, {kind = 'queue', to = ['stream-job']}, "
+                        "{kind = 'stream-job', to = ['service']}, "
+                        "{kind = 'service', count = 2, settings = {autoscale.on = true}}"),
       lab_without_guide("{kind = 'ranges', count = 3, settings = {agreement = 'paxos', ranges = 2, "
                         "rebalance = '200ms', split_keys = 8}}, "
                         "{kind = 'users', to = ['ranges']}"),

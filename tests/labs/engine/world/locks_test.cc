@@ -20,8 +20,7 @@ struct Workers {
     world::System all;
     all.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {}});
     all.groups.push_back(
-        {"workers", catalog::find_kind("lock-client"), count, {"servers", "disk"}, settings});
-    all.groups.push_back({"disk", catalog::find_kind("locked-store"), 1, {}, {}});
+        {"workers", catalog::find_kind("lock-client"), count, {"servers"}, settings});
     all.link.delay = 1ms;
     return all;
   }
@@ -98,23 +97,6 @@ TEST(Locks, AHerdReadsManyTimesAsOftenAsAQueue) {
   EXPECT_GT(herd, 15);
 }
 
-// Chubby (Burrows, 2006), section 2.4: sequencers.
-// A holder is paused for longer than its session lasts, and resumes without knowing it.
-TEST(Locks, AFencingTokenStopsAHolderThatComesBack) {
-  for (const bool flaw : {false, true}) {
-    Workers w(2, {{"hold", "1h"}, {"session_timeout", "500ms"}, {"check_lease", "off"}});
-    if (flaw) w.world.apply("set disk.flaw.no_fencing=on");
-    w.world.apply("pause holder");
-    w.world.run_for(2s);
-    ASSERT_EQ(w.holders(), 2u);
-    w.world.apply("resume all");
-    w.world.run_for(1s);
-    EXPECT_EQ(w.world.has_violation(), flaw);
-    EXPECT_EQ(w.sum("locked_store_fenced_total") > 0, !flaw);
-    EXPECT_EQ(w.holders(), 1u) << "it has learnt it by now";
-  }
-}
-
 // Chubby (Burrows, 2006), section 2.8: a client keeps its own, conservative estimate of its lease.
 // If a client counts from when it sent its request, only the rate of its clock matters, not the
 // offset.
@@ -125,7 +107,7 @@ TEST(Locks, TheServicesClockTellsAClientNothing) {
     w.world.run_for(3s);
     if (flaw) w.world.apply("set workers.flaw.trust_service_clock=on");
     w.world.run_for(1s);
-    w.world.apply("partition holder | servers disk");
+    w.world.apply("partition holder | servers");
     w.world.run_for(2s);
     EXPECT_EQ(w.world.has_violation(), flaw);
   }

@@ -11,14 +11,14 @@ namespace {
 using namespace std::chrono_literals;
 
 struct Path {
-  explicit Path(std::uint64_t seed, const world::SettingValues& of_stores = {},
-                const char* kind = "quorum-store")
-      : world(system(of_stores, kind), seed), facts(world.nodes()) {
+  explicit Path(std::uint64_t seed, const world::SettingValues& of_stores = {})
+      : world(system(of_stores), seed), facts(world.nodes()) {
     world.add_listener(&facts);
   }
-  static world::System system(const world::SettingValues& of_stores, const char* kind) {
+  static world::System system(world::SettingValues of_stores) {
+    of_stores.emplace(of_stores.begin(), "ranges", "1");  // Unless they say otherwise.
     world::System all;
-    all.groups.push_back({"stores", catalog::find_kind(kind), 3, {}, of_stores});
+    all.groups.push_back({"stores", catalog::find_kind("ranges"), 3, {}, of_stores});
     all.groups.push_back({"services",
                           catalog::find_kind("service"),
                           2,
@@ -85,12 +85,10 @@ TEST(QuorumPath, WithoutSessionsARetryIsAppliedTwice) {
 // Forty Raft groups on three nodes. Groups that lose their leader in a crash elect another, and
 // later hand leadership back.
 TEST(QuorumPath, ACrashedNodeLosesItsLeadershipsAndGetsThemBack) {
-  Path path(1,
-            {{"ranges", "40"},
-             {"rebalance_leaders", "500ms"},
-             {"raft.heartbeat", "100ms"},
-             {"raft.election_timeout", "300ms..600ms"}},
-            "ranges");
+  Path path(1, {{"ranges", "40"},
+                {"rebalance_leaders", "500ms"},
+                {"raft.heartbeat", "100ms"},
+                {"raft.election_timeout", "300ms..600ms"}});
   path.world.run_for(5s);
   for (const char* node : {"stores-1", "stores-2", "stores-3"})
     EXPECT_TRUE(path.holds((std::string("store_ranges_led of ") + node + " >= 13").c_str()))
@@ -107,7 +105,7 @@ TEST(QuorumPath, ACrashedNodeLosesItsLeadershipsAndGetsThemBack) {
 }
 
 TEST(QuorumPath, ACommandCanTargetOneRange) {
-  Path path(1, {{"ranges", "3"}}, "ranges");
+  Path path(1, {{"ranges", "3"}});
   path.world.run_for(2s);
   path.world.apply("send stores range 2 / snapshot");
   path.world.run_for(10ms);

@@ -1,5 +1,5 @@
-// Requests that a service owes to others whatever happens next: messages that belong to a row that it
-// has written, and compensations. They are on its disk, and are sent until they are answered.
+// Requests that a node owes to others whatever happens next: messages that belong to a row that it
+// has written, compensations, and a stream job's results. They are on its disk, and are sent until they are answered.
 //
 // A message is saved before its row is written, and the row decides. If the write's outcome is not
 // known, after a timeout or a crash, the outbox waits until it can no longer be on its way, and

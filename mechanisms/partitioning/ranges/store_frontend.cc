@@ -1,4 +1,4 @@
-#include "mechanisms/replication/quorum_store/store_frontend.h"
+#include "mechanisms/partitioning/ranges/store_frontend.h"
 
 #include "mechanisms/serving/operations.h"
 

@@ -1,4 +1,4 @@
-// The service in front of a replicated store, shared by quorum_store.h and range_store.h: it queues
+// The service in front of the ranges (range_store.h): it queues
 // requests, translates them into the store's commands, and answers them once the store has. Callers
 // find a leader the way they find a shard's owner: the owner is the presumed leader and the epoch
 // is the term. Requests sent to another node are redirected.

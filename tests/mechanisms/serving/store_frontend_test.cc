@@ -16,6 +16,8 @@ constexpr core::NodeId kFirstCaller = 11, kSecondCaller = 12;
 // have to wait.
 struct Stores {
   Stores() {
+    serving::RangeStoreSettings settings;
+    settings.ranges.ranges = 1;
     core::Roster roster;
     roster.peers = {1, 2, 3};
     for (const auto id : roster.peers) {
@@ -23,7 +25,7 @@ struct Stores {
       world.add(
           id,
           [=](Node::Durable disk) {
-            return Node(Node::made<serving::QuorumStore>(roster, {}, disk));
+            return Node(Node::made<serving::RangeStore>(roster, settings, disk));
           },
           1);
     }
@@ -31,7 +33,7 @@ struct Stores {
     world.script(kSecondCaller);
     world.run_for(2s);
     for (const auto id : roster.peers)
-      if (world.node(id).as<serving::QuorumStore>().role_info().role == "leader") leader = id;
+      if (world.node(id).as<serving::RangeStore>().role_info().role == "leader") leader = id;
     for (const auto id : roster.peers)
       if (id != leader) world.cut_one_way(id, leader);
   }
@@ -51,7 +53,7 @@ struct Stores {
   core::NodeId leader = core::kNobody;
 };
 
-TEST(QuorumStore, TwoCallersOfOneOperationAreBothAnswered) {
+TEST(StoreFrontend, TwoCallersOfOneOperationAreBothAnswered) {
   Stores stores;
   ASSERT_NE(stores.leader, core::kNobody);
   stores.ask(kFirstCaller, 1, 7);
@@ -66,7 +68,7 @@ TEST(QuorumStore, TwoCallersOfOneOperationAreBothAnswered) {
   EXPECT_EQ(stores.world.scripted(kFirstCaller).heard.back().value, "x");  // Applied once.
 }
 
-TEST(QuorumStore, ACallerThatRetriesGetsTheResponseToItsRetry) {
+TEST(StoreFrontend, ACallerThatRetriesGetsTheResponseToItsRetry) {
   Stores stores;
   stores.ask(kFirstCaller, 1, 7);
   stores.ask(kFirstCaller, 2, 7);

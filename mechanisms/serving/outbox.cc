@@ -1,4 +1,4 @@
-#include "mechanisms/serving/service/outbox.h"
+#include "mechanisms/serving/outbox.h"
 
 #include <algorithm>
 
