@@ -440,7 +440,7 @@ void add_rerun_commands(CLI::App& app, CommandLine& w) {
   RankArguments& a = w.among;
   auto* among = add_subcommand(
       app, "rank", "Rank a run among other seeds with the same lab, settings and commands.",
-      "faultline rank /tmp/a.run --seeds 1..50 --metric client_latency_ms");
+      "faultline rank /tmp/a.run --seeds 1..50 --metric user_latency_ms");
   among->add_option("run", a.path, simulated)->type_name("")->required();
   among->add_option("--seeds", a.seeds, "Range of seeds to compare with")->type_name("A..B");
   among

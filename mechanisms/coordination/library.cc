@@ -9,6 +9,7 @@ using interfaces::CallStatus;
 
 void LibraryProtocol::configure(const Options& options) {
   settings.load.timeout = options.library.attempt_timeout;
+  settings.load.only_server = options.library.only_server;
   settings.session_timeout = options.session_timeout;
 }
 

@@ -61,7 +61,8 @@ struct CallResult {
   std::uint64_t version{};              // Of the key: higher is newer. 0: the store does not say.
   // For a failure, a clause that follows the callee's name: "has too few replicas".
   std::string reason{};
-  FIELDS(CallResult, id, status, value, siblings, version, reason)
+  std::string position{};  // In the order of the whole store, as in core::Completion::version.
+  FIELDS(CallResult, id, status, value, siblings, version, reason, position)
 };
 
 // Each message of the topic goes to one member of each group, at least once.

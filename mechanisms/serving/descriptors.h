@@ -8,13 +8,14 @@ inline constexpr core::Descriptor kUsers{
     .name = "users",
     .title = "Users",
     .summary =
-        "Users of a service: an open crowd, or a fixed number of users who each wait for a "
-        "response.",
+        "Users of a service, a store or a topic: an open crowd, or a fixed number who each wait "
+        "for a response.",
     .purpose = core::NodeCategory::traffic,
     .common = true,
     .load = {.active = "active", .rate = "rate"},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::membership},
+    .library_defaults = "timeout=1h",  // The library retries until their deadline.
 };
 
 inline constexpr core::Descriptor kProxy{

@@ -34,7 +34,7 @@ struct PendingWrites {
 }  // namespace
 
 bool is_valid_request(const clients::KvOperation& operation) {
-  return core::is_store_function(operation.function) && operation.also.empty() &&
+  return core::is_store_function(operation.function) &&
          (operation.function != core::Function::txn ||
           !clients::parse_accesses(operation.value).empty());
 }

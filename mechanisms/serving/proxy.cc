@@ -156,7 +156,7 @@ void Proxy::report_metrics(Step& step) {
     active += upstream.open_count();
     for (const auto id : upstream.targets()) {
       if (pool.is_available(id)) ++shown_.fit;
-      else
+      else if (!upstream.is_on_standby(id))
         shown_.unfit.push_back({id, pool.is_up(id) ? core::Belief::suspected : core::Belief::dead});
     }
   }

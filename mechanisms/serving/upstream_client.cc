@@ -403,6 +403,8 @@ void UpstreamClient::on_library_result(Step& step, core::NodeId from,
   Reply reply = to_reply(result);
   if (!result.reason.empty()) reply.reason = failure(reply.status, result.reason).reason;
   on_reply(step, from, reply);
+  if (!ended_.empty() && ended_.back().reply.id == result.id && callee_.libraries.size() == 1)
+    ended_.back().position = result.position;
 }
 
 void UpstreamClient::on_redirect(Step& step, Calls::iterator call, const Reply& reply,

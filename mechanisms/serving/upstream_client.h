@@ -59,6 +59,7 @@ class UpstreamClient {
     Reply reply;
     core::NodeId from = core::kNobody;  // The responder; kNobody if generated locally.
     std::uint32_t attempts = 0;
+    std::string position{};  // As in interfaces::CallResult, unless there are several shards.
   };
 
   // `number` (0 to 255) distinguishes a node's upstreams. `metrics` must be a constant.
@@ -96,6 +97,7 @@ class UpstreamClient {
   void advance(Step& step);
   // Whether a call made now would reach any target.
   bool reachable(core::Time now);
+  bool is_on_standby(core::NodeId target) const { return standby_.contains(target); }
   const std::vector<core::NodeId>& targets() const { return targets_; }
 
   // Whether a reply's ID or a timer's key belongs to this upstream.

@@ -46,6 +46,19 @@ core::Operations operations_of(const workload::MixSettings& mix) {
   return used;
 }
 
+std::string parse_put_many(const std::vector<std::string>& words, clients::KvOperation& into) {
+  std::uint64_t count = 0, bytes = 0;
+  if (!core::parse(words[1], count) || !core::parse(words[2], bytes) || count < 1 ||
+      count > 10000 || bytes > 64 * 1024 || count * bytes > 16 * 1024 * 1024)
+    return "a transaction must have 1 to 10000 keys of at most 64 KiB each, and at most 16 MiB in "
+           "total";
+  std::vector<clients::Access> puts;
+  for (std::uint64_t i = 0; i < count; ++i)
+    puts.push_back({true, "batch-" + std::to_string(i), std::string(bytes, '-')});
+  into = {Function::txn, "", clients::format_accesses(puts), ""};
+  return "";
+}
+
 std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
   const std::vector<std::string> served = request_names(offer);
   for (const auto& [name, weight] : settings.request)
@@ -154,6 +167,8 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
                                          clients::OperationGenerator& source, Session& session,
                                          std::uint64_t life) {
   core::Rng& rng = *step.rng;
+  if (std::exchange(session.own.reads_back, false))
+    return {Function::get, session.wants.key, "", ""};
   clients::KvOperation wants;
   if (const std::string& name = draw_request_name(rng); name == core::kStoreRequests) {
     wants = draw_store_operation(step, source, session, life);
@@ -163,7 +178,7 @@ clients::KvOperation UsersProtocol::draw(const Settings&, Step& step,
     wants.key = keys_.pick(rng);
     wants.value = source.value(life, settings.value_bytes);
   }
-  session.own.user = rng.below(settings.users) + 1;
+  if (settings.rate > 0) session.own.user = rng.below(settings.users) + 1;
   const double at = rng.uniform01();
   if (at < settings.critical_share)
     session.own.criticality = resilience::Criticality::critical_plus;
@@ -184,6 +199,9 @@ std::optional<std::string> UsersProtocol::parse_command(const std::vector<std::s
             .endpoint = words[1]};
     return "";
   }
+  if (words.size() == 3 && words[0] == "put-many")
+    return offer_.operations.contains(Function::txn) ? parse_put_many(words, into)
+                                                     : "the store has no transactions";
   if (words.size() != 3 || words[0] != "scan") return std::nullopt;
   into = {core::Function::get, words[1], words[2], ""};
   return "";
@@ -211,9 +229,7 @@ std::uint64_t UsersProtocol::number(Step& step) const {
 
 void UsersProtocol::begin(Step& step, Session& session) {
   step.count(kAsked);
-  if (idle_.empty()) idle_.push_back(number(step));
-  session.process = idle_.back();
-  idle_.pop_back();
+  if (session.process == 0) session.process = number(step);
   session.operation = number(step);
   const auto told = newest_versions_.find(session.wants.key);
   session.own.told = told == newest_versions_.end() ? 0 : told->second;
@@ -232,8 +248,9 @@ Request UsersProtocol::request(const Session& session) const {
   request.criticality = session.own.criticality;
   // Different user groups are different people and share no connections.
   const std::uint64_t group = static_cast<std::uint64_t>(id_) << 32;
-  request.user = group | session.own.user;
-  request.connection = group | session.own.user % settings.connections;
+  const std::uint64_t user = session.own.user != 0 ? session.own.user : session.slot + 1;
+  request.user = group | user;
+  request.connection = group | user % settings.connections;
   return request;
 }
 
@@ -316,19 +333,22 @@ void Users::drain_upstream_results(Step& step) {
   while (const auto result = protocol_.upstreams_.take_result()) {
     return_unused_lease(step, sessions_.at(result->tag).wants.key, *result);
     protocol_.keep(step, sessions_.at(result->tag), result->reply);
-    finish(step, result->tag, result->reply);
+    finish(step, result->tag, result->reply, result->position);
   }
 }
 
-void Users::finish(Step& step, std::size_t slot, const Reply& reply) {
+void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string position) {
   Session& session = sessions_[slot];
   core::Completion result = to_completion(session.wants.function, reply);
-  if (result.outcome != core::Outcome::unknown) protocol_.idle_.push_back(session.process);
+  result.version = std::move(position);
   complete(step, slot, std::move(result), to_outcome(reply.status));
   if (is_answered(reply.status)) protocol_.record_staleness(step, session, reply);
   const auto then = std::exchange(session.own.then, std::nullopt);
   if (!then || !is_answered(reply.status)) {
-    session.own = {};
+    const Settings& settings = protocol_.settings;
+    session.own = {.reads_back = settings.read_back && settings.rate <= 0 &&
+                                 slot < settings.sessions && reply.status == Status::ok &&
+                                 session.wants.function == Function::put};
     return continue_session(step, slot);
   }
   clients::KvOperation write{*then, session.wants.key,
@@ -357,6 +377,7 @@ void Users::send_flood_request(Step& step) {
                  clients::next_arrival_delay(*step.rng, flood_rate_));
   Session nobody;
   nobody.wants = protocol_.draw(protocol_.settings, step, source_, nobody, step.numbers->next());
+  nobody.own.user = step.rng->below(protocol_.settings.users) + 1;
   nobody.operation = protocol_.number(step);
   // Its ID 0 belongs to no call, so any reply is ignored.
   Request request = protocol_.request(nobody);

@@ -5,7 +5,7 @@
 //
 // They are the common key-value client (mechanisms/traffic/clients/client.h) with a protocol that
 // calls through an UpstreamClient, so they have retry policies, breakers, hedging and a cache of
-// their own.
+// their own, and reach any store through its client library.
 //
 // Their responses go into the history, so a checker can verify the path's guarantees. It reveals
 // stale reads from a cache and writes that were applied twice.
@@ -71,7 +71,8 @@ class UsersProtocol : public clients::ProtocolBase {
   using Request = serving::Request;
   using Reply = serving::Reply;
   struct SessionState {
-    std::uint64_t user = 1;
+    std::uint64_t user = 0;   // 0: the session is its own user, as in a closed loop.
+    bool reads_back = false;  // Its next operation reads the key that it has just written.
     resilience::Criticality criticality = resilience::Criticality::critical;
     // For the get of a read-modify-write: the put or cas that follows.
     std::optional<core::Function> then{};
@@ -90,6 +91,8 @@ class UsersProtocol : public clients::ProtocolBase {
   static constexpr auto kAdminCommands = clients::operation_commands_with(
       core::AdminCommand{"call ENDPOINT KEY VALUE",
                          "Call an endpoint. The key and the value are optional."},
+      core::AdminCommand{"put-many COUNT BYTES",
+                         "Write COUNT keys of BYTES each in one transaction."},
       core::AdminCommand{"scan FROM UNTIL", "Read all keys in a range."},
       core::AdminCommand{
           "flood NODE RATE",
@@ -115,6 +118,9 @@ class UsersProtocol : public clients::ProtocolBase {
   static bool can_start_session(Step& step, const clients::OperationCounts& counts);
   void begin(Step& step, Session& session);
   void send(Step& step, Session& session);
+  std::optional<core::Duration> follow_up_delay(const Session& session) const {
+    return session.own.reads_back ? std::optional(settings.read_back_after) : std::nullopt;
+  }
   void count(Step& step, core::Outcome outcome);
   void on_answered(Step& step, const Session& session) const {
     step.timing(kUserLatency, core::to_ms(step.now - session.began));
@@ -154,8 +160,6 @@ class UsersProtocol : public clients::ProtocolBase {
   // The session that has just been answered without a call, as from the local cache.
   std::optional<std::pair<std::size_t, Reply>> hit_;
   workload::KeyGenerator keys_;
-  // Processes with no open operation. Users come and go, so sessions do not keep theirs.
-  std::vector<std::uint64_t> idle_;
   std::map<std::string, std::uint64_t> newest_versions_;  // The newest version seen for each key.
   // One bit per recently finished request, and their count.
   std::uint64_t last_ = 0, last_count_ = 0;
@@ -197,7 +201,7 @@ class Users : public clients::Client<UsersProtocol> {
 
  private:
   void drain_upstream_results(Step& step);
-  void finish(Step& step, std::size_t slot, const Reply& reply);
+  void finish(Step& step, std::size_t slot, const Reply& reply, std::string position = "");
   void send_flood_request(Step& step);
   std::string set_flood(Step& step, const std::vector<std::string>& words);
 

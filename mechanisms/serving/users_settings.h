@@ -39,6 +39,8 @@ struct UsersSettings {
   double critical_share = 0;
   double sheddable = 0;
   std::uint32_t value_bytes = 0;
+  bool read_back = false;
+  core::Duration read_back_after{};
   workload::ArrivalSettings arrive;
   workload::KeySettings keys;
   workload::MixSettings mix;
@@ -46,7 +48,8 @@ struct UsersSettings {
   RoutingSettings routing;
   LocalCacheSettings own;
   FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
-         sheddable, value_bytes, arrive, keys, mix, request, routing, own)
+         sheddable, value_bytes, read_back, read_back_after, arrive, keys, mix, request, routing,
+         own)
   static constexpr auto kDeclared = std::array{
       clients::kActive,
       core::Setting{"rate", "0", "1000000", "/s",
@@ -57,8 +60,9 @@ struct UsersSettings {
       core::Setting{"think", "0", "1h", "", "Closed loop: think time between a user's requests."},
       core::Setting{"deadline", "1ms", "1h", "",
                     "How long a user waits for an answer before giving up."},
-      core::Setting{"users", "1", "1000000", "users",
-                    "Number of distinct users, for per-user limits and balancing."},
+      core::Setting{
+          "users", "1", "1000000", "users",
+          "Open loop: number of distinct users, for per-user limits, balancing and sessions."},
       core::Setting{"connections", "1", "1000000", "connections",
                     "Number of connections that carry the users' requests."},
       core::Setting{"critical_share", "0", "1", "",
@@ -67,7 +71,10 @@ struct UsersSettings {
                     "Share of requests that are shed first; the rest are critical."},
       core::Setting{"request", "0", "1000000", "",
                     "How often users send this request, relative to the others."},
-      clients::kValueBytes};
+      clients::kValueBytes,
+      core::Setting{"read_back", "", "", "",
+                    "Closed loop: after a write, the user reads that key."},
+      core::Setting{"read_back_after", "0", "1h", "", "How long it waits before that read."}};
   std::string conflict() const {
     return critical_share + sheddable > 1 ? "critical_share and sheddable add up to more than 1"
                                           : "";

@@ -241,7 +241,7 @@ TEST(AmongCommand, ReportsAndPlotsTheRank) {
   EXPECT_EQ(ran.out.find(mark), ran.out.rfind(mark)) << "one marker";
   EXPECT_TRUE(has(ran.out, mark)) << ran.out;
   expect_refused({"rank", run, "--metric", "client_latenci_ms"}, 64,
-                 "did you mean `client_latency_ms`?");
+                 "did you mean `user_latency_ms`?");
   expect_refused({"rank", run, "--seeds", "9..1"}, 64, "--seeds takes A..B");
   expect_refused({"rank", run, "--seeds", "3..3"}, 64, "at least two seeds");
 }

@@ -62,7 +62,7 @@ TEST(Record, ShowReportsARunsOriginAndTheSameNumbers) {
       show.out,
       std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 9  raft.pre_vote=off\n")))
       << show.out;
-  EXPECT_TRUE(has(show.out, "servers  raft       5  S1 S2 S3 S4 S5\n")) << show.out;
+  EXPECT_TRUE(has(show.out, "servers  raft   5  S1 S2 S3 S4 S5\n")) << show.out;
   EXPECT_TRUE(has(show.out, " s  crash leader\n")) << show.out;
   const char* numbers = R"(\d s  ([\d,]+ .*ms)\n)";
   EXPECT_NE(found(ran.out, numbers), "");

@@ -25,8 +25,9 @@ std::string lab_text(const std::string& title, const std::string& until,
          "\n\n```lab\nlimit = \"2s\"\n```\n\n```system\n[link]\ndelay = \"4ms\"\n\n[[group]]\nname "
          "= "
          "\"servers\"\n"
-         "kind = \"raft\"\ncount = 3\n\n[[group]]\nname = \"clients\"\nkind = \"kv-client\"\nto = "
-         "[\"servers\"]\n```\n\n## " +
+         "kind = \"raft\"\ncount = 3\n\n[[group]]\nname = \"clients\"\nkind = \"users\"\nto = "
+         "[\"servers\"]\nsettings = { rate = 0, sessions = 1, keys.count = 10, mix.reads = 0.5, "
+         "deadline = \"5s\" }\n```\n\n## " +
          title + "\n\n" + (commands.empty() ? "" : "```do\n" + commands + "```\n\n") +
          "```until\n" + until + "\n```\n";
 }

@@ -118,7 +118,7 @@ TEST(SweepCommand, ShardsAreJoinedAndWhatIsMissingIsNamed) {
 TEST(SweepCommand, TheTableIsAvailableAsJson) {
   const Folder folder;
   const Ran ran =
-      faultline(sweeping(folder / "s", "1..4", {"--json", "--metric", "length,client_latency_ms"}));
+      faultline(sweeping(folder / "s", "1..4", {"--json", "--metric", "length,user_latency_ms"}));
   ASSERT_EQ(ran.code, 0) << ran.err;
   const auto table = nlohmann::json::parse(ran.out);
   ASSERT_EQ(table["cells"].size(), 2u);

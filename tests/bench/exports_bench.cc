@@ -40,8 +40,15 @@ std::uintmax_t bytes_of(const std::string& path) {
 std::unique_ptr<record::Recording> long_run(const std::string& file) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"sessions", "50"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"rate", "0"},
+                            {"sessions", "50"},
+                            {"keys.count", "10"},
+                            {"mix.reads", "0.5"},
+                            {"deadline", "5s"}}});
   system.link.delay = std::chrono::milliseconds(1);
   system.judge = false;
   world::SimulatedWorld world(system, 1);

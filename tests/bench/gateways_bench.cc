@@ -24,8 +24,11 @@ namespace {
 world::System raft_behind_a_gateway(bool files) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {{"max_in_flight", "1"}}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"active", "off"}, {"deadline", "5s"}}});
   system.disk.files = files;
   system.judge = false;
   return system;

@@ -47,23 +47,24 @@ struct Served {
 };
 
 // Servers of one kind with write-only clients.
-Served serve(const char* kind, const char* client, world::SettingValues settings,
-             std::uint32_t clients, bool files, std::size_t servers = 3) {
+Served serve(const char* kind, world::SettingValues settings, std::uint32_t clients, bool files,
+             std::size_t servers = 3) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(kind), servers, {}, std::move(settings)});
   system.groups.push_back({"clients",
-                           catalog::find_kind(client),
+                           catalog::find_kind("users"),
                            1,
                            {"servers"},
-                           {{"sessions", std::to_string(clients)},
-                            {"reads", "0"},
+                           {{"rate", "0"},
+                            {"sessions", std::to_string(clients)},
+                            {"mix.reads", "0"},
                             {"value_bytes", "100"},
-                            {"keys", "1000"}}});
+                            {"keys.count", "1000"}}});
   system.disk.files = files;
   system.judge = false;  // Measure the mechanism, not its invariants.
   world::LoopbackWorld world(system, 1);
   world.run_for(std::chrono::seconds(1));  // Elect a leader and warm all caches.
-  Meter meter("client_latency_ms");
+  Meter meter("user_latency_ms");
   world.add_listener(&meter);
   const auto began = world.now();
   world.run_for(kMeasured);
@@ -75,11 +76,10 @@ Served serve(const char* kind, const char* client, world::SettingValues settings
 // One message in flight per follower, so that writes arriving meanwhile share the next one. Without
 // network delay this costs nothing and gives the largest batches.
 Served agreed(const char* protocol, std::uint32_t clients, bool files) {
-  return serve(protocol, "kv-client", {{"max_in_flight", "1"}}, clients, files);
+  return serve(protocol, {{"max_in_flight", "1"}}, clients, files);
 }
 Served single_leader(std::uint32_t clients, bool files) {
-  return serve("replica", "replica-client", {{"mode", "async"}, {"max_in_flight", "1"}}, clients,
-               files);
+  return serve("replica", {{"mode", "async"}, {"max_in_flight", "1"}}, clients, files);
 }
 
 }  // namespace
@@ -109,10 +109,9 @@ std::vector<Figure> agreement_bench() {
     figures.push_back({"Raft of 3" + of, raft, "writes/s", ""});
     figures.push_back({"Multi-Paxos of 3 / Raft" + of, agreed("paxos", clients, false).rate / raft,
                        "", ">= 0.9"});
-    figures.push_back(
-        {"PBFT of 4 / Raft" + of,
-         serve("pbft", "pbft-client", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "",
-         ""});
+    figures.push_back({"PBFT of 4 / Raft" + of,
+                       serve("pbft", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "",
+                       ""});
   }
   return figures;
 }

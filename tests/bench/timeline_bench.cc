@@ -158,7 +158,15 @@ void ask(const record::Recording& recording, std::vector<Figure>& figures) {
 double raft_bytes_per_event() {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 2, {"servers"}, {}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           2,
+                           {"servers"},
+                           {{"rate", "0"},
+                            {"sessions", "1"},
+                            {"keys.count", "10"},
+                            {"mix.reads", "0.5"},
+                            {"deadline", "5s"}}});
   system.link.delay = std::chrono::milliseconds(2);
   world::SimulatedWorld world(system, 1);
   record::Recording recording(header(world.nodes()));

@@ -99,8 +99,8 @@ void measure_throughput(std::vector<Figure>& figures) {
   };
   for (const std::uint32_t clients : {1u, 8u, 64u}) {
     const std::string of = ", " + std::to_string(clients) + (clients == 1 ? " client" : " clients");
-    const double plain = LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}}, "kv-client"))
-                             .rate(clients, writes);
+    const double plain =
+        LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}}, "users")).rate(clients, writes);
     LoadedStore spanner(ranged_store());
     figures.push_back({"plain Raft store" + of, plain, "writes/s", ""});
     figures.push_back({"12 ranges, single-key writes / plain" + of,

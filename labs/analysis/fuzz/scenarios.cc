@@ -92,10 +92,10 @@ std::vector<check::Scenario::Fault> rename_leader_role(std::vector<check::Scenar
   return faults;
 }
 
-void use_counters_and_sets(world::Group& clients) {
-  for (auto& [name, value] : clients.settings)
-    if (name == "appends" || name == "cas" || name == "deletes") value = "0";
-  for (const char* share : {"counters", "sets"}) clients.settings.emplace_back(share, "0.3");
+void use_counters_and_sets(world::Group& users) {
+  for (auto& [name, value] : users.settings)
+    if (name == "mix.appends" || name == "mix.cas" || name == "mix.deletes") value = "0";
+  for (const char* share : {"mix.counters", "mix.sets"}) users.settings.emplace_back(share, "0.3");
 }
 
 void add_random_operations(world::Group& users, const core::Rng& rng) {
@@ -107,20 +107,22 @@ void add_random_operations(world::Group& users, const core::Rng& rng) {
       pick_random(more, {"mix.cas", "mix.counters", "mix.sets", "mix.transactions"}), "0.4");
 }
 
-world::Group kv_clients(const char* name, core::Duration timeout, double think, const char* reads,
-                        const char* keys, bool patient, core::Rng& rng) {
+world::Group store_users(const char* name, core::Duration timeout, double think, const char* reads,
+                         const char* keys, bool patient, core::Rng& rng) {
   world::Group clients{
-      name, require_kind("kv-client"), pick_random<std::size_t>(rng, {1, 2, 2}), {"servers"}, {}};
-  clients.settings = {{"sessions", pick_random(rng, {"1", "2", "3"})},
-                      {"think", core::text(scale_duration(timeout, think))},
-                      {"keys", keys},
-                      {"reads", reads},
-                      {"appends", pick_random(rng, {"0", "0.5", "0.8"})},
-                      {"cas", "0.1"},
-                      {"deletes", "0.05"},
-                      {"timeout", core::text(scale_duration(
-                                      timeout, patient ? 3.0 : pick_random(rng, {0.2, 0.5, 2.0})))},
-                      {"give_up", core::text(timeout * 20)}};
+      name, require_kind("users"), pick_random<std::size_t>(rng, {1, 2, 2}), {"servers"}, {}};
+  clients.settings = {
+      {"rate", "0"},
+      {"sessions", pick_random(rng, {"1", "2", "3"})},
+      {"think", core::text(scale_duration(timeout, think))},
+      {"keys.count", keys},
+      {"mix.reads", reads},
+      {"mix.appends", pick_random(rng, {"0", "0.5", "0.8"})},
+      {"mix.cas", "0.1"},
+      {"mix.deletes", "0.05"},
+      {"to.servers.attempt_timeout",
+       core::text(scale_duration(timeout, patient ? 3.0 : pick_random(rng, {0.2, 0.5, 2.0})))},
+      {"deadline", core::text(timeout * 20)}};
   // Uses a separate generator, so that other seeds draw what they did before counters were added.
   if (core::Rng other = rng; other.chance(0.1)) use_counters_and_sets(clients);
   return clients;
@@ -147,11 +149,16 @@ check::Scenario make_scenario(std::vector<world::Group> groups, core::Duration p
 
 std::vector<std::string> flaws_of(std::initializer_list<const char*> kinds) {
   std::vector<std::string> flaws;
-  for (const char* kind : kinds)
-    for (const auto& setting : require_kind(kind)->settings)
-      if (setting.flaw &&
-          std::find(flaws.begin(), flaws.end(), setting.name.substr(5)) == flaws.end())
+  const auto add_flaws = [&](const world::Kind& kind) {
+    for (const auto& setting : kind.settings)
+      if (setting.flaw && std::ranges::count(flaws, setting.name.substr(5)) == 0)
         flaws.push_back(setting.name.substr(5));
+  };
+  for (const char* name : kinds) {
+    const world::Kind& kind = *require_kind(name);
+    add_flaws(kind);
+    if (kind.library != nullptr) add_flaws(*kind.library);
+  }
   return flaws;
 }
 

@@ -33,8 +33,8 @@ core::Duration scale_duration(core::Duration unit, double factor);
 // Clients of a consensus-based store. Some seeds pause between operations; others run flat out.
 // `patient`: clients that retry before the servers can respond would bury them in retries, and
 // starve even without a fault.
-world::Group kv_clients(const char* name, core::Duration timeout, double think, const char* reads,
-                        const char* keys, bool patient, core::Rng& rng);
+world::Group store_users(const char* name, core::Duration timeout, double think, const char* reads,
+                         const char* keys, bool patient, core::Rng& rng);
 
 // Makes these clients mostly add to counters and insert into sets. Transactions have their own
 // tests: with many unknown outcomes, there are too many orders to search.

@@ -43,6 +43,12 @@ SettingValues parse_assignments(std::string_view text) {
   return values;
 }
 
+SettingValues defaults_of(const Kind& caller, const core::Connection& connection) {
+  const std::string_view own =
+      connection.libraries.empty() ? "" : caller.descriptor.library_defaults;
+  return parse_assignments(connection.offer.connection_defaults + " " + std::string(own));
+}
+
 bool declares_setting(const Kind* kind, std::string_view setting) {
   return kind != nullptr &&
          std::ranges::count(kind->settings, setting, &core::SettingInfo::name) > 0;
@@ -124,7 +130,7 @@ void ConnectedKind::add_connection_settings(std::size_t index) {
     if (connection.calls && !info.flaw && !(routes && library_kind != nullptr))
       infos.push_back(info);
   }
-  const SettingValues defaults = parse_assignments(connection.offer.connection_defaults);
+  const SettingValues defaults = defaults_of(*this, connection);
   for (core::SettingInfo& info : infos) {
     for (const auto& [setting, value] : defaults)
       if (setting == info.name) info.initial = value;
@@ -143,7 +149,7 @@ ConnectedKind::ConnectionValues ConnectedKind::values_of(std::size_t index,
                                                          const SettingValues& values) const {
   const core::Connection& connection = wiring_.connections[index];
   const std::string prefix = connection_prefix(connection.group);
-  SettingValues chosen = parse_assignments(connection.offer.connection_defaults);
+  SettingValues chosen = defaults_of(*this, connection);
   for (const auto& [setting, value] : values)
     if (setting.starts_with(prefix)) chosen.emplace_back(setting.substr(prefix.size()), value);
   ConnectionValues split;

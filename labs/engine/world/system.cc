@@ -137,6 +137,10 @@ std::string connection_error(const Group& from, const Group& to,
     return describe_group(to) + " cannot subscribe to " + describe_group(from) +
            "; only a service or a stream job can. To publish, draw the line the other way";
   }
+  if (from.kind->descriptor.provides.contains(core::Interface::topic) &&
+      to.kind->descriptor.provides.contains(core::Interface::topic))
+    return describe_group(from) + " does not pass messages on to " + describe_group(to) +
+           "; a service between them can. Messages that keep failing need no second queue";
   const Requests& requests = from.kind->requests;
   if (requests.empty())
     return describe_group(from) + " sends no requests: it cannot be connected to another group";

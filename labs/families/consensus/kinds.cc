@@ -2,12 +2,10 @@
 #include "mechanisms/consensus/broadcast/descriptors.h"
 #include "mechanisms/consensus/broadcast/process.h"
 #include "mechanisms/consensus/paxos/invariants.h"
-#include "mechanisms/consensus/pbft/client.h"
 #include "mechanisms/consensus/pbft/descriptors.h"
 #include "mechanisms/consensus/pbft/invariants.h"
 #include "mechanisms/consensus/pbft/library.h"
 #include "mechanisms/consensus/raft/invariants.h"
-#include "mechanisms/consensus/store/client.h"
 #include "mechanisms/consensus/store/descriptors.h"
 #include "mechanisms/consensus/store/invariants.h"
 #include "mechanisms/consensus/store/library.h"
@@ -18,9 +16,7 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<consensus::StoreServer<raft::Server>, consensus::Library>(kinds, descriptors::kRaft);
   catalog::add<consensus::StoreServer<paxos::Server>, consensus::Library>(kinds,
                                                                           descriptors::kPaxos);
-  catalog::add<consensus::Client>(kinds, descriptors::kKvClient);
   catalog::add<pbft::Replica, pbft::Library>(kinds, descriptors::kPbft);
-  catalog::add<pbft::Client>(kinds, descriptors::kPbftClient);
   catalog::add<synod::Proposer>(kinds, descriptors::kProposer);
   catalog::add<synod::Acceptor>(kinds, descriptors::kAcceptor);
   catalog::add<synod::Learner>(kinds, descriptors::kLearner);

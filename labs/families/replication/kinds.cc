@@ -2,11 +2,9 @@
 #include "mechanisms/consensus/paxos/invariants.h"
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
-#include "mechanisms/replication/leaderless/client.h"
 #include "mechanisms/replication/leaderless/descriptors.h"
 #include "mechanisms/replication/leaderless/invariants.h"
 #include "mechanisms/replication/leaderless/library.h"
-#include "mechanisms/replication/single_leader/client.h"
 #include "mechanisms/replication/single_leader/descriptors.h"
 #include "mechanisms/replication/single_leader/invariants.h"
 #include "mechanisms/replication/single_leader/library.h"
@@ -14,8 +12,6 @@
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<single_leader::Replica, single_leader::Library>(kinds, descriptors::kReplica);
-  catalog::add<single_leader::Client>(kinds, descriptors::kReplicaClient);
   catalog::add<single_leader::Monitor>(kinds, descriptors::kMonitor);
   catalog::add<leaderless::Replica, leaderless::Library>(kinds, descriptors::kDynamo);
-  catalog::add<leaderless::Client>(kinds, descriptors::kDynamoClient);
 }

@@ -10,7 +10,9 @@ TimeRange close_up_range(const timeline::Timeline& line, core::Time around, std:
                     first = now - std::min(now, std::max<std::size_t>(events / 4, 1));
   const core::Duration since =
       first < line.rows() ? around - line.recording().at(first).event.at : kMin;
-  const core::Duration before = std::clamp(since, kMin, kMax);
+  core::Duration before = std::clamp(since, kMin, kMax);
+  if (const std::size_t last = now + 4 * events; last < line.rows())
+    before = std::clamp((line.recording().at(last).event.at - around) / 3, kMin, before);
   const core::Time from = std::max(core::kStart, around - before);
   return {from, from + before * 4};
 }

@@ -48,19 +48,27 @@ DashPattern dash_of_glyph(Glyph glyph, bool answer) {
 
 using StyleIndexMap = std::map<std::string, std::size_t, std::less<>>;
 
+// Its own, and the replies that it sends to its client library.
+std::vector<std::string_view> messages_around(const world::Kind& kind) {
+  std::vector<std::string_view> messages(kind.messages.begin(), kind.messages.end());
+  if (kind.library != nullptr)
+    messages.insert(messages.begin(), kind.library->replies.begin(), kind.library->replies.end());
+  return messages;
+}
+
 // A mechanism's servers and clients handle different messages, some shared with other mechanisms.
 // Messages that can appear in the same picture must differ, so each gets the first slot that is
 // free in all mechanisms that use it.
 StyleIndexMap assign_style_indexes() {
   std::map<std::string_view, std::set<std::string_view>> mechanisms_of, messages_of;
   for (const auto* kind : catalog::kinds())
-    for (const auto& message : kind->messages) {
+    for (const std::string_view message : messages_around(*kind)) {
       mechanisms_of[message].insert(kind->mechanism);
       messages_of[kind->mechanism].insert(message);
     }
   StyleIndexMap places;
   for (const auto* kind : catalog::kinds())
-    for (const auto& message : kind->messages) {
+    for (const std::string_view message : messages_around(*kind)) {
       if (places.contains(message)) continue;
       std::set<std::size_t> taken;
       for (const auto mechanism : mechanisms_of[message])
@@ -79,7 +87,9 @@ bool is_declared_reply(std::string_view name) {
   thread_local std::size_t kinds = 0;  // Families are loaded while the window is open.
   if (const auto& all = catalog::kinds(); kinds != all.size()) {
     kinds = all.size();
-    for (const auto* kind : all) replies.insert(kind->replies.begin(), kind->replies.end());
+    for (const auto* kind : all)
+      for (const world::Kind* const part : {kind, kind->library})
+        if (part != nullptr) replies.insert(part->replies.begin(), part->replies.end());
   }
   if (const auto part = name.rfind(core::kInside); part != name.npos)
     name.remove_prefix(part + core::kInside.size());

@@ -94,19 +94,29 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
     return metrics.emplace_back(MetricInfo{std::string(name), MetricKind::gauge, {}, {}, {}});
   };
   const record::Recording& run = line.recording();
-  for (const auto& node : run.header().nodes) {
-    const world::Kind* const kind = catalog::find_kind(node.kind);
-    if (kind == nullptr) continue;
-    for (const core::Metric* metric : kind->metrics) {
+  const auto declare = [&](const world::Kind& kind, core::NodeId node) {
+    for (const core::Metric* metric : kind.metrics) {
       MetricInfo& info = entry(metric->name);
       info.kind = metric->kind;
       info.unit = metric->unit;
       info.help = metric->help;
       if (info.nodes.empty() && !metric->states.empty())
         info.states = strings::split<std::string>(metric->states, '|');
-      info.nodes.push_back(node.id);
+      if (std::ranges::count(info.nodes, node) == 0) info.nodes.push_back(node);
     }
+  };
+  std::vector<core::NodeId> callers;
+  std::vector<const world::Kind*> libraries;  // They run inside the callers.
+  for (const auto& node : run.header().nodes) {
+    const world::Kind* const kind = catalog::find_kind(node.kind);
+    if (kind == nullptr) continue;
+    declare(*kind, node.id);
+    if (kind->calls_interfaces()) callers.push_back(node.id);
+    if (kind->library != nullptr && std::ranges::count(libraries, kind->library) == 0)
+      libraries.push_back(kind->library);
   }
+  for (const world::Kind* const library : libraries)
+    for (const core::NodeId caller : callers) declare(*library, caller);
   // A metric that no kind declares is shown as a gauge.
   for (const auto& series : line.series()) {
     const std::string name = run.name(series->name);

@@ -2,8 +2,8 @@
 // save a lab's plots:
 //
 //   metric consensus_term nodes=max            one line for the maximum over all nodes
-//   metric client_latency_ms node=C1 samples log tall=2
-//   metric client_operations_total total
+//   metric user_latency_ms node=C1 samples log tall=2
+//   metric user_answers_total total
 //   roles servers                              role history: one row per node of that group
 #pragma once
 #include <optional>

@@ -23,14 +23,6 @@ std::string worst_state_text(const core::Metric& metric) {
                                 std::count(metric.states.begin(), metric.states.end(), '|')));
 }
 
-const core::Metric* find_declared_metric(const record::NodeInfo& node, const std::string& name) {
-  const world::Kind* const kind = catalog::find_kind(node.kind);
-  if (kind == nullptr) return nullptr;
-  const auto found = std::find_if(kind->metrics.begin(), kind->metrics.end(),
-                                  [&](const core::Metric* metric) { return metric->name == name; });
-  return found == kind->metrics.end() ? nullptr : *found;
-}
-
 // If such a node leads without an epoch of its own, it leads only some of its parts, and other
 // nodes lead the rest.
 bool has_parts(const record::NodeInfo& node) {
@@ -128,7 +120,7 @@ void TurningPoints::find_alert_rules(const timeline::Timeline& line) {
     const timeline::Series& series = *all_series[series_];
     const auto* const node = line.recording().node(series.node);
     const core::Metric* const metric =
-        node == nullptr ? nullptr : find_declared_metric(*node, line.recording().name(series.name));
+        node == nullptr ? nullptr : catalog::find_metric(line.recording().name(series.name));
     if (metric == nullptr) continue;
     if (!metric->states.empty()) {
       const auto worst = std::count(metric->states.begin(), metric->states.end(), '|');

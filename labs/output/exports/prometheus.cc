@@ -24,14 +24,6 @@ struct MetricSeries {
   std::map<core::NodeId, std::vector<MetricSample>> series;
 };
 
-const core::Metric* find_declared_metric(const record::Recording& run, const std::string& name) {
-  for (const auto& node : run.header().nodes)
-    if (const auto* kind = catalog::find_kind(node.kind))
-      for (const auto* metric : kind->metrics)
-        if (metric->name == name) return metric;
-  return nullptr;
-}
-
 bool is_timing(const MetricSeries& of) { return of.family.kind == core::Metric::Kind::timing; }
 
 // Sorted by name. Only the last sample in each millisecond is kept, except for timings.
@@ -41,8 +33,8 @@ std::map<std::string, MetricSeries> collect_series(ExportContext& e) {
     if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
     const auto [it, fresh] = by_id.try_emplace(event.type);
     if (fresh)
-      it->second.family = metric_family(e.run.name(event.type),
-                                        find_declared_metric(e.run, e.run.name(event.type)));
+      it->second.family =
+          metric_family(e.run.name(event.type), catalog::find_metric(e.run.name(event.type)));
     auto& series = it->second.series[event.node];
     const std::int64_t ms = event.at.time_since_epoch().count() / 1'000'000;
     if (!is_timing(it->second) && !series.empty() && series.back().ms == ms)

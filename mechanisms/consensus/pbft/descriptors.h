@@ -21,13 +21,4 @@ inline constexpr core::Descriptor kPbft{
                    core::Property::available},
 };
 
-inline constexpr core::Descriptor kPbftClient{
-    .name = "pbft-client",
-    .title = "PBFT clients",
-    .summary = "Clients of a key-value store on PBFT.",
-    .purpose = core::NodeCategory::traffic,
-    .nodes = 2,
-    .load = {.active = "active", .rate = "rate"},
-};
-
 }  // namespace descriptors

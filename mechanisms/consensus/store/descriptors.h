@@ -38,12 +38,4 @@ inline constexpr core::Descriptor kPaxos{
                    core::Property::available},
 };
 
-inline constexpr core::Descriptor kKvClient{
-    .name = "kv-client",
-    .title = "Key-value clients",
-    .summary = "Clients of a key-value store on Raft or Paxos.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
-};
-
 }  // namespace descriptors

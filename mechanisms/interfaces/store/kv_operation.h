@@ -13,9 +13,7 @@ namespace clients {
 struct KvOperation {
   core::Function function{};  // One for which core::is_store_function() holds.
   std::string key, value;
-  std::string expected;  // For a cas.
-  // Additional puts applied atomically with this one.
-  std::vector<std::pair<std::string, std::string>> also{};
+  std::string expected;    // For a cas.
   std::string endpoint{};  // For Function::call, which is not a store's; or the topic of a `send`.
   friend bool operator==(const KvOperation&, const KvOperation&) = default;
 };

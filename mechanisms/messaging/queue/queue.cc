@@ -156,7 +156,7 @@ void Queue::on_message(Step& step, core::NodeId, const FinishJob& m) {
 
 void Queue::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (hidden_.erase(timer.key) == 0) return;
-  holders_.erase(timer.key);
+  if (holders_.erase(timer.key) > 0) step.count(kTimedOut);
   enqueue(durable_.jobs.at(timer.key));
   dispatch_jobs(step);
 }

@@ -66,9 +66,13 @@ inline constexpr core::Metric kWaiting{"queue_waiting", core::Metric::Kind::gaug
                                        "Jobs waiting for a worker.", core::BetterDirection::lower};
 inline constexpr core::Metric kOut{"queue_at_workers", core::Metric::Kind::gauge, "jobs",
                                    "Jobs held by workers."};
-inline constexpr core::Metric kDead{"queue_dead_letters", core::Metric::Kind::gauge, "jobs",
+inline constexpr core::Metric kDead{"queue_dead_letters",
+                                    core::Metric::Kind::gauge,
+                                    "jobs",
                                     "Jobs that used up their attempts.",
-                                    core::BetterDirection::lower};
+                                    core::BetterDirection::lower,
+                                    {},
+                                    "dead letters: %"};
 inline constexpr core::Metric kFinished{"queue_done_total", core::Metric::Kind::counter, "jobs",
                                         "Jobs that are done.", core::BetterDirection::higher};
 inline constexpr core::Metric kAgain{"queue_redelivered_total",
@@ -78,6 +82,14 @@ inline constexpr core::Metric kAgain{"queue_redelivered_total",
                                      core::BetterDirection::lower,
                                      {},
                                      "%/s redelivered"};
+inline constexpr core::Metric kTimedOut{
+    "queue_timeouts_total",
+    core::Metric::Kind::counter,
+    "jobs",
+    "Jobs that a worker did not finish within the visibility timeout.",
+    core::BetterDirection::lower,
+    {},
+    "%/s exceed the visibility timeout"};
 inline constexpr core::Metric kFull{"queue_refused_total", core::Metric::Kind::counter, "batches",
                                     "Batches that were refused because the queue was full.",
                                     core::BetterDirection::lower};
@@ -152,7 +164,8 @@ class Queue {
   using Step = core::Step;
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"revive", "Try the dead letters again."}};
-  static constexpr std::array kMetrics{&kWaiting, &kOut, &kDead, &kFinished, &kAgain, &kFull};
+  static constexpr std::array kMetrics{&kWaiting,  &kOut,   &kDead, &kFinished,
+                                       &kTimedOut, &kAgain, &kFull};
 
   Queue(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);

@@ -19,12 +19,4 @@ inline constexpr core::Descriptor kDynamo{
     .properties = {core::Property::durable, core::Property::available},
 };
 
-inline constexpr core::Descriptor kDynamoClient{
-    .name = "dynamo-client",
-    .title = "Dynamo clients",
-    .summary = "Clients of a leaderless cluster.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
-};
-
 }  // namespace descriptors

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "mechanisms/interfaces/store/key_facts.h"
+#include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
 namespace single_leader {
@@ -15,8 +16,8 @@ template <class Visit>
 void for_each_key(const Entry& entry, const Visit& visit) {
   const auto* command = std::get_if<Command>(&entry.payload);
   if (command == nullptr) return;
-  visit(command->key);
-  for (const auto& [key, value] : command->also) visit(key);
+  if (command->function != Function::txn) return visit(command->key);
+  for (const clients::Access& access : clients::parse_accesses(command->value)) visit(access.key);
 }
 
 }  // namespace
@@ -79,11 +80,8 @@ void Replica::apply_one(Step& step, Index index) {
   CachedReply answer;
   const bool skips = settings_.flaws.skip_entry && !is_primary() && index % 7 == 3;
   if (!skips) answer = store_.apply(index, entry);
-  if (const auto* command = std::get_if<Command>(&entry.payload)) {
+  if (const auto* command = std::get_if<Command>(&entry.payload))
     clients::report_applied(step, *command, store_.data());
-    for (const auto& [key, value] : command->also)
-      step.report_stored(key, clients::value_of(store_.data(), key));
-  }
   applied_ = index;
   if (const auto* sums = std::get_if<ChecksumEntry>(&entry.payload)) verify_checksums(step, *sums);
   auto* leading = std::get_if<PrimaryState>(&role_);

@@ -20,14 +20,6 @@ inline constexpr core::Descriptor kReplica{
     .companion = {.kind = "monitor", .optional = true},
 };
 
-inline constexpr core::Descriptor kReplicaClient{
-    .name = "replica-client",
-    .title = "Replica clients",
-    .summary = "Clients of a primary and its replicas.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
-};
-
 inline constexpr core::Descriptor kMonitor{
     .name = "monitor",
     .title = "Failover monitor",

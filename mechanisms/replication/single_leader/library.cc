@@ -1,45 +1,109 @@
 #include "mechanisms/replication/single_leader/library.h"
 
 #include <algorithm>
+#include <bit>
 
 namespace single_leader {
 
-void LibraryProtocol::configure(const Options& options) {
-  settings.read_from = options.read_from;
-  settings.session = options.session;
-  settings.pin = options.pin;
+void LibraryProtocol::begin(core::Step& step, Session& session) {
+  if (session.process == 0)
+    session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
+  ClientSession& state = session.own;
+  ++state.serial;
+  if (session.wants.function != Function::get) ++state.writes;
+  session.operation = clients::make_operation_id(session.process, state.serial);
+  UserState& user = users_[session.call.user];
+  const bool sticky = settings_.session == SessionMode::sticky;
+  const bool pinned = sticky && user.written.index > 0 && step.now - user.wrote_at < settings_.pin;
+  state.anywhere = session.wants.function == Function::get &&
+                   settings_.read_from != ReadPreference::primary && !pinned;
+  if (state.anywhere && sticky && user.home == core::kNobody) user.home = random_replica(step);
+  state.user = user;
 }
 
-LibraryProtocol::User& LibraryProtocol::find_or_add_user(std::uint64_t id) {
-  if (const auto it = recent_users_.find(id); it != recent_users_.end()) return it->second;
-  const auto earlier = earlier_users_.extract(id);
-  if (recent_users_.size() >= kRecentUsers) earlier_users_ = std::exchange(recent_users_, {});
-  return recent_users_[id] = earlier ? earlier.mapped() : User{};
+core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) const {
+  if (session.target != core::kNobody)
+    return clients::next_server(nodes_, session.target, *step.rng);
+  if (!session.own.anywhere)
+    return primary_ != core::kNobody ? primary_ : nodes_[step.rng->below(nodes_.size())];
+  return settings_.session == SessionMode::sticky ? session.own.user.home : random_replica(step);
 }
 
-void LibraryProtocol::start_call(Base::Session& session) {
-  Base::start_call(session);
-  const User& user = find_or_add_user(session.call.user);
-  session.own.home = user.home;
-  session.own.wrote_at = user.wrote_at;
-  session.own.written = user.written;
-  session.own.read = user.read;
+core::NodeId LibraryProtocol::random_replica(core::Step& step) const {
+  std::vector<core::NodeId> some = nodes_;
+  if (settings_.read_from == ReadPreference::replicas && some.size() > 1)
+    std::erase(some, primary_);
+  return some[step.rng->below(some.size())];
 }
 
-interfaces::CallResult LibraryProtocol::end_operation(core::Step& step, Base::Session& session,
+Request LibraryProtocol::request(const Session& session) const {
+  const auto& o = session.wants;
+  const ClientSession& state = session.own;
+  const bool reads = o.function == Function::get;
+  const Position token = settings_.session == SessionMode::token && reads
+                             ? std::max(state.user.written, state.user.read)
+                             : Position{};
+  return {{session.process, state.serial, reads ? 0 : state.writes, o.function, o.key, o.value,
+           o.expected},
+          token,
+          state.anywhere,
+          0};
+}
+
+bool LibraryProtocol::can_retry(Session& session) {
+  if (session.target == primary_) primary_ = core::kNobody;
+  users_[session.call.user].home = core::kNobody;
+  return true;
+}
+
+clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
+                                                 Session&) {
+  switch (m.result.status) {
+    case Status::ok:
+    case Status::mismatch:
+    case Status::absent:
+      if (std::ranges::count(nodes_, m.primary) > 0) primary_ = m.primary;
+      return clients::ReplyAction::end(core::Outcome::ok);
+    case Status::expired:
+      return clients::ReplyAction::end(core::Outcome::unknown);
+    case Status::not_primary:
+    case Status::no_lease:
+    case Status::behind:
+      break;
+  }
+  if (primary_ == from && m.result.status != Status::behind) primary_ = core::kNobody;
+  return {clients::ReplyAction::Next::elsewhere, m.primary, {}};
+}
+
+interfaces::CallResult LibraryProtocol::end_operation(core::Step& step, Session& session,
                                                       const Reply& m, const core::Completion&) {
   interfaces::CallResult result = clients::to_call_result(session.call.function, m.result);
   if (result.status == interfaces::CallStatus::unknown) return result;
-  on_answered(step, session);
-  // The user's other calls may have ended in the meantime.
-  User& user = find_or_add_user(session.call.user);
-  user = {.home = session.own.home,
-          .wrote_at = std::max(user.wrote_at, session.own.wrote_at),
-          .written = std::max(user.written, session.own.written),
-          .read = std::max(user.read, session.own.read)};
+  UserState& user = users_[session.call.user];
+  if (session.call.function == Function::get) {
+    check_read(step, session.own.user, m.at);
+    user.read = std::max(user.read, m.at);
+  } else {
+    step.timing(kWriteLatency, core::to_ms(step.now - session.began));
+    user.written = std::max(user.written, m.at);
+    user.wrote_at = step.now;
+  }
   constexpr int kIndexBits = 40;
   result.version = m.at.epoch << kIndexBits | m.at.index;
+  result.position = format_position(m.at);
   return result;
+}
+
+// Counts violations of the session guarantees: missing its own last write, or reading older data
+// than before.
+void LibraryProtocol::check_read(core::Step& step, const UserState& before, Position at) {
+  const bool missed = at < before.written, back = at < before.read;
+  if (missed) step.count(kOldReads);
+  if (back) step.count(kBackwards);
+  missed_ = missed_ << 1 | (missed ? 1 : 0);
+  went_back_ = went_back_ << 1 | (back ? 1 : 0);
+  step.gauge(kOldShare, std::popcount(missed_) * 100.0 / 64);
+  step.gauge(kBackwardsShare, std::popcount(went_back_) * 100.0 / 64);
 }
 
 }  // namespace single_leader

@@ -18,7 +18,6 @@ std::uint64_t size_of(const Entry& entry) {
   std::uint64_t bytes = 16;
   if (const auto* command = std::get_if<Command>(&entry.payload)) {
     bytes += command->key.size() + command->value.size() + command->expected.size();
-    for (const auto& [key, value] : command->also) bytes += key.size() + value.size();
   } else if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) {
     for (const auto& [key, value] : repair->data) bytes += key.size() + value.size();
   }
@@ -26,7 +25,10 @@ std::uint64_t size_of(const Entry& entry) {
 }
 
 std::uint64_t changed_key_count(const Entry& entry) {
-  if (const auto* command = std::get_if<Command>(&entry.payload)) return 1 + command->also.size();
+  if (const auto* command = std::get_if<Command>(&entry.payload))
+    return command->function == Function::txn
+               ? clients::keys_of(clients::parse_accesses(command->value), true).size()
+               : 1;
   if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) return repair->data.size();
   return 0;
 }
@@ -68,9 +70,7 @@ Result Store::execute(const Command& command) {
     void put(const std::string& key, const std::string& value) { store.put(key, value); }
     void erase(const std::string& key) { store.erase(key); }
   } data{*this};
-  const Result result = clients::perform<Result>(data, command);
-  for (const auto& [key, value] : command.also) put(key, value);
-  return result;
+  return clients::perform<Result>(data, command);
 }
 
 Result Store::read(const std::string& key) const {

@@ -56,9 +56,8 @@ struct Command {
   Function function{};
   std::string key;
   std::string value;
-  std::string expected;                                   // For a cas.
-  std::vector<std::pair<std::string, std::string>> also;  // Further puts of the same transaction.
-  FIELDS(Command, session, serial, write, function, key, value, expected, also)
+  std::string expected;  // For a cas.
+  FIELDS(Command, session, serial, write, function, key, value, expected)
 };
 
 // The first entry of every epoch.

@@ -97,6 +97,8 @@ void Scaler::scale(core::Step& step) {
       if (node != self_ && peer.report.in_service == in_service && wanted.nodes.size() < count)
         wanted.nodes.push_back(node);
   step.gauge(kWantedNodes, static_cast<double>(wanted.nodes.size()));
+  const std::size_t needed_now = needed_.back().second;
+  step.gauge(kMissingNodes, static_cast<double>(needed_now - std::min(needed_now, peers_.size())));
   for (auto& [node, peer] : peers_) {
     ++peer.missed;
     if (node != self_) step.send(node, wanted);

@@ -25,7 +25,8 @@ struct AutoscaleSettings {
   FIELDS(AutoscaleSettings, on, target, every, cooldown)
   static constexpr std::array kDeclared{
       core::Setting{"on", "", "", "",
-                    "Put as many nodes in service as the load needs, and at least `running`."},
+                    "Put as many of the group's nodes in service as the load needs, and at least "
+                    "`running`. The size of the group is the maximum."},
       core::Setting{"target", "1", "100", "percent", "The worker utilization to aim for."},
       core::Setting{"every", "10ms", "1h", "", "How often the load is measured."},
       core::Setting{"cooldown", "0", "24h", "",
@@ -68,6 +69,15 @@ constexpr auto names(ScalerTimer) {
 
 inline constexpr core::Metric kWantedNodes{"autoscaler_nodes", core::Metric::Kind::gauge, "nodes",
                                            "How many nodes the autoscaler wants in service."};
+
+inline constexpr core::Metric kMissingNodes{
+    "autoscaler_missing_nodes",
+    core::Metric::Kind::gauge,
+    "nodes",
+    "How many more nodes the autoscaler would put in service if the group had them.",
+    core::BetterDirection::lower,
+    {},
+    "all nodes in use; needs % more"};
 
 class Scaler {
  public:

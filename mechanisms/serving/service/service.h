@@ -95,7 +95,7 @@ class Service {
   static constexpr auto kMetrics = core::concat_metrics(
       kQueueMetrics,
       std::array{&kCacheHits, &kCacheMisses, &kInvalidationsLost, &kMessagesProcessed, &kTimerRuns,
-                 &kFallbacks, &kCompensations, &kOutboxLength, &kWantedNodes,
+                 &kFallbacks, &kCompensations, &kOutboxLength, &kWantedNodes, &kMissingNodes,
                  &resilience::kIdempotentReplays, &resilience::kIdempotencyConflicts},
       kAnnouncingMetrics, metrics_of(kUpstream), metrics_of(kCacheUpstream), kScatterMetrics);
 

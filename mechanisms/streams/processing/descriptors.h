@@ -25,7 +25,8 @@ inline constexpr core::Descriptor kStreamJob{
     .name = "stream-job",
     .title = "Stream job",
     .summary =
-        "Counts and sums a topic's messages by key and window, and writes the results to a store "
+        "Counts and sums a topic's messages by key and time of arrival, and writes the results to "
+        "a store "
         "or topic.",
     .products = "Flink",
     .purpose = core::NodeCategory::streams,

@@ -1,4 +1,4 @@
-// The one client of all key-value stores. It runs sessions with at most one outstanding operation
+// What load generators have in common. It runs sessions with at most one outstanding operation
 // each, retries after timeouts, and records invocations and completions for the history checkers.
 //
 // The store-specific parts are in protocol.h.

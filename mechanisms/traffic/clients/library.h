@@ -115,6 +115,11 @@ class Library {
   }
   std::size_t open_calls() const { return slots_.size() - idle_.size(); }
 
+  core::NodeId pinned_server(const Session& session) const {
+    const core::NodeId pinned = protocol_.pinned_server(session, settings_.only_server);
+    return std::ranges::count(servers_, pinned) > 0 ? pinned : core::kNobody;
+  }
+
   void start_waiting_calls(Step& step) {
     while (!waiting_.empty() && open_calls() < settings_.max_sessions) {
       if (idle_.empty()) {
@@ -148,8 +153,8 @@ class Library {
     if constexpr (kSendsItself) {
       protocol_.send(step, session);
     } else {
-      const core::NodeId target =
-          suggested != core::kNobody ? suggested : protocol_.target(step, session);
+      core::NodeId target = suggested != core::kNobody ? suggested : pinned_server(session);
+      if (target == core::kNobody) target = protocol_.target(step, session);
       std::vector<core::NodeId> targets = protocol_.extra_targets(session, target);
       targets.insert(targets.begin(), target);
       session.target = target;
@@ -163,6 +168,7 @@ class Library {
 
   // During an election the servers name each other. After one pass, wait for the attempt's timer.
   void follow_redirect(Step& step, Session& session, core::NodeId from, const ReplyAction& action) {
+    if (pinned_server(session) != core::kNobody) return;
     if (from != session.target || ++session.hops > servers_.size()) return;
     const bool named = action.ask != from && std::ranges::count(servers_, action.ask) > 0;
     send(step, session, core::TrafficClass::ordinary, named ? action.ask : core::kNobody);

@@ -12,6 +12,7 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <variant>
 
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/traffic/clients/protocol.h"
@@ -26,12 +27,16 @@ struct LibrarySettings {
   core::Duration attempt_timeout = std::chrono::milliseconds(200);
   // A store remembers kMaxSessions (session_table.h), for all of its callers together.
   std::uint32_t max_sessions = 256;
-  FIELDS(LibrarySettings, attempt_timeout, max_sessions)
+  std::uint32_t only_server = 0;
+  FIELDS(LibrarySettings, attempt_timeout, max_sessions, only_server)
   static constexpr std::array kDeclared{
       core::Setting{"attempt_timeout", "1ms", "1h", "",
                     "How long the client library waits for a server before it tries another."},
       core::Setting{"max_sessions", "1", "10000", "sessions",
-                    "How many calls the client library has in flight. Further calls wait."}};
+                    "How many calls the client library has in flight. Further calls wait."},
+      core::Setting{
+          "only_server", "0", "65535", "",
+          "Ask only the node with this number, even if it cannot serve; 0: find the right one."}};
 };
 
 // For a library with no settings of its own.
@@ -71,6 +76,10 @@ class LibraryProtocol : public Protocol {
   static void configure(const Options&) {}
   // Why the store can never serve this call, as in CallResult::reason; empty if it can.
   static std::string refusal(const interfaces::Call&) { return ""; }
+  // The server that must be asked, if any.
+  static core::NodeId pinned_server(const Session&, core::NodeId only_server) {
+    return only_server;
+  }
   // Puts the call's first operation into `session.wants`.
   static void start_call(Session& session) {
     const interfaces::Call& call = session.call;
@@ -84,5 +93,14 @@ class LibraryProtocol : public Protocol {
     return session.wants.function != core::Function::get;
   }
 };
+
+template <class State>
+struct ProtocolWithState : ProtocolBase {
+  using SessionState = State;
+  ProtocolWithState(const core::Roster&, std::monostate) {}
+};
+// For a store whose protocol is written for its library alone.
+template <class SessionState>
+using LibraryProtocolBase = LibraryProtocol<ProtocolWithState<SessionState>>;
 
 }  // namespace clients

@@ -24,6 +24,9 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientProtocol> {
   using Base::Base;
   static constexpr core::Operations kOperations = descriptors::kDatabase.operations;
 
+  void configure(const Options& options) {
+    settings.load.only_server = options.library.only_server;
+  }
   static std::string refusal(const interfaces::Call& call);
   static void start_call(Session& session);
   static bool may_write(const Session& session);

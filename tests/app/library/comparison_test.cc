@@ -76,7 +76,7 @@ TEST(Comparison, BetterOrWorseDependsOnWhatAFigureMeasures) {
   ASSERT_NE(crashes, nullptr);
   EXPECT_EQ(crashes->cells[2].delta, "+1");
   ASSERT_NE(find_row(rows, "consensus_leader_elections_total"), nullptr);
-  ASSERT_NE(find_row(rows, "client_latency_ms p99"), nullptr);
+  ASSERT_NE(find_row(rows, "user_latency_ms p99"), nullptr);
   // With the other run as the baseline, better becomes worse.
   EXPECT_EQ(find_row(compare::figure_rows(*known, 1), "messages dropped")->cells[0].sense, 1);
 }

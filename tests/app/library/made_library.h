@@ -35,7 +35,7 @@ inline void write_run(const std::string& path, core::Duration length, int comman
          kind == record::EventKind::command ? core::kNobody : core::NodeId{1}, 0, type, 0, value},
         core::BytesView(reinterpret_cast<const std::uint8_t*>(body.data()), body.size()));
   };
-  recording.on_name(1, "client_latency_ms");
+  recording.on_name(1, "user_latency_ms");
   tell({}, record::EventKind::restart, 0, 0, "");
   for (int i = 0; i < commands; ++i)
     tell(length * (i + 1) / (commands + 1), record::EventKind::command, 0, 0,

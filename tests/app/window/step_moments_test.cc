@@ -136,6 +136,7 @@ TEST(StepMoments, TimeSlowsDownBeforeAPromiseBreaksAndThenPauses) {
   play.want(IssueCommand{"crash servers"});
   play.want(IssueCommand{"restart servers"});
   play.rest();
+  play.run_to(2020ms);  // The election then begins and ends within one frame.
   play.want(SetSlowMotion{true});
   bool early = false;
   const auto said = slowed_for(play, [&] {

@@ -90,11 +90,11 @@ TEST(ChanceDialog, MarksTheRunAmongTheOthers) {
   ASSERT_TRUE(whole.until([&] { return whole.all().find("marker:") != std::string::npos; }))
       << whole.all();
   EXPECT_FALSE(whole.sees("marker:length")) << "what is the same in all does not come first";
-  whole.click("standing:events");
-  EXPECT_TRUE(whole.sees("marker:events")) << whole.all();
+  whole.click("standing:user_latency_ms p99");
+  EXPECT_TRUE(whole.sees("marker:user_latency_ms p99")) << whole.all();
   save_picture(whole.window().stage(), "chance-among");
   whole.click("button:Close");
-  EXPECT_FALSE(whole.sees("marker:events"));
+  EXPECT_FALSE(whole.sees("marker:user_latency_ms p99"));
 }
 
 TEST(Shrinking, IsNotOfferedWhenNothingBreaks) {

@@ -169,12 +169,12 @@ TEST(Overload, SlowsANodeWithoutWorkers) {
   for (const auto& info : playing.view().run.header().nodes)
     if (playing.view().run.name(playing.view().moment.nodes[info.id - 1].spell.role) == "leader")
       leader = info.name;
-  const double before = answered(playing.view(), "client_operations_total", "C1");
+  const double before = answered(playing.view(), "user_answers_total", "C1");
   const auto command = overload_of(playing, leader);
   EXPECT_TRUE(command.give.starts_with("slow " + leader + " ")) << command.give;
   playing.want(IssueCommand{command.give});
   playing.run_to(3200ms);
-  EXPECT_LT(answered(playing.view(), "client_operations_total", "C1"), before * 0.6);
+  EXPECT_LT(answered(playing.view(), "user_answers_total", "C1"), before * 0.6);
   EXPECT_EQ(overload_of(playing, leader).relax, "slow " + leader + " off");
 }
 

@@ -6,15 +6,21 @@
 #include "labs/engine/world/kind_of.h"
 #include "labs/gateways/gateways.h"
 #include "mechanisms/consensus/raft/invariants.h"
-#include "mechanisms/consensus/store/client.h"
 #include "mechanisms/consensus/store/invariants.h"
+#include "mechanisms/consensus/store/library.h"
+#include "mechanisms/serving/descriptors.h"
+#include "mechanisms/serving/users.h"
 
 namespace catalog {
 
 const std::vector<const world::Kind*>& kinds() {
-  static const world::KindOf<consensus::StoreServer<raft::Server>> server({.name = "raft"});
-  static const world::KindOf<consensus::Client> client({.name = "kv-client"});
-  static const std::vector<const world::Kind*> both{&server, &client};
+  static world::KindOf<consensus::StoreServer<raft::Server>> server(descriptors::kRaft);
+  static const world::KindOf<consensus::Library> library({.name = "this connection"});
+  static const world::KindOf<serving::Users> users(descriptors::kUsers);
+  static const std::vector<const world::Kind*> both = [] {
+    server.library = &library;
+    return std::vector<const world::Kind*>{&server, &users};
+  }();
   return both;
 }
 
@@ -35,7 +41,7 @@ const core::Metric* find_metric(std::string_view name) {
 
 const std::vector<Library>& libraries() {
   static const std::vector<Library> all{
-      {.name = "consensus", .path = "", .kinds = {"raft", "kv-client"}}};
+      {.name = "consensus", .path = "", .kinds = {"raft", "users"}}};
   return all;
 }
 

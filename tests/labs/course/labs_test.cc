@@ -237,6 +237,8 @@ std::set<std::string> declared_by(const guide::Lab& lab) {
     for (const auto* metric : group.kind->metrics) all.emplace(metric->name);
     for (const auto& message : group.kind->messages) all.insert(message);
     for (const auto& setting : group.kind->settings) all.insert(setting.name);
+    if (const world::Kind* const library = group.kind->library)
+      for (const auto& setting : library->settings) all.insert(setting.name);
   }
   return all;
 }

@@ -38,9 +38,9 @@ Network three_sites(const std::string& reads_come_from) {
 double consistent(const Network& network, core::Duration before, int r, int w, double reads) {
   guide::Lab lab = catalog::load_lab("measured-staleness");
   // Links preserve order, so space the writes out to keep one from queueing behind another.
-  guide::apply_settings(
-      lab.system, {"dynamo.r=" + core::text(r), "dynamo.w=" + core::text(w),
-                   "dynamo-client.think=4s", "dynamo-client.probe_wait=" + core::text(before)});
+  guide::apply_settings(lab.system,
+                        {"dynamo.r=" + core::text(r), "dynamo.w=" + core::text(w), "users.think=4s",
+                         "users.read_back_after=" + core::text(before)});
   lab.system.judge = false;
   world::SimulatedWorld world(lab.system, 1);
   guide::RunStats facts(world.nodes());

@@ -60,9 +60,10 @@ class Restarts : public record::Listener {
  public:
   explicit Restarts(const world::System& system) {
     // A Dynamo client that has lost its contexts writes siblings, and those are data.
+    const auto is_dynamo = [](const world::Group& group) { return group.kind->name == "dynamo"; };
+    if (std::ranges::any_of(system.groups, is_dynamo)) return;
     for (const world::Group& group : system.groups)
-      if (group.kind->takes_operations && group.kind->name != "dynamo-client")
-        clients_ += " " + group.name;
+      if (group.kind->takes_operations) clients_ += " " + group.name;
   }
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView) override {

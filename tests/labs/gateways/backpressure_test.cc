@@ -64,10 +64,10 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   world::System system;
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
                    {"clients",
-                    catalog::find_kind("kv-client"),
+                    catalog::find_kind("users"),
                     1,
                     {"servers"},
-                    {{"active", "off"}, {"timeout", "1h"}}}};
+                    {{"active", "off"}, {"deadline", "5s"}, {"to.servers.attempt_timeout", "1h"}}}};
   system.disk.files = false;
   EventCount dropped(record::EventKind::drop, "link full");
   world::LoopbackWorld world(system, 1);
@@ -91,10 +91,10 @@ TEST(Backpressure, ASlowReceiverSlowsItsSenderAndLosesNothing) {
   world::System system;
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
                    {"clients",
-                    catalog::find_kind("kv-client"),
+                    catalog::find_kind("users"),
                     1,
                     {"servers"},
-                    {{"active", "off"}, {"timeout", "1h"}}}};
+                    {{"active", "off"}, {"deadline", "5s"}, {"to.servers.attempt_timeout", "1h"}}}};
   system.disk.files = false;
   EventCount dropped(record::EventKind::drop, "link full"),
       sent(record::EventKind::send, "ClientRequest");

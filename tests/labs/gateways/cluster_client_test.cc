@@ -90,8 +90,14 @@ TEST_F(ClusterClient, AnUnsupportedOperationIsExplained) {
   EXPECT_TRUE(asker.supports(Function::cas));
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("dynamo"), 3, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("dynamo-client"), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"active", "off"},
+                            {"deadline", "2s"},
+                            {"to.servers.attempt_timeout", "500ms"},
+                            {"to.servers.read_first", "false"}}});
   system.disk.files = false;
   world::LoopbackWorld other(system, 1);
   gateways::ClusterClient there(other, 4);

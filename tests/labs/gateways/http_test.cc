@@ -221,10 +221,13 @@ TEST(HttpGatewayOfDynamo, AStoreThatCannotAppendIs501AndSiblingsAre300) {
   world::System system;
   system.groups.push_back({"nodes", catalog::find_kind("dynamo"), 3, {}, {}});
   system.groups.push_back({"clients",
-                           catalog::find_kind("dynamo-client"),
+                           catalog::find_kind("users"),
                            2,
                            {"nodes"},
-                           {{"active", "false"}, {"give_up", "2s"}}});
+                           {{"active", "false"},
+                            {"deadline", "2s"},
+                            {"to.nodes.attempt_timeout", "500ms"},
+                            {"to.nodes.read_first", "false"}}});
   system.disk.files = false;
   Town town(system);
   const std::string first = town.world.nodes()[3].name, second = town.world.nodes()[4].name;

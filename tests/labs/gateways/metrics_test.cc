@@ -45,22 +45,20 @@ TEST_F(MetricsGateway, ReportsEveryNodesMetrics) {
   EXPECT_NE(page.find("\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8\r\n"), page.npos);
   EXPECT_GE(value_of(page, R"(consensus_term{node="S1",kind="raft",group="servers"})"), 1);
   const double done =
-      value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})");
+      value_of(page, R"(user_answers_total{node="C1",kind="users",group="clients"})");
   EXPECT_GT(done, 10) << page;
+  EXPECT_EQ(value_of(page, R"(user_latency_seconds_count{node="C1",kind="users",group="clients"})"),
+            done);
   EXPECT_EQ(
-      value_of(page, R"(client_latency_seconds_count{node="C1",kind="kv-client",group="clients"})"),
+      value_of(page,
+               R"(user_latency_seconds_bucket{node="C1",kind="users",group="clients",le="+Inf"})"),
       done);
-  EXPECT_EQ(
-      value_of(
-          page,
-          R"(client_latency_seconds_bucket{node="C1",kind="kv-client",group="clients",le="+Inf"})"),
-      done);
-  EXPECT_NE(page.find("\n# TYPE client_latency_seconds histogram\n"), page.npos);
-  EXPECT_NE(page.find("\n# HELP client_operations_total "), page.npos);
+  EXPECT_NE(page.find("\n# TYPE user_latency_seconds histogram\n"), page.npos);
+  EXPECT_NE(page.find("\n# HELP user_answers_total "), page.npos);
   EXPECT_EQ(page.find("# EOF"), page.npos);
   town->world.run_for(300ms);
   EXPECT_GT(value_of(scrape(*town, port),
-                     R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"),
+                     R"(user_answers_total{node="C1",kind="users",group="clients"})"),
             done);
 }
 
@@ -72,10 +70,9 @@ TEST_F(MetricsGateway, ServesOpenMetricsOnRequest) {
       page.find("\r\nContent-Type: application/openmetrics-text; version=1.0.0; charset=utf-8\r\n"),
       page.npos);
   EXPECT_TRUE(page.ends_with("\n# EOF\n"));
-  EXPECT_NE(page.find("\n# TYPE client_operations counter\n"), page.npos);
-  EXPECT_NE(page.find("\n# UNIT client_latency_seconds seconds\n"), page.npos);
-  EXPECT_GT(
-      value_of(page, R"(client_operations_total{node="C1",kind="kv-client",group="clients"})"), 10);
+  EXPECT_NE(page.find("\n# TYPE user_answers counter\n"), page.npos);
+  EXPECT_NE(page.find("\n# UNIT user_latency_seconds seconds\n"), page.npos);
+  EXPECT_GT(value_of(page, R"(user_answers_total{node="C1",kind="users",group="clients"})"), 10);
 }
 
 TEST_F(MetricsGateway, ACrashedNodesMetricsDisappear) {

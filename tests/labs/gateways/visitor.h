@@ -121,11 +121,8 @@ class Visitor {
 inline world::System raft_of_three() {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
-  system.groups.push_back({"clients",
-                           catalog::find_kind("kv-client"),
-                           1,
-                           {"servers"},
-                           {{"active", "false"}, {"give_up", "1s"}}});
+  system.groups.push_back(
+      {"clients", catalog::find_kind("users"), 1, {"servers"}, {{"active", "false"}}});
   system.disk.files = false;
   return system;
 }

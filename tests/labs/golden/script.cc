@@ -158,9 +158,11 @@ void Script::ask(const Words& words) {
   });
   ASSERT_NE(client, nodes.end()) << "there is no client";
   const std::string only = std::to_string(one(words.at(1)));
-  if (world_->kind(client->id).check_setting("only_server", "1").empty() &&
-      world_->setting(client->id, "only_server") != only)
-    give("set " + client->name + " only_server=" + only);
+  const std::string setting =
+      world::connection_prefix(nodes[one(words[1]) - 1].group) + "only_server";
+  if (world_->kind(client->id).check_setting(setting, "1").empty() &&
+      world_->setting(client->id, setting) != only)
+    give("set " + client->name + " " + setting + "=" + only);
   give("send " + client->name + " " + joined(words, named ? 4 : 2));
 }
 
@@ -216,13 +218,21 @@ void Script::disk(const Words& words) {
 
 void Script::on_name(record::NameId id, std::string_view name) { words_[id] = name; }
 
+// A store's reply goes to its own library, inside the receiver.
+std::string Script::message_text(const record::Event& e, const std::string& type,
+                                 core::BytesView body) const {
+  for (const world::Kind* const reader : {&world_->kind(e.peer), world_->kind(e.node).library})
+    if (auto text = reader != nullptr ? reader->message_text(type, body, names()) : std::nullopt)
+      return *text;
+  return type;
+}
+
 void Script::on_event(const record::Event& e, core::BytesView body) {
   const std::string text(body.begin(), body.end()), type = words_[e.type];
   const std::string who = e.node == core::kNobody ? "" : name(e.node);
   switch (e.kind) {
     case EventKind::send:
-      sent_[e.id] = who + " -> " + name(e.peer) + " " +
-                    in_short(world_->kind(e.peer).message_text(type, body, names()).value_or(type));
+      sent_[e.id] = who + " -> " + name(e.peer) + " " + in_short(message_text(e, type, body));
       break;
     case EventKind::deliver:
       if (by_hand_) print(sent_[e.ref]);

@@ -49,6 +49,8 @@ class Script final : record::Listener {
   void settle() { world().run_until(world().now()); }
   void deliver_all();
   void ask(const Words& words);
+  std::string message_text(const record::Event& e, const std::string& type,
+                           core::BytesView body) const;
   void show(const Words& words);
   void disk(const Words& words);
 

@@ -58,8 +58,9 @@ kind = "raft"
 count = 5
 settings = { election_timeout = "150ms..300ms", pre_vote = false, voters = 3, lease_drift_bound = 0.25, flaw.forget_vote = true }
 [[group]]
-kind = "kv-client"
+kind = "users"
 to = ["servers"]
+settings = { rate = 0, sessions = 1, keys.count = 10, mix.reads = 0.5, deadline = "5s" }
 )");
   EXPECT_FALSE(system.judge);
   EXPECT_EQ(system.link.delay, 4ms);
@@ -70,7 +71,7 @@ to = ["servers"]
   ASSERT_EQ(system.groups.size(), 2u);
   EXPECT_EQ(system.groups[0].count, 5u);
   EXPECT_EQ(system.groups[0].settings.size(), 5u);
-  EXPECT_EQ(system.groups[1].name, "kv-client") << "a group without a name has its kind's";
+  EXPECT_EQ(system.groups[1].name, "users") << "a group without a name has its kind's";
   EXPECT_EQ(system.groups[1].count, 1u);
   EXPECT_EQ(system.groups[1].to, std::vector<std::string>{"servers"});
   expect_equal(system, system_of(guide::format_system_toml(system)),
@@ -248,9 +249,9 @@ TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
       {"{kind = 'stream-source'}, {kind = 'stream-worker', to = ['stream-source']}",
        "kinds to it: stream-job"},
       {"{kind = 'learner'}, {kind = 'acceptor'}", "kinds to it: acceptor"},
-      {"{kind = 'raft'}, {kind = 'kv-client'}",
-       "`kv-client` is connected to nothing. Set its `to` to a group of one of these kinds: raft, "
-       "paxos"},
+      {"{kind = 'table'}, {kind = 'table-client'}",
+       "`table-client` is connected to nothing. Set its `to` to a group of one of these kinds: "
+       "table"},
       {"{kind = 'dynamo', count = 1}", "R = 2 and W = 2 need at least 2 nodes"},
       {"{kind = 'raft'}, {kind = 'lock-client', to = ['raft']}", "these do: coordination"},
       {"{kind = 'stream-job'}", "it has no input"},

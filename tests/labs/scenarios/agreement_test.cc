@@ -47,7 +47,8 @@ TEST(FlexiblePaxos, ALeaderNeedsOnlyItsAcceptQuorumAndANewOneAQuorumThatMeetsIt)
   for (int accept = 1; accept <= 5; ++accept) {
     SCOPED_TRACE(accept);
     Scenario cluster({"servers paxos 5 accept_quorum=" + std::to_string(accept),
-                      "clients kv-client 1 >servers think=20ms timeout=50ms"});
+                      "clients users 1 >servers rate=0 sessions=1 think=20ms keys.count=10 "
+                      "mix.reads=0.5 deadline=5s to.servers.attempt_timeout=50ms"});
     const auto first = [](int count) { return " S1..S" + std::to_string(count); };
     cluster.run("send S1 campaign; wait 500ms");
     for (int up = 5; up >= std::max(1, accept - 1); --up) {
@@ -160,8 +161,9 @@ TEST(Broadcasts, TotalForbidsDifferentOrders) {
 
 // Slots can be chosen before they are sent: with a quorum of one, or after a forged Accepted.
 TEST(PaxosLeader, SurvivesASnapshotOfSlotsThatItHasNotSentYet) {
-  Scenario system({"servers paxos 3 accept_quorum=1 snapshot_after=10 max_in_flight=1",
-                   "clients kv-client 1 >servers sessions=8 reads=0"});
+  Scenario system(
+      {"servers paxos 3 accept_quorum=1 snapshot_after=10 max_in_flight=1",
+       "clients users 1 >servers rate=0 sessions=8 mix.reads=0 keys.count=10 deadline=5s"});
   EXPECT_TRUE(
       system.run("delay servers <-> servers 20ms; wait 2s").shows("ops ok > 100; no violation"));
   EXPECT_EQ(system.facts.crashes, 0u);

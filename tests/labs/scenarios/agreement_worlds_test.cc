@@ -34,18 +34,21 @@ TEST(InBothWorlds, ASynodKeepsItsDecreeThroughARestartOfEveryNode) {
 
 TEST(InBothWorlds, MultiPaxosReplacesItsLeaderAndRecoversFromItsDisks) {
   expect_in_both_worlds(
-      {"servers paxos 3", "clients kv-client 1 >servers think=5ms timeout=100ms"},
+      {"servers paxos 3",
+       "clients users 1 >servers rate=0 sessions=1 think=5ms keys.count=10 mix.reads=0.5 "
+       "deadline=5s to.servers.attempt_timeout=100ms"},
       {{"", "ops ok > 10; count(leader) == 1"},
        {"crash leader", "gained(consensus_leader_elections_total) >= 1; ops ok > 20"},
        {"restart all; crash servers; restart servers", "ops ok > 20; linearizable"}});
 }
 
 TEST(InBothWorlds, PbftReplacesASilentPrimaryAndToleratesALiar) {
-  expect_in_both_worlds(
-      {"replicas pbft 4", "users pbft-client 1 >replicas think=5ms timeout=100ms"},
-      {{"", "ops ok > 10"},
-       {"lie R1 silent", "heard /wants view/; ops ok > 20"},
-       {"lie R1 forge", "ops ok > 20; linearizable"}});
+  expect_in_both_worlds({"replicas pbft 4",
+                         "users users 1 >replicas rate=0 sessions=1 think=5ms keys.count=10 "
+                         "mix.reads=0.5 deadline=5s to.replicas.attempt_timeout=100ms"},
+                        {{"", "ops ok > 10"},
+                         {"lie R1 silent", "heard /wants view/; ops ok > 20"},
+                         {"lie R1 forge", "ops ok > 20; linearizable"}});
 }
 
 TEST(InBothWorlds, TheBullyAndTheRingElectTheHighestLiveNode) {

@@ -14,14 +14,13 @@ struct InvokedKeys : record::Listener {
   }
 };
 
-const std::pair<std::string, std::string> kStoresAndClients[] = {
-    {"raft", "kv-client"}, {"dynamo", "dynamo-client"}, {"coordination", "coordination-client"}};
+const std::string kStores[] = {"raft", "dynamo", "coordination"};
 
 TEST(LoadShapes, BurstsAndRampsWorkForEveryStore) {
-  for (const auto& [store, client] : kStoresAndClients) {
-    SCOPED_TRACE(client);
-    Scenario system({"servers " + store + " 3",
-                     "clients " + client + " 1 >servers sessions=20 rate=20 arrive.process=even"});
+  for (const std::string& store : kStores) {
+    SCOPED_TRACE(store);
+    Scenario system(
+        {"servers " + store + " 3", "clients users 1 >servers rate=20 arrive.process=even"});
     system.run("wait 2s; set clients arrive.burst_for=1s; set clients arrive.burst_every=2s");
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 20, 2);
     EXPECT_NEAR(system.run("wait 1s").value("ops ok"), 100, 6);
@@ -34,16 +33,16 @@ TEST(LoadShapes, BurstsAndRampsWorkForEveryStore) {
 }
 
 TEST(LoadShapes, SkewAndHotKeysWorkForEveryStore) {
-  for (const auto& [store, client] : kStoresAndClients) {
-    SCOPED_TRACE(client);
-    Scenario system({"servers " + store + " 3",
-                     "clients " + client + " 1 >servers sessions=20 rate=200 keys=100 key_skew=2"});
+  for (const std::string& store : kStores) {
+    SCOPED_TRACE(store);
+    Scenario system(
+        {"servers " + store + " 3", "clients users 1 >servers rate=200 keys.count=10 keys.skew=2"});
     InvokedKeys invoked;
     system.run("wait 1s").world.add_listener(&invoked);
     system.run("wait 1s");
     EXPECT_GT(invoked.keys["k0"], 90);
     EXPECT_LT(invoked.keys["k7"], 10);
-    system.run("set clients hot_keys=k7; wait 1s");
+    system.run("set clients keys.hot=k7; wait 1s");
     EXPECT_GT(invoked.keys["k7"], 70);
   }
 }

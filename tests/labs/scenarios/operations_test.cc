@@ -16,12 +16,14 @@ const std::string kOneShard = "placement placement 1 >servers order=key active=o
 const std::set<std::string> kNeedsOneCopy{"append", "cas", "create", "add", "insert", "txn"};
 
 const DrivenStore kDrivenStores[] = {
-    {"raft", {"servers raft 3", "clients kv-client 1 >servers active=off"}},
-    {"paxos", {"servers paxos 3", "clients kv-client 1 >servers active=off"}},
-    {"pbft", {"servers pbft 4", "clients pbft-client 1 >servers active=off"}},
-    {"single leader", {"servers replica 3", "clients replica-client 1 >servers active=off"}},
+    {"raft", {"servers raft 3", "clients users 1 >servers active=off deadline=5s"}},
+    {"paxos", {"servers paxos 3", "clients users 1 >servers active=off deadline=5s"}},
+    {"pbft", {"servers pbft 4", "clients users 1 >servers active=off deadline=5s"}},
+    {"single leader", {"servers replica 3", "clients users 1 >servers active=off deadline=5s"}},
     {"leaderless",
-     {"servers dynamo 3", "clients dynamo-client 1 >servers active=off"},
+     {"servers dynamo 3",
+      "clients users 1 >servers active=off deadline=2s to.servers.attempt_timeout=500ms "
+      "to.servers.read_first=false"},
      kNeedsOneCopy},
     {"coordination",
      {"servers coordination 3", "clients coordination-client 1 >servers active=off"}},

@@ -3,7 +3,9 @@
 
 namespace {
 
-const std::string kPaxosUsers = "clients kv-client 1 >servers sessions=4 think=10ms timeout=50ms";
+const std::string kPaxosUsers =
+    "clients users 1 >servers rate=0 sessions=4 think=10ms keys.count=10 mix.reads=0.5 deadline=5s "
+    "to.servers.attempt_timeout=50ms";
 const std::string kStillServed = "ops ok > 50; linearizable; no violation";
 
 TEST(PaxosMembers, AnAddedServerCountsInTheQuorumAndARemovedOneDoesNot) {
@@ -19,7 +21,7 @@ TEST(PaxosMembers, AnAddedServerCountsInTheQuorumAndARemovedOneDoesNot) {
 // S4 is needed for a majority, and both S2 and S3 offer it their snapshots, which take a long time
 // to send.
 TEST(PaxosMembers, AMemberThatMissedAChangeSticksToOneOfTwoSnapshots) {
-  Scenario cluster({"servers paxos 6 snapshot_chunk=8", kPaxosUsers + " keys=200"});
+  Scenario cluster({"servers paxos 6 snapshot_chunk=8", kPaxosUsers + " keys.count=200"});
   cluster.run("send S1 campaign; wait 500ms; crash S4; wait 500ms; send S1 remove S6; wait 500ms");
   cluster.run(
       "send S2 snapshot; wait 200ms; send S3 snapshot; wait 200ms; crash S1 S5 S6; restart S4");

@@ -58,6 +58,14 @@ TEST(Scaling, TheAutoscalerFollowsTheLoadUpAtOnceAndDownAfterItsCooldown) {
   EXPECT_EQ(working_nodes(run), 1);
 }
 
+TEST(Scaling, TheAutoscalerSaysWhenTheGroupIsTooSmall) {
+  for (const int rate : {30, 1000}) {
+    SystemRun run(users_at(rate, "app") + scalable_app("view", "autoscale.on = true"));
+    run.run_for(15s);
+    EXPECT_EQ(run.metric("app", "autoscaler_missing_nodes") > 0, rate == 1000);
+  }
+}
+
 TEST(Scaling, TheAutoscalerReplacesADeadNode) {
   SystemRun run(users_at(60, "app") + scalable_app("view", "running = 3, autoscale.on = true"));
   run.run_for(3s);

@@ -40,7 +40,7 @@ std::string busy_raft() {
 TEST(GatewayMetrics, PromtoolFindsNothingWrong) {
   OpenGateways gateways(busy_raft(), {"metrics"});
   const std::string url = "http://" + gateways.address("metrics") + "/metrics";
-  ASSERT_TRUE(eventually([&] { return has(page(url), "client_latency_seconds_bucket{"); }));
+  ASSERT_TRUE(eventually([&] { return has(page(url), "user_latency_seconds_bucket{"); }));
   const program::Folder folder;
   const auto ran =
       program::run({"sh", "-c", "promtool check metrics < " + folder.file("page", page(url))});
@@ -67,12 +67,12 @@ TEST(GatewayMetrics, PrometheusScrapesIt) {
   };
   EXPECT_TRUE(eventually([&] { return has(asked("up == 1"), "\"job\":\"lab\""); })) << asked("up");
   EXPECT_TRUE(eventually([&] {
-    return has(asked("rate(client_operations_total[5s]) > 0"),
+    return has(asked("rate(user_answers_total[5s]) > 0"),
                R"("group":"clients","instance":")" + target +
-                   R"(","job":"lab","kind":"kv-client","node":"C1")");
-  })) << asked("client_operations_total");
+                   R"(","job":"lab","kind":"users","node":"C1")");
+  })) << asked("user_answers_total");
   EXPECT_TRUE(eventually([&] {
-    return has(asked("histogram_quantile(0.5, rate(client_latency_seconds_bucket[5s])) < 10"),
+    return has(asked("histogram_quantile(0.5, rate(user_latency_seconds_bucket[5s])) < 10"),
                "\"node\":\"C1\"");
   }));
   EXPECT_TRUE(eventually([&] { return has(asked("faultline_node_up == 0"), "\"node\":\"S2\""); }))

@@ -130,9 +130,9 @@ count = 3
 
 [[group]]
 name = "clients"
-kind = "kv-client"
+kind = "users"
 to = ["servers"]
-settings = { active = false }
+settings = { active = false, deadline = "5s" }
 ```
 
 ## Watch

@@ -1,6 +1,7 @@
 #include "app/window/pages/canvas/canvas.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <filesystem>
 #include <random>
@@ -316,6 +317,28 @@ void SystemCanvas::draw_status_line() const {
             ellipsize_to_width(text, room, ui().fonts.small), ink, ui().fonts.small);
 }
 
+// Beside its box, on the side where it covers the fewest boxes.
+ImVec2 SystemCanvas::diagnostic_position(std::size_t which, Point size) const {
+  const auto outline = [&](BoxPosition spot) {
+    const ImVec2 least = diagram_.to_screen(spot), greatest = diagram_.to_screen(spot + kBoxSize);
+    return Box{{least.x, least.y}, {greatest.x, greatest.y}};
+  };
+  const Box box = outline(draft.spots[which]);
+  const float gap = px(12);
+  std::array sides{
+      Point{box.least.x, box.greatest.y + gap}, Point{box.least.x, box.least.y - gap - size.y},
+      Point{box.greatest.x + 3 * gap, box.least.y}, Point{box.least.x - gap - size.x, box.least.y}};
+  for (Point& at : sides)
+    at = {safe_clamp(at.x, region_min().x + gap, region_max().x - size.x - gap),
+          safe_clamp(at.y, region_min().y + gap, region_max().y - size.y - gap)};
+  const Point best = std::ranges::min(sides, {}, [&](Point at) {
+    return std::ranges::count_if(draft.spots, [&](BoxPosition spot) {
+      return overlap(outline(spot), {at, at + size});
+    });
+  });
+  return {best.x, best.y};
+}
+
 void SystemCanvas::draw_diagnostic() {
   const auto chosen =
       std::find_if(troubles_.begin(), troubles_.end(), [&](const Diagnostic& diagnostic) {
@@ -325,11 +348,8 @@ void SystemCanvas::draw_diagnostic() {
   const Diagnostic trouble = chosen != troubles_.end() ? *chosen : troubles_.front();
   if (trouble.to >= draft.spots.size()) return;
   const ImVec2 least = region_min(), greatest = region_max();
-  const BoxPosition box = draft.spots[trouble.to];
-  const ImVec2 below = diagram_.to_screen(BoxPosition{box.x, box.y + kBoxSize.y + 12});
   const float width = std::min(px(360), greatest.x - least.x - px(24));
-  const ImVec2 at{safe_clamp(below.x, least.x + px(12), greatest.x - width - px(12)),
-                  safe_clamp(below.y, least.y + px(12), greatest.y - diagnostic_height_ - px(12))};
+  const ImVec2 at = diagnostic_position(trouble.to, {width, diagnostic_height_});
   const OverlayCard plate("trouble", at, {width, std::max(px(60), diagnostic_height_)},
                           theme().bad);
   text(ellipsize_to_width(trouble.title, ImGui::GetContentRegionAvail().x, ui().fonts.strong),
@@ -360,9 +380,11 @@ void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
   if (taken.draft != nullptr) return begin(*taken.draft);
   if (taken.kind == nullptr) {
     const bool blank = taken.start == nullptr;
+    world::System empty_system;
+    empty_system.link.delay = std::chrono::milliseconds(1);
     try {
       begin(make_draft(blank ? "My system" : std::string(taken.start->title), 1,
-                       blank ? world::System{} : catalog::system_from_template(*taken.start)));
+                       blank ? empty_system : catalog::system_from_template(*taken.start)));
     } catch (const guide::BadLab& error) {
       actions.enqueue(ShowToast{std::string("This template is not ready: ") + error.what() + "."});
     }

@@ -52,6 +52,7 @@ class SystemCanvas {
   void analyze_draft();
   void apply_shelf_choice(const MechanismShelf::PickedItem& taken, ActionQueue& actions);
   void draw_diagram(const RunView* run);
+  ImVec2 diagnostic_position(std::size_t which, Point size) const;
   void draw_diagnostic();
   void draw_status_line() const;
   void apply_live_changes(const RunView& run, ActionQueue& actions);

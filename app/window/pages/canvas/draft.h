@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "app/window/panels/topology/geometry.h"
 #include "labs/guide/lab.h"
 
 namespace window {
@@ -12,10 +13,7 @@ inline constexpr std::string_view kOwnFamily = "my systems";
 inline constexpr std::size_t kNoGroup = static_cast<std::size_t>(-1);
 
 // The top left corner of a box on the sheet, at scale 1.
-struct BoxPosition {
-  float x = 0, y = 0;
-  friend bool operator==(const BoxPosition&, const BoxPosition&) = default;
-};
+using BoxPosition = Point;
 inline constexpr BoxPosition kBoxSize{176, 78};
 
 // The lab file that a draft was last saved as.

@@ -1,5 +1,5 @@
 // Where the lines between boxes run. A line is a gentle curve if that touches no box. Otherwise it
-// takes the shortest way around them, from corner to corner (Lozano-Perez and Wesley, 1979).
+// takes the shortest way around them.
 #pragma once
 #include <map>
 #include <vector>

@@ -23,10 +23,16 @@ void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& tit
                            theme().faint);
 }
 
-bool matches_search(const core::Descriptor& about, std::string_view search) {
-  return std::ranges::any_of(
-      std::array{about.title, about.name, about.summary, about.products},
-      [&](std::string_view text) { return matches_setting_search(text, search); });
+bool matches_search(const world::Kind& kind, std::string_view search) {
+  const core::Descriptor& about = kind.descriptor;
+  const auto matches = [&](std::string_view text) { return matches_setting_search(text, search); };
+  // A feature that is not a box of its own is a section of settings, as `autoscale` of a service.
+  const auto is_feature = [&](const core::SettingInfo& info) {
+    return !info.flaw && matches(core::setting_prefix(info.name));
+  };
+  return std::ranges::any_of(std::array{about.title, about.name, about.summary, about.products},
+                             matches) ||
+         std::ranges::any_of(kind.settings, is_feature);
 }
 
 }  // namespace
@@ -98,7 +104,7 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
     std::optional<core::NodeCategory> purpose;
     for (const world::Kind* const kind : catalog::kinds()) {
       const core::Descriptor& about = kind->descriptor;
-      if (is_building_block(*kind) != building_blocks || !matches_search(about, search_)) continue;
+      if (is_building_block(*kind) != building_blocks || !matches_search(*kind, search_)) continue;
       if (search_.empty() && !about.variant_of.empty()) continue;
       if (std::exchange(purpose, about.purpose) != about.purpose) {
         gap(8);

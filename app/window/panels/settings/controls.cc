@@ -79,12 +79,7 @@ ControlHeader draw_control_header(const ControlRow& row, bool editable) {
 // The field opened by clicking the value. Returns the new text when it is left with a valid change.
 std::optional<std::string> edit_value_inline(const ControlRow& row, const SettingInfo& info,
                                              const ControlOptions& how, ActiveEdit& holding) {
-  // Values are displayed as `2 s`, so they may be typed that way.
-  const auto typed = [&] {
-    std::string value = holding.value;
-    if (info.type != SettingInfo::Type::text) std::erase(value, ' ');
-    return value;
-  };
+  const auto typed = [&] { return value_from_typed(info, holding.value); };
   const std::string why = how.refuse != nullptr ? how.refuse(how.who, info.name, typed()) : "";
   if (holding.focus) focus_next_field();
   text(row.label);

@@ -132,6 +132,21 @@ std::string format_setting_range(const SettingInfo& info, double low, double hig
          number_to_setting(info, std::max(low, high));
 }
 
+static bool is_share(const SettingInfo& info) {
+  if (info.type != Type::real || !info.unit.empty()) return false;
+  const double most = setting_to_number(info, info.high);
+  return most > 0 && most <= 1;
+}
+
+std::string value_from_typed(const SettingInfo& info, std::string typed) {
+  if (info.type != Type::text) std::erase(typed, ' ');
+  const bool has_sign = typed.ends_with('%');
+  double number = 0;
+  if (!core::parse(typed.substr(0, typed.size() - has_sign), number)) return typed;
+  if (is_share(info) && (has_sign || number > 1)) return core::text(number / 100);
+  return has_sign && info.unit == "percent" ? core::text(number) : typed;
+}
+
 std::string display_value(const SettingInfo& info, std::string_view text) {
   const double number = setting_to_number(info, text);
   const auto time = [](double ns) {
@@ -160,9 +175,7 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
       return strings::format_count(number) +
              (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
     case Type::real: {
-      if (info.unit.empty() && setting_to_number(info, info.high) > 0 &&
-          setting_to_number(info, info.high) <= 1)
-        return strings::format_percent(number);
+      if (is_share(info)) return strings::format_percent(number);
       return strings::format_count(number) + (info.unit.empty() ? "" : " " + info.unit);
     }
     case Type::toggle:

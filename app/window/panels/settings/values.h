@@ -30,6 +30,8 @@ std::string number_to_setting(const core::SettingInfo& info, double number);
 std::string format_setting_range(const core::SettingInfo& info, double low, double high);
 // For display, with its unit: `150-300 ms`, `256 entries`, `64 KiB`, `20 %`.
 std::string display_value(const core::SettingInfo& info, std::string_view text);
+// A value may be typed as it is displayed: `2 s`, or `30 %` and `30` for a share.
+std::string value_from_typed(const core::SettingInfo& info, std::string typed);
 // `servers` -> `server`, `entries` -> `entry`; other words are unchanged.
 std::string singular(std::string noun);
 // `flaw.commit_old_term` -> `commit old term`

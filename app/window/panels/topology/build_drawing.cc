@@ -99,20 +99,11 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
       if (well && !selected && a.group == b.group && !group_layout.to.empty() &&
           group_layout.nodes.size() > kFew)
         continue;
-      DrawnLink link{x,
-                     y,
-                     lens.camera.to_screen(a.at),
-                     lens.camera.to_screen(b.at),
-                     false,
-                     false,
-                     false,
-                     "",
-                     selected};
+      const Box span = box_around(lens.camera.to_screen(a.at), lens.camera.to_screen(b.at));
+      if (!overlap(span, lens.window)) continue;
+      DrawnLink link{link_route(places, a, b, lens), x, y};
+      link.selected = selected;
       link.idle = (a.box || b.box) && asked.count({i, j}) == 0;
-      if (!overlap(box_around(link.a, link.b), lens.window)) continue;
-      const Segment line = link_segment(a, b, lens);
-      link.a = line.begin;
-      link.b = line.end;
       if (!well) {
         const std::string forth = there != nullptr ? describe_link_faults(there->faults) : "",
                           hither = back != nullptr ? describe_link_faults(back->faults) : "";

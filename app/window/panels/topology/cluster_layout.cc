@@ -3,6 +3,7 @@
 #include <numbers>
 
 #include "app/window/pages/canvas/draft.h"
+#include "app/window/panels/topology/detours.h"
 #include "labs/engine/catalog/kinds.h"
 
 namespace window {
@@ -237,6 +238,40 @@ void separate_groups(std::vector<GroupLayout*> groups) {
                      groups[above]->center.y + (height(*groups[above]) + height(*groups[i])) / 2);
 }
 
+// The line between cards that stand side by side runs from edge to edge (link_route).
+bool stays_between_columns(const Box& a, const Box& b, const std::vector<Box>& obstacles) {
+  const auto [left, right] = a.least.x < b.least.x ? std::pair{a, b} : std::pair{b, a};
+  const Box gap = box_around(Point{left.greatest.x, std::min(a.least.y, b.least.y)},
+                             Point{right.least.x, std::max(a.greatest.y, b.greatest.y)});
+  return left.greatest.x < right.least.x && std::ranges::none_of(obstacles, [&](const Box& box) {
+           return overlap(grown(box, -1), gap);
+         });
+}
+
+void add_detours(ClusterLayout& places) {
+  std::map<std::size_t, Box> outlines;  // By group.
+  for (const NodeSite& site : places.sites) {
+    const Point half{site.wide ? site.room.x : kHalfCard.x, kHalfCard.y};
+    Box& box = outlines.try_emplace(site.group, Box{site.at, site.at}).first->second;
+    box = box_around(box, grown({site.at - half, site.at + half}, 4));
+  }
+  for (const auto& [from, start] : outlines)
+    for (const auto& [to, end] : outlines) {
+      if (from >= to || !places.linked({.group = from, .at = {}}, {.group = to, .at = {}}))
+        continue;
+      std::vector<Box> obstacles;
+      for (const auto& [group, box] : outlines)
+        if (group != from && group != to) obstacles.push_back(box);
+      if (stays_between_columns(start, end, obstacles)) continue;
+      std::vector<Point> way = shortest_way(start.center(), end.center(), obstacles);
+      if (way.empty()) continue;
+      // Even a clear line from center to center needs a point, or it would be drawn from the edges.
+      if (way.size() == 2) way.insert(way.begin() + 1, (way[0] + way[1]) * 0.5f);
+      places.detours[{from, to}].assign(way.begin() + 1, way.end() - 1);
+      places.detours[{to, from}].assign(way.rbegin() + 1, way.rend() - 1);
+    }
+}
+
 ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
                              const std::set<std::string>& opened) {
   ClusterLayout places{.groups = collect_groups(nodes, lab.system.groups),
@@ -284,6 +319,7 @@ ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const g
         host != places.groups.end())
       for (const auto node : companion->nodes)
         places.site_of[node - 1] = places.site_of[host->nodes.front() - 1];
+  add_detours(places);
   return places;
 }
 
@@ -293,6 +329,11 @@ ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide:
                         const std::set<std::string>& opened) {
   return needs_overview(lab.system) ? place_overview(nodes, lab, opened)
                                     : place_nodes(nodes, lab.system.groups, opened);
+}
+
+std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeSite& b) const {
+  const auto found = detours.find({a.group, b.group});
+  return found == detours.end() ? std::vector<Point>{} : found->second;
 }
 
 bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {

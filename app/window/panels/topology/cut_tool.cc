@@ -301,8 +301,9 @@ void CutTool::paint_preview(ImDrawList& list) const {
   if (drag_.what == Drag::Kind::line) {
     std::vector<Point> drawn = drawn_line();
     for (const auto& [a, b] : links_to_cut(*places_, crossed_links(*places_, drawn))) {
-      const Segment link = link_segment(places_->site_for(a), places_->site_for(b), *lens_);
-      paint_dashed(list, link.begin, link.end, t.bad, px(1.6f));
+      link_route(*places_, places_->site_for(a), places_->site_for(b), *lens_)
+          .for_each_leg(
+              [&](Point from, Point to) { paint_dashed(list, from, to, t.bad, px(1.6f)); });
     }
     for (Point& p : drawn) p = camera.to_screen(p);
     paint_curve(list, drawn, 13, 0.16f);

@@ -2,6 +2,7 @@
 #pragma once
 #include <algorithm>
 #include <cmath>
+#include <utility>
 #include <vector>
 
 namespace window {
@@ -40,10 +41,39 @@ struct Box {
 inline Box box_around(Point a, Point b) {
   return {{std::min(a.x, b.x), std::min(a.y, b.y)}, {std::max(a.x, b.x), std::max(a.y, b.y)}};
 }
+inline Box box_around(const Box& a, const Box& b) {
+  return {box_around(a.least, b.least).least, box_around(a.greatest, b.greatest).greatest};
+}
 inline bool overlap(const Box& a, const Box& b) {
   return a.least.x <= b.greatest.x && b.least.x <= a.greatest.x && a.least.y <= b.greatest.y &&
          b.least.y <= a.greatest.y;
 }
+
+// A line from a to b, straight unless it has corners.
+struct Route {
+  Point a, b;
+  std::vector<Point> corners{};
+
+  template <class Visit>
+  void for_each_leg(const Visit& visit) const {
+    Point from = a;
+    for (const Point corner : corners) visit(std::exchange(from, corner), corner);
+    visit(from, b);
+  }
+  // The point after this part of its length.
+  Point at(float part) const {
+    if (corners.empty()) return a + (b - a) * part;
+    float left = 0;
+    for_each_leg([&](Point from, Point to) { left += part * distance(from, to); });
+    Point reached = a;
+    for_each_leg([&](Point from, Point to) {
+      if (left > 0) reached = from + normalized(to - from) * std::min(left, distance(from, to));
+      left -= distance(from, to);
+    });
+    return reached;
+  }
+  Point last_direction() const { return normalized(b - (corners.empty() ? a : corners.back())); }
+};
 
 // The visible part of the plane and its zoom.
 struct Camera {
@@ -79,6 +109,12 @@ inline float distance_to_segment(Point p, Point a, Point b) {
   const float t =
       squared > 0 ? std::clamp(((p.x - a.x) * d.x + (p.y - a.y) * d.y) / squared, 0.0f, 1.0f) : 0;
   return distance(p, a + d * t);
+}
+inline float distance_to_route(Point p, const Route& route) {
+  float least = 1e30f;
+  route.for_each_leg(
+      [&](Point a, Point b) { least = std::min(least, distance_to_segment(p, a, b)); });
+  return least;
 }
 inline float distance_to_polyline(Point p, const std::vector<Point>& line) {
   float least = 1e30f;

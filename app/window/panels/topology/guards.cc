@@ -26,18 +26,19 @@ void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens
     for (const core::BreakerView& breaker_view : node.switches)
       if (is_node(breaker_view.to))
         out.switches.push_back(
-            {link_segment(places.site_for(from), places.site_for(breaker_view.to), lens)
+            {link_route(places, places.site_for(from), places.site_for(breaker_view.to), lens)
                  .at(breaker_view.all ? 0.14f : 0.36f),
              from, breaker_view.to, breaker_view.state});
     float inwards = 32;
     for (const core::AdmissionLimit& limit : node.gates) {
       if (is_node(limit.to)) {
-        out.gates.push_back({link_segment(places.site_for(from), places.site_for(limit.to), lens)
-                                 .at(node.switches.empty() ? 0.5f : 0.62f),
-                             from, limit});
+        out.gates.push_back(
+            {link_route(places, places.site_for(from), places.site_for(limit.to), lens)
+                 .at(node.switches.empty() ? 0.5f : 0.62f),
+             from, limit});
       } else if (const DrawnFlow* const flow = busiest_flow_to(out, from); flow != nullptr) {
         out.gates.push_back(
-            {flow->b - normalized(flow->b - flow->a) * (inwards * lens.scale), from, limit});
+            {flow->b - flow->last_direction() * (inwards * lens.scale), from, limit});
         inwards += 60;
       }
     }

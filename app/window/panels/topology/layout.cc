@@ -204,15 +204,13 @@ HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mous
   }
   nearest = px(5);
   for (std::size_t i = 0; i < drawing.flows.size(); ++i)
-    if (const float far = distance_to_segment(mouse, drawing.flows[i].a, drawing.flows[i].b);
-        far < nearest) {
+    if (const float far = distance_to_route(mouse, drawing.flows[i]); far < nearest) {
       nearest = far;
       found = {What::flow, i};
     }
   nearest = found == HitResult{} ? px(6) : 0;
   for (std::size_t i = 0; i < drawing.links.size(); ++i)
-    if (const float far = distance_to_segment(mouse, drawing.links[i].a, drawing.links[i].b);
-        far < nearest) {
+    if (const float far = distance_to_route(mouse, drawing.links[i]); far < nearest) {
       nearest = far;
       found = {What::link, i};
     }

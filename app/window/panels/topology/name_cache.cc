@@ -6,6 +6,10 @@
 
 namespace window {
 
+static bool understands(const world::Kind* kind, const std::string& message) {
+  return kind != nullptr && std::ranges::count(kind->messages, message) > 0;
+}
+
 void NameCache::catch_up(const record::Recording& run, std::size_t rows) {
   for (std::size_t id = names_.size(); id < run.names(); ++id) {
     NameEntry& name = names_.emplace_back();
@@ -13,8 +17,8 @@ void NameCache::catch_up(const record::Recording& run, std::size_t rows) {
     name.style = style_of_message(name.text);
     for (const auto& node : run.header().nodes) {
       const auto* kind = catalog::find_kind(node.kind);
-      if (kind == nullptr || std::find(kind->messages.begin(), kind->messages.end(), name.text) ==
-                                 kind->messages.end())
+      if (kind == nullptr ||
+          (!understands(kind, name.text) && !understands(kind->library, name.text)))
         continue;
       name.message = true;
       break;

@@ -317,12 +317,27 @@ struct NodeBuilder {
     if (site.card) fill_group_card(group, down, node);
   }
 
+  // `, 9 standby`. A leader is not unusual.
+  std::string unusual_roles(const GroupLayout& group, const world::Kind& kind) const {
+    if (group.nodes.size() < 2 || !kind.leading_roles.empty() || kind.descriptor.usual_role.empty())
+      return "";
+    std::map<std::string, std::size_t> roles;
+    for (const auto id : group.nodes)
+      if (const std::string& role = seen[id - 1].role;
+          view.moment.nodes[id - 1].spell.up && !role.empty() && role != kind.descriptor.usual_role)
+        ++roles[role];
+    const auto most =
+        std::ranges::max_element(roles, {}, [](const auto& role) { return role.second; });
+    return most == roles.end() ? "" : ", " + std::to_string(most->second) + " " + most->first;
+  }
+
   // The sum of its nodes' workers and queues, and the worst of their problems.
   void fill_group_card(const GroupLayout& group, std::size_t down, DrawnNode& node) const {
     const auto* const kind = catalog::find_kind(group.kind);
     node.name = group.name;
     node.kin = group.nodes.size() > 1 ? "\u00d7" + std::to_string(group.nodes.size()) : "";
     node.words = kind != nullptr && !group.clients ? kind->descriptor.title : "";
+    if (kind != nullptr && !group.clients) node.kin += unusual_roles(group, *kind);
     if (down == group.nodes.size()) node.look = DrawnNode::Appearance::down;
     else if (down > 0) node.trouble = std::exchange(node.title, "");
     for (const auto id : group.nodes) {

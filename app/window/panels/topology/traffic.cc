@@ -26,7 +26,8 @@ double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
 struct LinkPath {
   Point from, way;
   bool seen = false;
-  Point at(float part) const { return from + way * part; }
+  const Route* detour = nullptr;  // Taken instead, if a card is in the way.
+  Point at(float part) const { return detour != nullptr ? detour->at(part) : from + way * part; }
 };
 
 // Builds tracks from precomputed site positions and radii, since there may be thousands of
@@ -51,9 +52,11 @@ class LinkPaths {
         (!one.inside && !other.inside && !overlap(box_around(one.at, other.at), lens_.window)))
       return track;
     if (one.rim < 0 && other.rim < 0) {
-      const Segment line = link_segment(places_.sites[a], places_.sites[b], lens_);
-      track.from = line.begin + right_normal(line.begin, line.end) * aside_;
-      track.way = line.end - line.begin;
+      Route line = link_route(places_, places_.sites[a], places_.sites[b], lens_);
+      track.from = line.a + right_normal(line.a, line.b) * aside_;
+      track.way = line.b - line.a;
+      if (!line.corners.empty())
+        track.detour = &detours_.try_emplace({a, b}, std::move(line)).first->second;
       track.seen = true;
       return track;
     }
@@ -86,6 +89,7 @@ class LinkPaths {
   const Viewport& lens_;
   float aside_;
   std::vector<End> ends_;
+  mutable std::map<std::pair<std::size_t, std::size_t>, Route> detours_;  // By their sites.
   std::set<std::pair<core::NodeId, core::NodeId>> clogged_;
 };
 
@@ -139,6 +143,7 @@ void add_message_dots(const RunView& view, const NameCache& names, const Viewpor
     DrawnMessage& dot = out.dots.data()[placed++];
     dot.at.x = track.from.x + track.way.x * part;
     dot.at.y = track.from.y + track.way.y * part;
+    if (track.detour != nullptr) dot.at = track.at(part);
     dot.type = flight.type;
     dot.from = flight.from;
     dot.to = flight.to;
@@ -286,13 +291,11 @@ void add_request_flows(const RunView& view, const ClusterLayout& places, const V
     }
   }
   for (auto& [ends, flow] : flows) {
-    const Segment line =
-        link_segment(places.site_for(ends.first), places.site_for(ends.second), lens);
+    static_cast<Route&>(flow) =
+        link_route(places, places.site_for(ends.first), places.site_for(ends.second), lens);
     flow.from = ends.first;
     flow.to = ends.second;
     flow.both = true;
-    flow.a = line.begin;
-    flow.b = line.end;
     flow.width =
         std::clamp(static_cast<float>(0.9 * std::log2(1 + flow.rate)), 1.0f, 9.0f) * lens.scale;
     flow.lost = std::min(flow.lost, flow.rate);
@@ -395,8 +398,7 @@ void add_request_path(const Selection& selection, const ClusterLayout& places, c
     const NodeSite &a = places.site_for(from), &b = places.site_for(to);
     if (path != out.flows.end()) path->marked = true;
     if (path != out.flows.end() || &a == &b) continue;
-    const Segment line = link_segment(a, b, lens);
-    out.way.push_back({line.begin, line.end, from, to});
+    out.way.push_back({link_route(places, a, b, lens), from, to});
   }
 }
 

@@ -50,7 +50,17 @@ float distance_to_rim(const NodeSite& site, const Viewport& lens, Point directio
   return std::min(x > 0 ? half.x / x : 1e9f, y > 0 ? half.y / y : 1e9f) + more;
 }
 
-Segment link_segment(const NodeSite& a, const NodeSite& b, const Viewport& lens) {
+static Point rim_toward(const NodeSite& site, Point target, const Viewport& lens) {
+  const Point center = lens.camera.to_screen(site.at), way = normalized(target - center);
+  return center + way * distance_to_rim(site, lens, way);
+}
+
+Route link_route(const ClusterLayout& places, const NodeSite& a, const NodeSite& b,
+                 const Viewport& lens) {
+  if (std::vector<Point> corners = places.corners_between(a, b); !corners.empty()) {
+    for (Point& corner : corners) corner = lens.camera.to_screen(corner);
+    return {rim_toward(a, corners.front(), lens), rim_toward(b, corners.back(), lens), corners};
+  }
   const Point from = lens.camera.to_screen(a.at), to = lens.camera.to_screen(b.at),
               way = normalized(to - from);
   const Point margin{2 * lens.scale, -6 * lens.scale};
@@ -64,8 +74,7 @@ Segment link_segment(const NodeSite& a, const NodeSite& b, const Viewport& lens)
     };
     if (std::abs(to.x - from.x) > point.x + other.x) return {from + side(point), to - side(other)};
   }
-  return {from + way * distance_to_rim(a, lens, way),
-          to - way * distance_to_rim(b, lens, way * -1)};
+  return {rim_toward(a, to, lens), rim_toward(b, from, lens)};
 }
 
 float header_height(const Box& window, float scale, bool crowd) {

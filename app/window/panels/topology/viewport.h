@@ -28,11 +28,8 @@ struct Viewport {
 // The distance in pixels from a site's center to its rim in the given direction.
 float distance_to_rim(const NodeSite& site, const Viewport& lens, Point direction);
 // The visible part of the link between two sites.
-struct Segment {
-  Point begin, end;
-  Point at(float part) const { return begin + (end - begin) * part; }
-};
-Segment link_segment(const NodeSite& a, const NodeSite& b, const Viewport& lens);
+Route link_route(const ClusterLayout& places, const NodeSite& a, const NodeSite& b,
+                 const Viewport& lens);
 float node_radius_in_pixels(const Viewport& lens);
 Point box_half_size(const NodeSite& site, const Viewport& lens);
 // A label's center, moved as little as needed to keep it inside the panel.

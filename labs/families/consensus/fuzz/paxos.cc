@@ -48,10 +48,10 @@ check::Scenario paxos_scenario(core::Rng& rng, const std::vector<std::string>& f
   const char* keys = pick_random(rng, {"1", "1", "2", "4"});
   const bool narrow = in_flight * batch < 32;
   draw.system.groups = {
-      servers, kv_clients("clients", timeout, think, pick_random(rng, {"0", "0.3", "0.6"}), keys,
-                          narrow, rng)};
+      servers, store_users("clients", timeout, think, pick_random(rng, {"0", "0.3", "0.6"}), keys,
+                           narrow, rng)};
   if (rng.chance(0.5))
-    draw.system.groups.push_back(kv_clients("readers", timeout, think, "1", keys, narrow, rng));
+    draw.system.groups.push_back(store_users("readers", timeout, think, "1", keys, narrow, rng));
 
   draw.faults = rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout);
   if (rng.chance(0.6)) {

@@ -45,11 +45,10 @@ check::Scenario pbft_scenario(core::Rng& rng, const std::vector<std::string>& fl
   const double think = pick_random(rng, {0.1, 0.3, 1.0});
   // One draw per call: compilers evaluate arguments in different orders.
   const char* const keys = pick_random(rng, {"1", "2", "4"});
-  world::Group clients =
-      kv_clients("clients", timeout, think, pick_random(rng, {"0", "0.3", "0.6"}), keys, true, rng);
-  clients.kind = require_kind("pbft-client");
+  world::Group clients = store_users("clients", timeout, think,
+                                     pick_random(rng, {"0", "0.3", "0.6"}), keys, true, rng);
   if (std::find(flaws.begin(), flaws.end(), "trust_first") != flaws.end())
-    clients.settings.emplace_back("flaw.trust_first", "on");
+    clients.settings.emplace_back("to.servers.flaw.trust_first", "on");
   draw.system.groups = {replicas, clients};
   draw.faults = rename_leader_role(
       rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout), "primary");

@@ -106,11 +106,11 @@ check::Scenario raft_scenario(core::Rng& rng, const std::vector<std::string>& fl
       lease ? pick_random(rng, {0.04, 0.1}) : pick_random(rng, {0.04, 0.1, 0.3, 1.0});
   const char* keys = pick_random(rng, {"1", "1", "2", "4"});
   draw.system.groups = {
-      servers, kv_clients("clients", timeout, think, pick_random(rng, {"0", "0.3", "0.6"}), keys,
-                          narrow, rng)};
+      servers, store_users("clients", timeout, think, pick_random(rng, {"0", "0.3", "0.6"}), keys,
+                           narrow, rng)};
   // Read-only clients stay with an isolated leader for longer than writers do.
   if (lease || rng.chance(0.5))
-    draw.system.groups.push_back(kv_clients("readers", timeout, think, "1", keys, narrow, rng));
+    draw.system.groups.push_back(store_users("readers", timeout, think, "1", keys, narrow, rng));
 
   draw.faults = rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout);
   const bool few = rng.chance(0.4);

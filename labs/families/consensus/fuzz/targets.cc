@@ -8,8 +8,7 @@ check::ScenarioGenerator raft_scenario, paxos_scenario, pbft_scenario, synod_sce
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
   targets.push_back({.name = "raft", .draw = raft_scenario, .flaws = flaws_of({"raft"})});
   targets.push_back({.name = "paxos", .draw = paxos_scenario, .flaws = flaws_of({"paxos"})});
-  targets.push_back(
-      {.name = "pbft", .draw = pbft_scenario, .flaws = flaws_of({"pbft", "pbft-client"})});
+  targets.push_back({.name = "pbft", .draw = pbft_scenario, .flaws = flaws_of({"pbft"})});
   targets.push_back(
       {.name = "synod", .draw = synod_scenario, .flaws = flaws_of({"proposer", "acceptor"})});
   targets.push_back({.name = "broadcast",

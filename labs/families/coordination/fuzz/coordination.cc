@@ -74,7 +74,9 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
                       {"timeout", about(pick_random(rng, {0.3, 1.0, 3.0}))},
                       {"session_timeout", about(pick_random(rng, {3.0, 10.0}))},
                       {"give_up", core::text(timeout * 20)}};
-  if (core::Rng other = rng; flaws.empty() && other.chance(0.15)) use_counters_and_sets(clients);
+  if (core::Rng other = rng; flaws.empty() && other.chance(0.15))
+    clients.settings.insert(clients.settings.end(),
+                            {{"cas", "0"}, {"deletes", "0"}, {"counters", "0.3"}, {"sets", "0.3"}});
   draw.system.groups = {servers, clients};
   if (rng.chance(0.6)) add_locks(draw, timeout, rng);
   for (world::Group& group : draw.system.groups)

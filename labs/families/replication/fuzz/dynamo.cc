@@ -50,19 +50,18 @@ check::Scenario dynamo_scenario(core::Rng& rng, const std::vector<std::string>& 
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.05, 0.2}));
   if (rng.chance(0.4))
     draw.system.disk.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.1}));
-  world::Group clients{"clients",
-                       require_kind("dynamo-client"),
-                       pick_random<std::size_t>(rng, {1, 2, 2}),
-                       {"nodes"},
-                       {}};
+  world::Group clients{
+      "clients", require_kind("users"), pick_random<std::size_t>(rng, {1, 2, 2}), {"nodes"}, {}};
   clients.settings = {
+      {"rate", "0"},
+      {"to.nodes.read_first", "off"},
       {"sessions", pick_random(rng, {"1", "2", "4"})},
       {"think", core::text(scale_duration(timeout, pick_random(rng, {0.05, 0.3, 1.0})))},
-      {"keys", pick_random(rng, {"1", "2", "5", "20"})},
-      {"reads", pick_random(rng, {"0.3", "0.6"})},
-      {"deletes", forgetting ? "0.5" : pick_random(rng, {"0", "0.1"})},
-      {"timeout", core::text(timeout * 4)},
-      {"give_up", core::text(timeout * 20)}};
+      {"keys.count", pick_random(rng, {"1", "2", "5", "20"})},
+      {"mix.reads", pick_random(rng, {"0.3", "0.6"})},
+      {"mix.deletes", forgetting ? "0.5" : pick_random(rng, {"0", "0.1"})},
+      {"to.nodes.attempt_timeout", core::text(timeout * 4)},
+      {"deadline", core::text(timeout * 20)}};
   draw.system.groups = {nodes, clients};
   draw.gap = scale_duration(timeout, pick_random(rng, {1.0, 3.0, 6.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.3, 0.5, 1.0}));

@@ -94,35 +94,34 @@ void configure_replicas(world::Group& replicas, ConsistencyLevel promised, core:
 
 world::Group replica_clients(const char* name, ConsistencyLevel promised, core::Duration pace,
                              const char* reads, core::Rng& rng) {
-  world::Group clients{name,
-                       require_kind("replica-client"),
-                       pick_random<std::size_t>(rng, {1, 2, 2}),
-                       {"servers"},
-                       {}};
+  world::Group clients{
+      name, require_kind("users"), pick_random<std::size_t>(rng, {1, 2, 2}), {"servers"}, {}};
   // Session guarantees are checked by matching each read to a write, which deletes can make
   // ambiguous. So can appends: a replica may show writes that a failover discards and the client
   // then repeats in a different order.
   const bool matched =
       promised == ConsistencyLevel::own_writes || promised == ConsistencyLevel::order;
   clients.settings = {
+      {"rate", "0"},
       {"sessions", pick_random(rng, {"1", "2", "3"})},
       {"think", core::text(scale_duration(pace, pick_random(rng, {0.04, 0.1, 0.3})))},
-      {"keys", pick_random(rng, {"1", "2", "4"})},
-      {"reads", reads},
-      {"appends", matched ? "0" : pick_random(rng, {"0", "0.5", "0.8"})},
-      {"cas", "0.1"},
-      {"deletes", matched ? "0" : "0.05"},
-      {"timeout", core::text(scale_duration(pace, pick_random(rng, {0.5, 1.0, 2.0})))},
-      {"give_up", core::text(pace * 20)}};
+      {"keys.count", pick_random(rng, {"1", "2", "4"})},
+      {"mix.reads", reads},
+      {"mix.appends", matched ? "0" : pick_random(rng, {"0", "0.5", "0.8"})},
+      {"mix.cas", "0.1"},
+      {"mix.deletes", matched ? "0" : "0.05"},
+      {"to.servers.attempt_timeout",
+       core::text(scale_duration(pace, pick_random(rng, {0.5, 1.0, 2.0})))},
+      {"deadline", core::text(pace * 20)}};
   // Uses a separate generator, so that other seeds draw what they did before counters were added.
   if (core::Rng other = rng; promised == ConsistencyLevel::linearizable && other.chance(0.1))
     use_counters_and_sets(clients);
   if (promised == ConsistencyLevel::linearizable || promised == ConsistencyLevel::one_primary)
     return clients;
-  clients.settings.emplace_back("read_from", pick_random(rng, {"replicas", "any"}));
+  clients.settings.emplace_back("to.servers.read_from", pick_random(rng, {"replicas", "any"}));
   const bool tokens =
       promised == ConsistencyLevel::sequential || promised == ConsistencyLevel::own_writes;
-  clients.settings.emplace_back("session",
+  clients.settings.emplace_back("to.servers.session",
                                 tokens ? "token"
                                 : promised == ConsistencyLevel::order
                                     ? pick_random(rng, {"none", "sticky"})

@@ -65,7 +65,7 @@ TEST(ComparePanel, ShowsAMetricsReadableNameBesideItsIdentifier) {
     return "there is no row " + name;
   };
   EXPECT_EQ(words("consensus_leader_elections_total"), "Leader elections");
-  EXPECT_EQ(words("client_latency_ms p99"), "Latency, p99");
+  EXPECT_EQ(words("user_latency_ms p99"), "User latency, p99");
   EXPECT_EQ(words("messages dropped"), "") << "it is in words already";
   EXPECT_TRUE(three.tester.sees("text:Leader elections")) << three.tester.all();
 }

@@ -21,7 +21,8 @@ using std::chrono::milliseconds;
 const std::string kChecked =
     "# Checks\n\n```system\n[[group]]\nname = \"servers\"\nkind = \"raft\"\ncount = "
     "3\n\n[[group]]\nname = \"clients\"\nkind = "
-    "\"kv-client\"\nto = [\"servers\"]\n```\n";
+    "\"users\"\nto = [\"servers\"]\nsettings = { rate = 0, sessions = 1, keys.count = 10, "
+    "mix.reads = 0.5, deadline = \"5s\" }\n```\n";
 
 // Writes a history into a recording, one entry per millisecond.
 class Clients {
@@ -236,7 +237,7 @@ TEST(ChecksPanel, AnAbandonedSearchStops) {
 TEST(ChecksPanel, PromisesHoldUntilTheMomentAtWhichOneBreaks) {
   Scene scene(kChecked);
   scene.command(milliseconds(10), "mark here");
-  ASSERT_EQ(invariant_rows(scene.view()).size(), 1u);
+  ASSERT_EQ(invariant_rows(scene.view()).size(), 2u) << "of the servers, and of the users";
   EXPECT_EQ(invariant_rows(scene.view())[0].state, InvariantRow::State::holds);
   record::Event event;
   event.at = core::kStart + milliseconds(50);

@@ -140,7 +140,7 @@ TEST_F(EventsInput, FollowTheCurrentMoment) {
   tester.frame(2);
   EXPECT_TRUE(tester.sees(row(playing.view().moment.rows - 1)));
   // The scroll position stays until the moment changes.
-  tester.wheel({400, 300}, 400);
+  tester.wheel({400, 300}, 4000);
   tester.frame(3);
   EXPECT_TRUE(tester.sees(row(0)));
 }

@@ -85,11 +85,11 @@ TEST(PlotFold, SumAndMaximumCoverAllNodes) {
 
 TEST(PlotFold, ATimingHasPercentilesAndOptionallyAllSamples) {
   Folding f(PlotRun::usual());
-  const auto plot = f.fold("metric client_latency_ms");
+  const auto plot = f.fold("metric user_latency_ms");
   ASSERT_EQ(plot.lines.size(), 2u);
   EXPECT_NEAR(plot.lines[0].at(ms(5000))->last, 9, 1);
   EXPECT_NEAR(plot.lines[1].at(ms(5000))->last, 14, 0.2);
-  const auto samples = f.fold("metric client_latency_ms samples");
+  const auto samples = f.fold("metric user_latency_ms samples");
   ASSERT_EQ(samples.lines.size(), 1u);
   EXPECT_EQ(samples.least, 5);
   EXPECT_EQ(samples.greatest, 14);
@@ -135,15 +135,15 @@ TEST(PlotFold, ASmallZoomRereadsNothing) {
 
 TEST(PlotFold, WhileNothingHappensNothingIsReadAgain) {
   Folding f(PlotRun::usual());
-  const auto plot = f.fold("metric client_latency_ms");  // Its last piece is incomplete.
+  const auto plot = f.fold("metric user_latency_ms");  // Its last piece is incomplete.
   const auto before = f.columns.buckets_read();
-  EXPECT_EQ(f.fold("metric client_latency_ms").greatest, plot.greatest);
-  f.fold("metric client_latency_ms", {ms(2000), ms(10'000)}, 320);
+  EXPECT_EQ(f.fold("metric user_latency_ms").greatest, plot.greatest);
+  f.fold("metric user_latency_ms", {ms(2000), ms(10'000)}, 320);
   EXPECT_EQ(f.columns.buckets_read(), before);
   // Neither are the percentiles of a marked range.
-  const auto* info = find_metric(f.metrics, "client_latency_ms");
+  const auto* info = find_metric(f.metrics, "user_latency_ms");
   const auto range = [&] {
-    return range_summary_text(*parse_plot_spec("metric client_latency_ms"), *info, f.sources[0],
+    return range_summary_text(*parse_plot_spec("metric user_latency_ms"), *info, f.sources[0],
                               core::kNobody, -1, ms(0), ms(9000), f.columns);
   };
   const std::string first = range();
@@ -156,10 +156,10 @@ TEST(PlotFold, WhileNothingHappensNothingIsReadAgain) {
 TEST(PlotFold, UnusedResultsAreEvicted) {
   Folding f(PlotRun::usual());
   f.fold("metric consensus_term");
-  f.fold("metric client_latency_ms");
+  f.fold("metric user_latency_ms");
   EXPECT_EQ(f.columns.entry_count(), 5u);
   for (int i = 0; i < 100; ++i) {
-    f.fold("metric client_latency_ms");
+    f.fold("metric user_latency_ms");
     f.columns.end_frame();
   }
   EXPECT_EQ(f.columns.entry_count(), 2u);
@@ -431,8 +431,8 @@ TEST(PlotSpecs, ALabShowsChangingMetricsAndRoles) {
   };
   EXPECT_TRUE(has("metric consensus_term"));
   EXPECT_TRUE(has("metric consensus_replication_lag_entries"));
-  EXPECT_TRUE(has("metric client_latency_ms"));
-  EXPECT_TRUE(has("metric client_operations_total"));
+  EXPECT_TRUE(has("metric user_latency_ms"));
+  EXPECT_TRUE(has("metric user_answers_total"));
   EXPECT_TRUE(has("roles servers"));
   EXPECT_FALSE(has("roles clients"));
   EXPECT_FALSE(has("metric consensus_snapshots_total"));
@@ -441,9 +441,9 @@ TEST(PlotSpecs, ALabShowsChangingMetricsAndRoles) {
 TEST(PlotSpecs, MetricsThatTheLabMentionsComeFirst) {
   Folding f(PlotRun::usual());
   const auto plots = default_plots(*f.run.line, f.metrics,
-                                   {"client_operations_total", "no_such_metric", "consensus_term"});
+                                   {"user_answers_total", "no_such_metric", "consensus_term"});
   ASSERT_GE(plots.size(), 3u);
-  EXPECT_EQ(plots[0].name, "client_operations_total");
+  EXPECT_EQ(plots[0].name, "user_answers_total");
   EXPECT_EQ(plots[1].name, "consensus_term");
   std::set<std::string> names;
   for (const auto& spec : plots)

@@ -19,7 +19,7 @@ class PlotRun {
   PlotRun() {
     for (core::NodeId id = 1; id <= 3; ++id)
       header_.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
-    header_.nodes.push_back({4, "C1", "kv-client", "clients"});
+    header_.nodes.push_back({4, "C1", "users", "clients"});
     for (core::NodeId id = 1; id <= 4; ++id) event(0, record::EventKind::restart, id);
   }
   PlotRun& event(std::int64_t at, record::EventKind kind, core::NodeId node = 0,
@@ -63,8 +63,8 @@ class PlotRun {
         .cut(6000, false);
     run.command(7000, "crash S3").event(7000, record::EventKind::crash, 3, "", 0, "by command");
     for (int t = 0; t < 1000; ++t)
-      run.metric(4, "client_latency_ms", t * 10 + 3, 5 + t % 10)
-          .metric(4, "client_operations_total", t * 10 + 3, t + 1);
+      run.metric(4, "user_latency_ms", t * 10 + 3, 5 + t % 10)
+          .metric(4, "user_answers_total", t * 10 + 3, t + 1);
     run.event(9999, record::EventKind::note, 1);
     return run;
   }

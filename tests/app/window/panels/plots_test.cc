@@ -15,8 +15,8 @@ struct PlotsOnStage : testing::Test {
         stage(600, 900),
         tester(stage, [this] { plots.draw(run.view(at), selection, commands); }) {
     run.make();
-    plots.set_plot_spec_lines({"metric consensus_term", "metric client_operations_total",
-                               "metric client_latency_ms", "roles servers"});
+    plots.set_plot_spec_lines({"metric consensus_term", "metric user_answers_total",
+                               "metric user_latency_ms", "roles servers"});
     tester.frame();
   }
   ImVec2 on(const std::string& plot, float part) {
@@ -98,7 +98,7 @@ TEST_F(PlotsOnStage, ADoubleClickShowsTheWholeRun) {
 
 TEST_F(PlotsOnStage, CtrlAndADragMarkARangeThatEscClears) {
   hold(kCtrl, true);
-  tester.drag({on("Operations", 0.2f), on("Operations", 0.6f)});
+  tester.drag({on("Answers", 0.2f), on("Answers", 0.6f)});
   hold(kCtrl, false);
   ASSERT_TRUE(selection.range);
   EXPECT_NEAR(static_cast<double>((selection.range->second - selection.range->first).count()), 4e9,
@@ -183,18 +183,18 @@ TEST_F(PlotsOnStage, TheMenuCopiesValuesAndTables) {
 }
 
 TEST_F(PlotsOnStage, TheMenuChangesAPlotAndTheLayoutRemembersIt) {
-  tester.click("button:more Operations");
+  tester.click("button:more Answers");
   tester.click("row:Log scale");
-  tester.click("button:more Operations");
+  tester.click("button:more Answers");
   tester.click("row:Total instead of rate");
-  tester.click("button:more Operations");
+  tester.click("button:more Answers");
   tester.click("row:Taller");
-  tester.click("button:more Operations");
+  tester.click("button:more Answers");
   tester.click("row:Move up");
   tester.click("button:more Term");
   tester.click("row:Remove");
-  const std::vector<std::string> expected{"metric client_operations_total log total tall=2",
-                                          "metric client_latency_ms", "roles servers"};
+  const std::vector<std::string> expected{"metric user_answers_total log total tall=2",
+                                          "metric user_latency_ms", "roles servers"};
   EXPECT_EQ(plots.plot_spec_lines(), expected);
   PlotsPanel other;
   other.set_plot_spec_lines(plots.plot_spec_lines());

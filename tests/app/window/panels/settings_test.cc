@@ -29,9 +29,9 @@ settings = { heartbeat = "70ms" }
 
 [[group]]
 name = "clients"
-kind = "kv-client"
+kind = "users"
 to = ["servers"]
-settings = { rate = 120 }
+settings = { rate = 120, keys.count = 10, mix.reads = 0.5, deadline = "5s" }
 ```
 )";
 
@@ -131,7 +131,9 @@ TEST(SettingsPanel, SaysValuesWithTheirUnits) {
   EXPECT_EQ(display_value(info_of("raft", "election_timeout"), "500ms..2s"), "500 ms\u20132 s");
   EXPECT_EQ(display_value(info_of("raft", "max_batch_bytes"), "65536"), "64 KiB");
   EXPECT_EQ(display_value(info_of("raft", "snapshot_after"), "10000"), "10 k entries");
-  EXPECT_EQ(display_value(info_of("kv-client", "reads"), "0.2"), "20 %");
+  EXPECT_EQ(display_value(info_of("users", "mix.reads"), "0.2"), "20 %");
+  for (const char* typed : {"30", "30 %", "0.3"})
+    EXPECT_EQ(value_from_typed(info_of("users", "mix.reads"), typed), "0.3") << typed;
 }
 
 TEST(SettingsPanel, CurrentValuesIncludeChangesUpToTheMoment) {

@@ -25,7 +25,7 @@ class SpaceTimeFold : public testing::Test {
     record::RunHeader h;
     for (core::NodeId id = 1; id <= 3; ++id)
       h.nodes.push_back({id, "S" + std::to_string(id), "raft", "servers"});
-    h.nodes.push_back({4, "C1", "kv-client", "clients"});
+    h.nodes.push_back({4, "C1", "users", "clients"});
     return h;
   }
   std::uint64_t tell(int ms, Kind kind, core::NodeId node, core::NodeId peer = 0,

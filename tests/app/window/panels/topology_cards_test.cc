@@ -1,5 +1,7 @@
 // Nodes that serve requests: the stage shows a newcomer what is wrong, and where.
+#include "app/window/panels/topology/detours.h"
 #include "app/window/panels/topology/topology.h"
+#include "labs/guide/system_toml.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/tester.h"
@@ -38,6 +40,36 @@ struct TopologyCards : testing::Test {
     throw std::out_of_range(from + " > " + to);
   }
 };
+
+TEST(TopologyOverview, NoLineRunsThroughACard) {
+  // The line from `a` to `db` passes three columns.
+  session::SessionConfig config;
+  config.lab = catalog::load_lab("shop");
+  config.lab.system = guide::parse_system_toml(R"(group = [
+      {kind = "users", to = ["a"]},
+      {name = "a", kind = "service", to = ["b", "db"]},
+      {name = "b", kind = "service", to = ["c"]},
+      {name = "c", kind = "service", to = ["d"]},
+      {name = "d", kind = "service", to = ["db"]},
+      {name = "db", kind = "raft", count = 3}])",
+                                               catalog::kind_resolver());
+  Playing playing(std::make_unique<session::Session>(config));
+  playing.run_to(3s);
+  HeadlessUi stage{1400, 800};
+  Topology panel;
+  Selection selection;
+  ActionQueue commands;
+  Tester(stage, [&] { panel.draw(playing.view(), selection, commands); }).frame(2);
+  const Drawing& drawing = panel.drawing();
+  std::vector<Route> lines(drawing.links.begin(), drawing.links.end());
+  lines.insert(lines.end(), drawing.flows.begin(), drawing.flows.end());
+  EXPECT_TRUE(std::ranges::any_of(lines, [](const Route& line) { return !line.corners.empty(); }));
+  for (const Route& line : lines)
+    for (const DrawnNode& card : drawing.nodes)
+      line.for_each_leg([&](Point a, Point b) {
+        EXPECT_FALSE(enters_box(a, b, {card.at - card.half, card.at + card.half})) << card.name;
+      });
+}
 
 TEST_F(TopologyCards, NothingIsRedInAHealthySystem) {
   after({}, 4s);

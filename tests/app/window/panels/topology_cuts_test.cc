@@ -14,7 +14,7 @@ Nodes cluster(std::size_t servers, std::size_t clients = 0) {
     nodes.push_back({static_cast<core::NodeId>(i), "S" + std::to_string(i), "raft", "servers"});
   for (std::size_t i = 1; i <= clients; ++i)
     nodes.push_back(
-        {static_cast<core::NodeId>(servers + i), "C" + std::to_string(i), "kv-client", "clients"});
+        {static_cast<core::NodeId>(servers + i), "C" + std::to_string(i), "users", "clients"});
   return nodes;
 }
 
@@ -99,7 +99,7 @@ TEST(TopologyLayout, ACallerThatIssuesNoOperationsIsDrawnLikeAServer) {
   for (core::NodeId id = 1; id <= 3; ++id)
     EXPECT_LT(clock.site_for(4).at.x, clock.site_for(id).at.x);
   EXPECT_TRUE(clock.linked(4, 1));
-  nodes[3].kind = "replica-client";
+  nodes[3].kind = "table-client";
   EXPECT_TRUE(placed(nodes).site_for(4).box);
 }
 

@@ -104,7 +104,7 @@ TEST(TopologyInsides, AMillionEventsASecondStayReadable) {
 
 TEST(TopologyInsides, SiblingsAreSeenOnTheNodeAndLargeOnADoubleClick) {
   InsidesScene at("siblings-and-merge");
-  at.play({{1s, "set dynamo-client.sessions=3"}}, 2s);
+  at.play({{1s, "set users.sessions=3"}}, 2s);
   const auto split = [&]() -> const DrawnNode* {
     for (const auto& node : at.panel.drawing().nodes)
       if (node.trouble.find("siblings") != std::string::npos) return &node;

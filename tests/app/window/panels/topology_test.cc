@@ -533,6 +533,7 @@ TEST_F(TopologyPanel, AMessageWithAThousandEntriesIsTruncated) {
   give("crash follower");
   playing.run_to(playing.view().at - core::kStart + 5s);
   give("restart all");
+  playing.run_to(playing.view().at - core::kStart + 100ms);  // Past the next heartbeat.
   const auto long_one = [&] {
     for (const auto& dot : panel.drawing().dots)
       if (playing.view().run.at(dot.row).body.size() > 5000) return dot.row;

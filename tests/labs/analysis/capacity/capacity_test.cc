@@ -123,18 +123,18 @@ TEST(Capacity, IsWithinAQuarterOfTheMeasuredCapacity) {
 // Clients whose sessions are all waiting send no more, so they limit the throughput.
 TEST(Capacity, OfAStoreWithoutWorkersIsLimitedByItsClientsSessions) {
   struct Store {
-    const char *name, *clients, *settings;
+    const char *name, *settings, *calls = "active = true";
   };
   for (const Store& store :
-       {Store{"raft", "kv-client", ""}, Store{"raft", "kv-client", "read_mode = \"lease\""},
-        Store{"paxos", "kv-client", ""}, Store{"replica", "replica-client", ""},
-        Store{"replica", "replica-client", "mode = \"sync\""},
-        Store{"dynamo", "dynamo-client", ""}}) {
-    world::System system = system_of(
-        "[[group]]\nname = \"store\"\nkind = \"" + std::string(store.name) +
-        "\"\ncount = 5\nsettings = { " + store.settings +
-        " }\n[[group]]\nname = \"clients\"\nkind = \"" + store.clients +
-        "\"\nto = [\"store\"]\nsettings = { sessions = 20, rate = 50000, reads = 0.5 }\n");
+       {Store{"raft", ""}, Store{"raft", "read_mode = \"lease\""}, Store{"paxos", ""},
+        Store{"replica", ""}, Store{"replica", "mode = \"sync\""},
+        Store{"dynamo", "", "to.store.read_first = false"}}) {
+    world::System system =
+        system_of("[[group]]\nname = \"store\"\nkind = \"" + std::string(store.name) +
+                  "\"\ncount = 5\nsettings = { " + store.settings +
+                  " }\n[[group]]\nname = \"clients\"\nkind = \"users\"\n"
+                  "to = [\"store\"]\nsettings = { sessions = 20, rate = 0, mix.reads = 0.5, " +
+                  store.calls + " }\n");
     const std::string name = std::string(store.name) + " " + store.settings;
     const auto estimate = catalog::estimate_capacity(system);
     ASSERT_TRUE(estimate.first) << name;
@@ -147,7 +147,7 @@ TEST(Capacity, OfAStoreWithoutWorkersIsLimitedByItsClientsSessions) {
     world.run_for(1s);
     facts.begin_step();
     world.run_for(1s);
-    const double taken = facts.counter_increase("client_operations_total");
+    const double taken = facts.counter_increase("user_answers_total");
     EXPECT_NEAR(estimate.holds, taken, taken / 4) << name;
   }
 }

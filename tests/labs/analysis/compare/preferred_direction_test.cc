@@ -193,7 +193,9 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                     "user_not_issued_total",
                                     "user_stale_reads_total",
                                     "user_value_age_ms",
-                                    "work_in_vain_total"};
+                                    "work_in_vain_total",
+                                    "autoscaler_missing_nodes",
+                                    "queue_timeouts_total"};
   const std::set<std::string> higher{"actor_processed_total",   "cache_answered_total",
                                      "cache_healthy",           "cache_hit_rate_percent",
                                      "cache_hits_total",        "client_operations_total",

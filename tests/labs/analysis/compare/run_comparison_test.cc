@@ -63,7 +63,7 @@ TEST(RunComparison, HalvesAddUpToTheWhole) {
         split_figures_at(*run->recording, std::min(moment, run->recording->end()), kNobody);
     for (const auto& name :
          {"length", "events", "messages sent", "messages dropped", "operations ok", "commands",
-          "client_operations_total", "consensus_leader_elections_total"}) {
+          "user_answers_total", "consensus_leader_elections_total"}) {
       const auto has = [&](const std::vector<Figure>& all) {
         return std::any_of(all.begin(), all.end(),
                            [&](const Figure& item) { return item.name == name; });
@@ -80,7 +80,7 @@ TEST(RunComparison, AHalfHasThePercentilesAndMeansOfItsOwnSamples) {
   const auto run = run_for(recipe_for(kLab, 5, 3s, {{1500ms, "delay all 40ms"}}));
   std::vector<double> before, after;
   run->recording->visit(0, run->recording->size(), [&](const record::Event& e, core::BytesView) {
-    if (e.kind == record::EventKind::metric && run->recording->name(e.type) == "client_latency_ms")
+    if (e.kind == record::EventKind::metric && run->recording->name(e.type) == "user_latency_ms")
       (e.at < at(1500ms) ? before : after).push_back(e.value);
   });
   ASSERT_GT(before.size(), 20u);
@@ -95,11 +95,11 @@ TEST(RunComparison, AHalfHasThePercentilesAndMeansOfItsOwnSamples) {
     for (const double value : values) sum += value;
     return sum / static_cast<double>(values.size());
   };
-  EXPECT_EQ(figure(halves.before, "client_latency_ms p50"), median(before));
-  EXPECT_EQ(figure(halves.after, "client_latency_ms p50"), median(after));
-  EXPECT_NEAR(figure(halves.after, "client_latency_ms mean"), mean(after), 1e-9);
-  EXPECT_GT(figure(halves.after, "client_latency_ms p50"),
-            2 * figure(halves.before, "client_latency_ms p50"));
+  EXPECT_EQ(figure(halves.before, "user_latency_ms p50"), median(before));
+  EXPECT_EQ(figure(halves.after, "user_latency_ms p50"), median(after));
+  EXPECT_NEAR(figure(halves.after, "user_latency_ms mean"), mean(after), 1e-9);
+  EXPECT_GT(figure(halves.after, "user_latency_ms p50"),
+            2 * figure(halves.before, "user_latency_ms p50"));
 }
 
 TEST(RunComparison, TheMeanOfAGaugeIsTimeWeighted) {

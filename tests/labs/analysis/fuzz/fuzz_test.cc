@@ -185,8 +185,16 @@ FuzzPlan nobody_can_win() {
                        3,
                        {},
                        {{"election_timeout", "20ms..22ms"}, {"pre_vote", "off"}}};
-  world::Group clients{
-      "clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"think", "10ms"}}};
+  world::Group clients{"clients",
+                       catalog::find_kind("users"),
+                       1,
+                       {"servers"},
+                       {{"rate", "0"},
+                        {"sessions", "1"},
+                        {"think", "10ms"},
+                        {"keys.count", "10"},
+                        {"mix.reads", "0.5"},
+                        {"deadline", "5s"}}};
   plan.draw.system.groups = {servers, clients};
   plan.draw.system.link.delay = std::chrono::milliseconds(50);
   plan.draw.safety = std::chrono::seconds(1);
@@ -201,13 +209,16 @@ TEST(Fuzz, TransactionsOfSeveralKeysSeeOneCopyThroughACrashOfTheLeader) {
     const bool raft = std::string(kind) == "raft";
     plan.draw.system.groups = {{"servers", catalog::find_kind(kind), 3, {}, {}},
                                {"clients",
-                                catalog::find_kind(raft ? "kv-client" : "replica-client"),
+                                catalog::find_kind("users"),
                                 2,
                                 {"servers"},
-                                {{"transactions", "0.4"},
-                                 {"counters", "0.2"},
-                                 {"sets", "0.2"},
-                                 {"keys", "3"},
+                                {{"rate", "0"},
+                                 {"sessions", "1"},
+                                 {"mix.reads", "0.5"},
+                                 {"mix.transactions", "0.4"},
+                                 {"mix.counters", "0.2"},
+                                 {"mix.sets", "0.2"},
+                                 {"keys.count", "3"},
                                  {"think", "5ms"}}}};
     plan.draw.system.link.delay = std::chrono::milliseconds(1);
     plan.draw.promises = {check::Promise::linearizable};
@@ -270,8 +281,16 @@ TEST(Fuzz, ShrinkingALivenessFailureKeepsAViableSystem) {
   FuzzPlan plan;
   world::Group servers{
       "servers", catalog::find_kind("replica"), 2, {}, {{"lease", "80ms"}, {"heartbeat", "8ms"}}};
-  world::Group clients{
-      "clients", catalog::find_kind("replica-client"), 1, {"servers"}, {{"think", "10ms"}}};
+  world::Group clients{"clients",
+                       catalog::find_kind("users"),
+                       1,
+                       {"servers"},
+                       {{"rate", "0"},
+                        {"sessions", "1"},
+                        {"think", "10ms"},
+                        {"keys.count", "10"},
+                        {"mix.reads", "0.5"},
+                        {"deadline", "5s"}}};
   world::Group watch{"watch",
                      catalog::find_kind("monitor"),
                      1,
@@ -283,7 +302,7 @@ TEST(Fuzz, ShrinkingALivenessFailureKeepsAViableSystem) {
   plan.draw.converge = std::chrono::seconds(2);
   // Healing does not undo this: clients give up before any response can arrive.
   plan.script.emplace_back(std::chrono::milliseconds(100),
-                           world::parse_command("set replica-client.give_up=1ms"));
+                           world::parse_command("set clients.deadline=1ms"));
   const check::FuzzResult run = check::run_plan(plan);
   ASSERT_EQ(run.failure, Failure::not_alive);
   FuzzPlan shortest = check::shrink(plan, run);

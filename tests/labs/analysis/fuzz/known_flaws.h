@@ -50,7 +50,7 @@ inline std::optional<std::uint64_t> revealing_seed(const KnownFlaw& known) {
     return check::run_plan(check::make_plan(target, seed, {known.flaw})).failure == known.failure;
   };
   if (reveals(known.seed)) return known.seed;
-  for (std::uint64_t seed = 1; seed <= 600; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
     if (!reveals(seed)) continue;
     std::cout << "known_flaws.txt is out of date: " << known.target << " " << known.flaw << " "
               << seed << std::endl;

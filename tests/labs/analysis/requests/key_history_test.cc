@@ -13,14 +13,14 @@ namespace {
 using namespace std::chrono_literals;
 
 struct FollowedKey : testing::Test {
-  void begin(const char* servers, const char* client, world::SettingValues settings = {},
+  void begin(const char* servers, world::SettingValues settings = {},
              world::SettingValues asks = {}) {
     asks.emplace_back("active", "off");
     world::System system;
     system.link.delay = 1ms;
     system.groups.push_back({"servers", catalog::find_kind(servers), 3, {}, std::move(settings)});
     system.groups.push_back(
-        {"clients", catalog::find_kind(client), 1, {"servers"}, std::move(asks)});
+        {"clients", catalog::find_kind("users"), 1, {"servers"}, std::move(asks)});
     begin(system);
   }
   void begin(const world::System& system) {
@@ -51,11 +51,8 @@ struct FollowedKey : testing::Test {
 };
 
 TEST_F(FollowedKey, EveryCopyHasItsValuesInOrder) {
-  for (const auto& [servers, clients] : {std::pair{"raft", "kv-client"},
-                                         {"paxos", "kv-client"},
-                                         {"replica", "replica-client"},
-                                         {"dynamo", "dynamo-client"}}) {
-    begin(servers, clients);
+  for (const char* servers : {"raft", "paxos", "replica", "dynamo"}) {
+    begin(servers);
     tell("send C1 put tea green");
     tell("send C1 put milk cold");
     tell("send C1 get tea");
@@ -74,7 +71,7 @@ TEST_F(FollowedKey, EveryCopyHasItsValuesInOrder) {
 }
 
 TEST_F(FollowedKey, EveryCopyKnowsItsVersionAndItsWriter) {
-  begin("raft", "kv-client");
+  begin("raft");
   tell("send C1 put tea green");
   tell("send C1 get tea");
   tell("send C1 append tea ish");
@@ -90,9 +87,8 @@ TEST_F(FollowedKey, EveryCopyKnowsItsVersionAndItsWriter) {
 }
 
 TEST_F(FollowedKey, ALogEntryCountsWhenItIsCommittedAndOtherWritesAtOnce) {
-  for (const auto& [servers, clients] :
-       {std::pair{"raft", "kv-client"}, {"paxos", "kv-client"}, {"dynamo", "dynamo-client"}}) {
-    begin(servers, clients);
+  for (const char* servers : {"raft", "paxos", "dynamo"}) {
+    begin(servers);
     tell("send C1 put tea green");
     const auto tea = followed("tea");
     ASSERT_EQ(tea.replica_values().size(), 3u);
@@ -104,7 +100,8 @@ TEST_F(FollowedKey, ALogEntryCountsWhenItIsCommittedAndOtherWritesAtOnce) {
 }
 
 TEST_F(FollowedKey, AnEntryOfAnIsolatedLeaderStaysUncommittedUntilItIsDiscarded) {
-  begin("raft", "kv-client", {{"check_quorum", "off"}}, {{"give_up", "100ms"}, {"timeout", "1s"}});
+  begin("raft", {{"check_quorum", "off"}},
+        {{"deadline", "100ms"}, {"to.servers.attempt_timeout", "1s"}});
   tell("send C1 put tea green");
   const auto before = followed("tea");
   const auto first = std::min_element(
@@ -163,8 +160,8 @@ TEST_F(FollowedKey, ACacheHasALaneFromItsFillToItsNextMissAndAProxyHasNone) {
 
 TEST_F(FollowedKey, AStaleReadIsReportedWithItsAge) {
   // The last replica misses the second value, but is read anyway.
-  begin("replica", "replica-client", {{"mode", "async"}},
-        {{"read_from", "any"}, {"session", "none"}});
+  begin("replica", {{"mode", "async"}},
+        {{"to.servers.read_from", "any"}, {"to.servers.session", "none"}});
   tell("send C1 put tea green");
   tell("partition S1 | S2 S3", 20ms);
   tell("send C1 put tea black", 200ms);
@@ -182,7 +179,7 @@ TEST_F(FollowedKey, AStaleReadIsReportedWithItsAge) {
 }
 
 TEST_F(FollowedKey, AFollowerThatCatchesUpByASnapshotHasTheValue) {
-  begin("raft", "kv-client", {{"snapshot_after", "2"}});
+  begin("raft", {{"snapshot_after", "2"}});
   tell("send C1 put tea green");
   tell("crash S3", 2s);
   for (const char* write : {"tea black", "a 1", "b 2", "c 3", "d 4", "e 5"})
@@ -192,7 +189,7 @@ TEST_F(FollowedKey, AFollowerThatCatchesUpByASnapshotHasTheValue) {
 }
 
 TEST_F(FollowedKey, AfterADeletionAnEmptyReadIsNotStale) {
-  begin("raft", "kv-client");
+  begin("raft");
   tell("send C1 put tea green");
   tell("send C1 delete tea");
   tell("send C1 get tea");

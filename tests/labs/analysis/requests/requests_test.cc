@@ -21,6 +21,11 @@ world::Group group(const char* name, const char* kind, std::size_t count,
   return {name, catalog::find_kind(kind), count, std::move(to), std::move(settings)};
 }
 
+world::Group closed_loop(world::SettingValues settings) {
+  settings.emplace_back("rate", "0");
+  return group("clients", "users", 1, {"servers"}, std::move(settings));
+}
+
 // Users, a proxy, two services, and a store behind them.
 struct Followed : testing::Test {
   void play(world::SettingValues store, const std::vector<std::string>& commands = {}) {
@@ -257,14 +262,11 @@ TEST_F(Followed, LostMessagesAreReported) {
 }
 
 TEST_F(Followed, OtherClientsAreFollowedLikewise) {
-  for (const auto& [servers, clients] : {std::pair{"raft", "kv-client"},
-                                         {"paxos", "kv-client"},
-                                         {"replica", "replica-client"},
-                                         {"dynamo", "dynamo-client"}}) {
+  for (const char* servers : {"raft", "paxos", "replica", "dynamo"}) {
     world::System system;
     system.link.delay = 1ms;
     system.groups.push_back(group("servers", servers, 3, {}, {}));
-    system.groups.push_back(group("clients", clients, 1, {"servers"}, {}));
+    system.groups.push_back(closed_loop({{"sessions", "1"}, {"mix.reads", "0.5"}}));
     world::SimulatedWorld one(system, 1);
     record::RunHeader header;
     header.nodes = one.nodes();
@@ -285,12 +287,11 @@ TEST_F(Followed, OtherClientsAreFollowedLikewise) {
 }
 
 struct Relayed : Followed {
-  void record_pair(const char* servers, const char* clients, world::SettingValues settings,
-                   world::SettingValues load) {
+  void record_store(const char* servers, world::SettingValues settings, world::SettingValues load) {
     world::System system;
     system.link.delay = 2ms;
     system.groups.push_back(group("servers", servers, 3, {}, std::move(settings)));
-    system.groups.push_back(group("clients", clients, 1, {"servers"}, std::move(load)));
+    system.groups.push_back(closed_loop(std::move(load)));
     record_for(system, 1500ms);
   }
   // The traces of the successful requests with this function that began in the given range.
@@ -319,12 +320,9 @@ struct Relayed : Followed {
 };
 
 TEST_F(Relayed, AWriteIsFollowedToBothOtherReplicas) {
-  for (const auto& [servers, clients] : {std::pair{"raft", "kv-client"},
-                                         {"paxos", "kv-client"},
-                                         {"replica", "replica-client"},
-                                         {"dynamo", "dynamo-client"}}) {
+  for (const char* servers : {"raft", "paxos", "replica", "dynamo"}) {
     all = {};
-    record_pair(servers, clients, {}, {{"reads", "0"}, {"sessions", "2"}, {"think", "20ms"}});
+    record_store(servers, {}, {{"mix.reads", "0"}, {"sessions", "2"}, {"think", "20ms"}});
     for (const auto& trace : traces(core::Function::put, 1s, 1400ms)) {
       EXPECT_EQ(receivers(trace, Hop::HopOutcome::answered).size(), 2u) << servers;
       EXPECT_LE(trace.hops.size(), 7u) << servers << ": the messages of other requests stay out";
@@ -337,8 +335,8 @@ TEST_F(Relayed, AWriteIsFollowedToBothOtherReplicas) {
 TEST_F(Relayed, OnlySynchronousReplicationIsWaitedFor) {
   for (const bool sync : {true, false}) {
     all = {};
-    record_pair("replica", "replica-client", {{"mode", sync ? "sync" : "async"}},
-                {{"reads", "0"}, {"think", "20ms"}});
+    record_store("replica", {{"mode", sync ? "sync" : "async"}},
+                 {{"mix.reads", "0"}, {"sessions", "1"}, {"think", "20ms"}});
     for (const auto& trace : traces(core::Function::put, 1s, 1400ms)) {
       EXPECT_EQ(awaits(trace), sync);
       EXPECT_EQ(trace.sentence.find("% waiting for S") != std::string::npos, sync)
@@ -367,8 +365,7 @@ TEST_F(Relayed, ReplicasAreFollowedOverRealSocketsToo) {
   loopback = true;
   world::System system;
   system.groups.push_back(group("servers", "dynamo", 3, {}, {}));
-  system.groups.push_back(
-      group("clients", "dynamo-client", 1, {"servers"}, {{"reads", "0"}, {"think", "10ms"}}));
+  system.groups.push_back(closed_loop({{"mix.reads", "0"}, {"sessions", "1"}, {"think", "10ms"}}));
   record_for(system, 100ms);
   const auto succeeded = [](const requests::Request& item) {
     return item.outcome == core::Outcome::ok;

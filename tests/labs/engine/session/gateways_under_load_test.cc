@@ -56,11 +56,8 @@ guide::Lab quiet_raft() {
   guide::Lab lab;
   lab.name = lab.title = "raft";
   lab.system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
-  lab.system.groups.push_back({"clients",
-                               catalog::find_kind("kv-client"),
-                               1,
-                               {"servers"},
-                               {{"active", "off"}, {"give_up", "1s"}}});
+  lab.system.groups.push_back(
+      {"clients", catalog::find_kind("users"), 1, {"servers"}, {{"active", "off"}}});
   lab.system.link.delay = 1ms;
   lab.system.disk.files = false;
   return lab;

@@ -415,16 +415,19 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
 // A node learns of others from messages, and cannot know which addresses exist.
 TEST(AbsurdAddresses, AMessageToAnUnknownNodeIsDroppedAndRecorded) {
   world::System system;
-  system.groups = {
-      {"servers", catalog::find_kind("raft"), 1, {}, {}},
-      {"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {{"only_server", "9"}}}};
+  system.groups = {{"servers", catalog::find_kind("database"), 1, {}, {}},
+                   {"clients",
+                    catalog::find_kind("transaction-client"),
+                    1,
+                    {"servers"},
+                    {{"only_server", "9"}}}};
   world::SimulatedWorld world(system, 1);
   tally::Log log;
   world.add_listener(&log);
   world.run_for(10ms);
   EXPECT_EQ(log.count(EventKind::crash), 0u);
   ASSERT_NE(log.last(EventKind::refuse), nullptr);
-  EXPECT_EQ(log.last(EventKind::refuse)->body, "ClientRequest not sent: there is no node 9");
+  EXPECT_TRUE(log.last(EventKind::refuse)->body.ends_with(" not sent: there is no node 9"));
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, AbsurdMessages, testing::ValuesIn(mechanisms()),

@@ -157,9 +157,9 @@ count = 5
 
 [[group]]
 name = "clients"
-kind = "kv-client"
+kind = "users"
 to = ["servers"]
-settings = { sessions = 8, think = "20ms", reads = 0.2, counters = 0.2, sets = 0.2 }
+settings = { rate = 0, sessions = 8, think = "20ms", mix.reads = 0.2, mix.counters = 0.2, mix.sets = 0.2, keys.count = 10, deadline = "5s" }
 ```
 
 ## Work

@@ -27,7 +27,7 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
                     catalog::find_kind(store.client),
                     2,
                     {"servers"},
-                    {{"active", "off"}, {"give_up", "1h"}}}};
+                    {{"active", "off"}, {store.client == "users" ? "deadline" : "give_up", "1h"}}}};
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
@@ -59,7 +59,7 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
 
 INSTANTIATE_TEST_SUITE_P(
     , ForgottenSession,
-    testing::Values(SessionStore{"raft", "kv-client", "put k v"},
+    testing::Values(SessionStore{"raft", "users", "put k v"},
                     SessionStore{"database", "transaction-client", "txn add a1 1"},
                     SessionStore{"saga", "transaction-client", "txn add a1 1"},
                     SessionStore{"spanner", "transaction-client", "txn add a1 1"},

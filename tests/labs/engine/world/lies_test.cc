@@ -19,10 +19,15 @@ struct Lies : testing::Test {
     world::System system;
     system.groups.push_back({"servers", catalog::find_kind("raft"), servers, {}, {}});
     system.groups.push_back({"clients",
-                             catalog::find_kind("kv-client"),
+                             catalog::find_kind("users"),
                              1,
                              {"servers"},
-                             {{"sessions", "8"}, {"think", "5ms"}}});
+                             {{"rate", "0"},
+                              {"sessions", "8"},
+                              {"think", "5ms"},
+                              {"keys.count", "10"},
+                              {"mix.reads", "0.5"},
+                              {"deadline", "5s"}}});
     system.link.delay = 1ms;
     return system;
   }

@@ -371,10 +371,15 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
   system.groups.push_back({"clients",
-                           catalog::find_kind("kv-client"),
+                           catalog::find_kind("users"),
                            2,
                            {"servers"},
-                           {{"sessions", "4"}, {"think", "2ms"}, {"keys", "3"}}});
+                           {{"rate", "0"},
+                            {"sessions", "4"},
+                            {"think", "2ms"},
+                            {"keys.count", "3"},
+                            {"mix.reads", "0.5"},
+                            {"deadline", "5s"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
   guide::RunStats facts(world.nodes());
@@ -413,14 +418,17 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
                             {"handoff_every", "200ms"},
                             {"anti_entropy_every", "200ms"}}});
   system.groups.push_back({"clients",
-                           catalog::find_kind("dynamo-client"),
+                           catalog::find_kind("users"),
                            2,
                            {"nodes"},
-                           {{"sessions", "4"},
+                           {{"rate", "0"},
+                            {"sessions", "4"},
                             {"think", "5ms"},
-                            {"keys", "20"},
-                            {"reads", "0.4"},
-                            {"give_up", "300ms"}}});
+                            {"keys.count", "20"},
+                            {"mix.reads", "0.4"},
+                            {"deadline", "300ms"},
+                            {"to.nodes.attempt_timeout", "500ms"},
+                            {"to.nodes.read_first", "false"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
   guide::RunStats facts(world.nodes());
@@ -461,12 +469,18 @@ TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {
        5,
        {},
        {{"members", "4"}, {"handoff_every", "200ms"}, {"gossip_every", "200ms"}}});
-  system.groups.push_back(
-      {"clients",
-       catalog::find_kind("dynamo-client"),
-       1,
-       {"nodes"},
-       {{"sessions", "4"}, {"think", "5ms"}, {"keys", "100"}, {"reads", "0.4"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"nodes"},
+                           {{"rate", "0"},
+                            {"sessions", "4"},
+                            {"think", "5ms"},
+                            {"keys.count", "100"},
+                            {"mix.reads", "0.4"},
+                            {"deadline", "2s"},
+                            {"to.nodes.attempt_timeout", "500ms"},
+                            {"to.nodes.read_first", "false"}}});
   world::LoopbackWorld world(system, 7);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);

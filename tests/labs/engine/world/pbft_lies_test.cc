@@ -16,10 +16,15 @@ world::System pbft_system(std::size_t replicas) {
   world::System system;
   system.groups.push_back({"replicas", catalog::find_kind("pbft"), replicas, {}, {}});
   system.groups.push_back({"clients",
-                           catalog::find_kind("pbft-client"),
+                           catalog::find_kind("users"),
                            2,
                            {"replicas"},
-                           {{"sessions", "2"}, {"think", "20ms"}}});
+                           {{"rate", "0"},
+                            {"sessions", "2"},
+                            {"think", "20ms"},
+                            {"keys.count", "10"},
+                            {"mix.reads", "0.5"},
+                            {"deadline", "5s"}}});
   system.link.delay = 1ms;
   return system;
 }

@@ -400,7 +400,15 @@ TEST_F(Simulated, NoNodeIsOnBothSidesOrHasALinkToItself) {
 TEST(Settings, AnUnknownNameSuggestsTheClosestMatchOfAnyKind) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, {}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"rate", "0"},
+                            {"sessions", "1"},
+                            {"keys.count", "10"},
+                            {"mix.reads", "0.5"},
+                            {"deadline", "5s"}}});
   world::SimulatedWorld world(system, 1);
   const auto refused = [&](std::string_view command) -> std::string {
     try {
@@ -413,7 +421,7 @@ TEST(Settings, AnUnknownNameSuggestsTheClosestMatchOfAnyKind) {
   EXPECT_NE(refused("set hartbeat=1ms").find("did you mean `heartbeat`?"), std::string::npos)
       << refused("set hartbeat=1ms");
   EXPECT_NE(refused("set raft.hartbeat=1ms").find("did you mean `heartbeat`?"), std::string::npos);
-  EXPECT_EQ(refused("set hartbeat=1ms").find("kv-client"), std::string::npos);
+  EXPECT_EQ(refused("set hartbeat=1ms").find("users"), std::string::npos);
   EXPECT_NE(refused("set nobody.heartbeat=1ms").find("no kind or group `nobody`"),
             std::string::npos);
 }

@@ -179,7 +179,7 @@ inline world::System raft_of_three(const world::SettingValues& clients = {}) {
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   world::SettingValues settings{{"active", "off"}};
   settings.insert(settings.end(), clients.begin(), clients.end());
-  system.groups.push_back({"clients", catalog::find_kind("kv-client"), 1, {"servers"}, settings});
+  system.groups.push_back({"clients", catalog::find_kind("users"), 1, {"servers"}, settings});
   system.disk.files = false;
   return system;
 }

@@ -250,8 +250,14 @@ TEST(RespCounting, NothingIsLostBetweenManyConnectionsAndTwoGateways) {
 TEST(RespCounting, AStoreWithoutCasIncrementsByTakingTurns) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind("dynamo"), 3, {}, {}});
-  system.groups.push_back(
-      {"clients", catalog::find_kind("dynamo-client"), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"active", "off"},
+                            {"deadline", "2s"},
+                            {"to.servers.attempt_timeout", "500ms"},
+                            {"to.servers.read_first", "false"}}});
   system.disk.files = false;
   Cluster cluster(system, 4);
   std::vector<std::unique_ptr<Client>> clients;
@@ -312,10 +318,10 @@ TEST(RespFaults, ARequestPendingInAPartitionHasAnUnknownOutcome) {
   ASSERT_TRUE(cluster.comes([&] { return cluster.ask(client, "SET k v") == "OK"; }));
   cluster.world.apply("partition 1 | 2 | 3 4");
   EXPECT_EQ(cluster.ask(client, "SET k w"),
-            "-ERR the request timed out; it may or may not have been applied");
-  EXPECT_EQ(cluster.ask(client, "GET k"), "-ERR the request timed out");
+            "-ERR `servers` does not answer in time; it may or may not have been applied");
+  EXPECT_EQ(cluster.ask(client, "GET k"), "-ERR `servers` does not answer in time");
   EXPECT_EQ(cluster.ask(client, "MSET a 1 b 2"),
-            "-ERR the request timed out; it may or may not have been applied");
+            "-ERR `servers` does not answer in time; it may or may not have been applied");
   cluster.world.apply("heal");
   std::string got;
   EXPECT_TRUE(cluster.comes([&] { return (got = cluster.ask(client, "GET k")).front() == '"'; }));

@@ -162,7 +162,7 @@ TEST(ExportPictures, HostileTextIsEscaped) {
 std::unique_ptr<record::Recording> measured_run(std::uint64_t samples) {
   auto run = std::make_unique<record::Recording>(record::made_header(), std::size_t{1} << 30);
   run->on_name(1, "depth");
-  run->on_name(2, "client_latency_ms");
+  run->on_name(2, "user_latency_ms");
   record::Event e;
   for (std::uint64_t i = 1; i <= samples; ++i) {
     e.id = i;
@@ -201,10 +201,10 @@ TEST(ExportPlot, AMillionSamplesDrawLikeAThousandAndThePeakIsVisible) {
 TEST(ExportPlot, EachMetricSaysWhatItIsAndEachNodeHasALine) {
   const auto run = lab_run("raft-losing-the-leader", 3);
   const std::string svg =
-      drawn(*run, "plot", {}, "consensus_term,client_latency_ms,client_operations_total");
+      drawn(*run, "plot", {}, "consensus_term,user_latency_ms,user_answers_total");
   EXPECT_EQ(times(svg, "consensus_term, gauge"), 1u);
-  EXPECT_EQ(times(svg, "client_latency_ms, timing, p50 to p99, ms"), 1u);
-  EXPECT_EQ(times(svg, "client_operations_total, counter, as a rate, operations/s"), 1u);
+  EXPECT_EQ(times(svg, "user_latency_ms, timing, p50 to p99, ms"), 1u);
+  EXPECT_EQ(times(svg, "user_answers_total, counter, as a rate, operations/s"), 1u);
   EXPECT_EQ(times(svg, "<g class=\"band\""), 1u);
   EXPECT_EQ(times(svg, "<g class=\"curve\""), 5u + 2u + 1u);
   expect_needs_nothing(svg);

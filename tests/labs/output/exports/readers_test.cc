@@ -68,7 +68,7 @@ TEST(ExportDot, ALinkOnWhichNothingArrivesIsDashed) {
 TEST(ExportMermaid, EveryLineIsOneThatMermaidReads) {
   Folder folder;
   const auto run = lab_run("raft-losing-the-leader", 3);
-  const auto written = exported(*run, "mermaid", folder / "a.mmd", seconds(0, 0.4));
+  const auto written = exported(*run, "mermaid", folder / "a.mmd", seconds(0, 0.35));
   EXPECT_EQ(written.warning, "");
   exported(*hostile_run(), "mermaid", folder / "evil.mmd");
   const std::regex lax(

@@ -97,14 +97,8 @@ TEST(SingleLeaderFound, TwoReplicasThatAreRebuiltAtDifferentTimesBothGetAllOfIt)
   ASSERT_EQ(group.sampled(2, kSnapshotsInstalled), 0);
   for (int i = 0; i < 60; ++i) {
     group.send(kClient, 1,
-               Request{{7000u + static_cast<unsigned>(i),
-                        1,
-                        1,
-                        Function::del,
-                        "k" + std::to_string(i),
-                        "",
-                        "",
-                        {}},
+               Request{{7000u + static_cast<unsigned>(i), 1, 1, Function::del,
+                        "k" + std::to_string(i), "", ""},
                        {},
                        false,
                        0});
@@ -158,7 +152,7 @@ TEST(SingleLeaderFound, APrimaryThatRestartsCanSendASnapshotBeforeAnythingIsAckn
 TEST(SingleLeaderFound, RetryingAPendingWriteDoesNotLogItAgain) {
   Group group(2, with_mode(ReplicationMode::semi_sync));
   group.isolate(1);
-  const Command put{7, 1, 1, Function::put, "k", "v", "", {}};
+  const Command put{7, 1, 1, Function::put, "k", "v", ""};
   for (int i = 0; i < 5; ++i) group.send(kClient, 1, Request{put, {}, false, 0});
   group.run_for(5ms);
   EXPECT_EQ(format_position(group[1].log().end()), "1.2");

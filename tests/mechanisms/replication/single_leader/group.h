@@ -82,8 +82,8 @@ class Group : public small_world::World<GroupNode> {
                       const std::string& value = "", const std::string& expected = "",
                       Position token = {}, bool anywhere = false) {
     ++serial_;
-    Command command{serial_,  serial_, function == Function::get ? 0u : 1u, function, key, value,
-                    expected, {}};
+    Command command{serial_, serial_, function == Function::get ? 0u : 1u, function, key,
+                    value,   expected};
     send(kClient, to, Request{std::move(command), token, anywhere, 0});
     return serial_;
   }

@@ -11,7 +11,7 @@ namespace single_leader {
 namespace {
 
 Entry put(Epoch epoch, std::uint64_t session, const std::string& value = "v") {
-  return {epoch, Command{session, 1, 1, Function::put, "k", value, "", {}}};
+  return {epoch, Command{session, 1, 1, Function::put, "k", value, ""}};
 }
 
 // A disk with a log of these epochs.
@@ -222,7 +222,7 @@ TEST(SingleLeaderGuards, AFormerPrimaryPromotedByHandReportsThatItKeepsItsAcknow
 
 TEST(SingleLeaderGuards, AFencedPrimaryRejectsItsWritersAtOnce) {
   Alone one(disk_of({1, true}, {1}), with_mode(ReplicationMode::semi_sync));
-  one.hear(kClient, Request{{7, 1, 1, Function::put, "k", "v", "", {}}, {}, false, 0});
+  one.hear(kClient, Request{{7, 1, 1, Function::put, "k", "v", ""}, {}, false, 0});
   EXPECT_FALSE(one.has_said<Reply>()) << "no replica has it";
   one.hear(50, Fence{8});
   EXPECT_EQ(one.said<Reply>().result.status, Status::not_primary);
@@ -239,7 +239,7 @@ struct Leased : testing::Test {
   }
   static Status status_of_a_write(Alone& alone) {
     const std::uint64_t session = 100 + alone.node.log().last();
-    alone.hear(kClient, Request{{session, 1, 1, Function::put, "k", "v", "", {}}, {}, false, 0});
+    alone.hear(kClient, Request{{session, 1, 1, Function::put, "k", "v", ""}, {}, false, 0});
     return alone.said<Reply>().result.status;
   }
 };
@@ -298,7 +298,7 @@ TEST(SingleLeaderGuards, APrimaryThatRestartsShowsNothingOfItsEpochBeforeReplica
 // A get after the crash must see every write that it may have acknowledged before.
 TEST(SingleLeaderGuards, APrimaryThatRestartsAnswersGetsWhenReplicasHaveAllThatItHad) {
   Alone one(disk_of({2, true}, {1, 2, 2}), with_mode(ReplicationMode::semi_sync));
-  one.hear(kClient, Request{{7, 1, 0, Function::get, "k", "", "", {}}, {}, false, 0});
+  one.hear(kClient, Request{{7, 1, 0, Function::get, "k", "", ""}, {}, false, 0});
   for (const Index match : {2u, 3u}) {
     EXPECT_FALSE(one.has_said<Reply>());
     one.hear(1, AppendReply{2, true, match, {}, false, match, {}});

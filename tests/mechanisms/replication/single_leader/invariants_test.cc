@@ -22,7 +22,7 @@ Durable disk(Epoch epoch, bool leads, const std::vector<std::pair<Epoch, std::st
   SaveEntries save{1, {}, 0};
   for (const auto& [of, value] : log)
     save.entries.push_back(
-        {of, Command{9, 0, save.entries.size() + 1, Function::put, "k", value, "", {}}});
+        {of, Command{9, 0, save.entries.size() + 1, Function::put, "k", value, ""}});
   disk.apply(save);
   return disk;
 }

@@ -11,14 +11,15 @@ namespace {
 Entry put(Epoch epoch, const std::string& key, const std::string& value, std::uint64_t write = 1,
           std::uint64_t session = 0) {
   static std::uint64_t sessions = 0;
-  return {epoch, Command{session != 0 ? session : ++sessions + 1000,
-                         write,
-                         write,
-                         Function::put,
-                         key,
-                         value,
-                         "",
-                         {}}};
+  return {epoch, Command{
+                     session != 0 ? session : ++sessions + 1000,
+                     write,
+                     write,
+                     Function::put,
+                     key,
+                     value,
+                     "",
+                 }};
 }
 
 Log log_of(const std::vector<Epoch>& epochs) {
@@ -110,7 +111,7 @@ TEST(ReplicatedStore, CompareAndSwapDeleteAppendAndCreateWork) {
   std::uint64_t write = 0;
   const auto run = [&](Function function, const std::string& value, const std::string& expected) {
     ++write;
-    return store.apply(write, {1, Command{1, write, write, function, "k", value, expected, {}}})
+    return store.apply(write, {1, Command{1, write, write, function, "k", value, expected}})
         .result.status;
   };
   EXPECT_EQ(run(Function::cas, "a", "x"), Status::absent);

@@ -195,7 +195,7 @@ TEST(SingleLeader, APrimaryWhoseClockWasSetBackSendsAgainWhatWasLost) {
 
 TEST(SingleLeader, ARetriedWriteIsAppliedOnce) {
   Group group(2);
-  const Command append{7, 1, 1, Function::append, "k", "x", "", {}};
+  const Command append{7, 1, 1, Function::append, "k", "x", ""};
   for (int i = 0; i < 3; ++i) {
     group.send(kClient, 1, Request{append, {}, false, 0});
     group.run_for(5ms);
@@ -310,8 +310,8 @@ TEST(SingleLeader, ALargeTransactionDelaysLaterEntries) {
   settings.apply_cost = 10ms;
   settings.workers = 4;
   Group group(2, settings);
-  Command large{9, 1, 1, Function::put, "b0", "v", "", {}};
-  for (int i = 1; i < 50; ++i) large.also.emplace_back("b" + std::to_string(i), "v");
+  Command large{9, 1, 1, Function::txn, "b0", "put b0 v", ""};
+  for (int i = 1; i < 50; ++i) large.value += " put b" + std::to_string(i) + " v";
   group.send(kClient, 1, Request{large, {}, false, 0});
   group.begin(1, Function::put, "small", "v");
   group.run_for(300ms);

@@ -95,7 +95,7 @@ TEST_F(Switchover, ASuccessorThatDoesNotCatchUpIsAbandonedAndThePrimaryContinues
   EXPECT_TRUE(group.done(before));
   group.tell(kMonitor, "switchover 2");
   group.run_for(5ms);
-  const Command append{77, 1, 1, Function::append, "k", "+", "", {}};
+  const Command append{77, 1, 1, Function::append, "k", "+", ""};
   for (int i = 0; i < 3; ++i) group.send(kClient, 1, Request{append, {}, false, 0});
   group.run_for(400ms);
   EXPECT_FALSE(group.answer(1));

@@ -11,12 +11,11 @@
 
 namespace window {
 
-struct DrawnLink {
+struct DrawnLink : Route {
   core::NodeId from{}, to{};  // Lower ID first. For collapsed groups: their first nodes.
-  Point a, b;
   bool cut_there = false, cut_back = false;
   bool faulty = false;  // It has a fault other than a cut.
-  std::string words;    // Its faults other than a cut: "delay 20 ms".
+  std::string words{};  // Its faults other than a cut: "delay 20 ms".
   bool selected = false;
   bool idle = false;  // A client's link to a node it is not currently calling.
 };
@@ -37,8 +36,7 @@ struct DrawnMessageLoss {  // Messages recently lost on one link.
   float strength = 1;                // Fades.
 };
 
-struct DrawnFlow {
-  Point a, b;
+struct DrawnFlow : Route {
   core::NodeId from{}, to{};
   float width = 1;
   record::NameId most = 0;
@@ -52,8 +50,7 @@ struct DrawnFlow {
 };
 
 // Of the request that is looked at, where no line between cards stands for it.
-struct DrawnRequestHop {
-  Point a, b;
+struct DrawnRequestHop : Route {
   core::NodeId from{}, to{};
 };
 

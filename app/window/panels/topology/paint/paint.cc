@@ -49,31 +49,31 @@ void paint_link(ImDrawList& list, const DrawnLink& link, bool hovered, bool many
   if (link.faulty) color = faded(t.warn, 0.75f);
   if (lit) color = t.accent;
   if (is_cut(link)) {
-    if (dash > px(4) && !lit)
-      for_each_dash(link.a, link.b, dash,
-                    [&](Point a, Point b) { emit_line(list, a, b, faded(t.bad, 0.3f)); });
-    else
-      paint_dashed(list, link.a, link.b, lit ? t.accent : faded(t.bad, many ? 0.6f : 0.75f),
-                   px(lit ? 2.0f : 1.3f));
+    link.for_each_leg([&](Point from, Point to) {
+      if (dash > px(4) && !lit)
+        for_each_dash(from, to, dash,
+                      [&](Point a, Point b) { emit_line(list, a, b, faded(t.bad, 0.3f)); });
+      else
+        paint_dashed(list, from, to, lit ? t.accent : faded(t.bad, many ? 0.6f : 0.75f),
+                     px(lit ? 2.0f : 1.3f));
+    });
     if (link.cut_there != link.cut_back) {  // An arrow ending in a bar shows the cut direction.
       const Point way = normalized(link.cut_there ? link.b - link.a : link.a - link.b),
-                  middle = (link.a + link.b) * 0.5f;
+                  middle = link.at(0.5f);
       paint_chevron(list, middle, way, px(5), t.bad, px(1.6f));
       const Point side = Point{-way.y, way.x} * px(5), bar = middle + way * px(3);
       list.AddLine(to_imvec(bar - side), to_imvec(bar + side), t.bad, px(1.6f));
     }
   } else {
-    list.AddLine(to_imvec(link.a), to_imvec(link.b), color,
-                 px(lit           ? 2.0f
-                    : link.faulty ? 1.6f
-                                  : 1.1f));
+    const float width = px(lit ? 2.0f : link.faulty ? 1.6f : 1.1f);
+    link.for_each_leg(
+        [&](Point a, Point b) { list.AddLine(to_imvec(a), to_imvec(b), color, width); });
   }
 }
 
 Box link_label_position(const DrawnLink& link, float part) {
   const ImVec2 size = text_size(link.words, ui().fonts.small);
-  const Point middle = link.a + (link.b - link.a) * part,
-              half{size.x / 2 + px(6), size.y / 2 + px(2)};
+  const Point middle = link.at(part), half{size.x / 2 + px(6), size.y / 2 + px(2)};
   return {middle - half, middle + half};
 }
 
@@ -117,7 +117,7 @@ void paint_links(ImDrawList& list, const Drawing& drawing, HitResult under) {
     const DrawnLink& link = drawing.links[i];
     paint_link(list, link, under == HitResult{HitResult::Kind::link, i}, many, dash);
     if (ui().probes == nullptr) continue;
-    const Point middle = (link.a + link.b) * 0.5f;
+    const Point middle = link.at(0.5f);
     add_test_probe("link:" + std::to_string(link.from) + "-" + std::to_string(link.to),
                    to_imvec(middle - Point{2, 2}), to_imvec(middle + Point{2, 2}));
   }
@@ -399,7 +399,7 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
       paint_flow(list, drawn_flow, color_of(names.at(drawn_flow.most).style, theme()), flow, phase,
                  hovered, drawing.flows.size());
     if (ui().probes != nullptr) {
-      const Point middle = (drawn_flow.a + drawn_flow.b) * 0.5f;
+      const Point middle = drawn_flow.at(0.5f);
       add_test_probe(
           "flow:" + std::to_string(drawn_flow.from) + ">" + std::to_string(drawn_flow.to),
           to_imvec(middle - Point{2, 2}), to_imvec(middle + Point{2, 2}));

@@ -188,7 +188,8 @@ void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered) {
 }
 
 // Three parallel strands: successes, retries and failures.
-void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered) {
+static void paint_strands(ImDrawList& list, const DrawnFlow& flow, Point a, Point b, double phase,
+                          bool hovered) {
   const Theme& t = theme();
   const double total_rate = std::max(flow.rate, 1e-9);
   const auto strand = [&](double part) {
@@ -196,7 +197,7 @@ void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, b
   };
   const float well = strand(flow.rate - flow.again - flow.lost), again = strand(flow.again),
               failed = strand(flow.lost);
-  const Point side = right_normal(flow.a, flow.b);
+  const Point side = right_normal(a, b);
   float at = -(well + again + failed + px(2)) / 2;
   const auto next = [&](float width) {
     const Point off = side * (at + width / 2);
@@ -204,22 +205,24 @@ void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, b
     return off;
   };
   if (hovered)
-    list.AddLine(to_imvec(flow.a), to_imvec(flow.b), faded(t.accent, 0.2f),
-                 well + again + failed + px(8));
+    list.AddLine(to_imvec(a), to_imvec(b), faded(t.accent, 0.2f), well + again + failed + px(8));
   if (again > 0) {
-    const Point off = next(again), way = normalized(flow.b - flow.a) * px(7) *
-                                         static_cast<float>(std::fmod(phase * 2, 1.0));
-    paint_dashed(list, flow.a + off + way, flow.b + off, color_of_retries(), std::min(again, px(4)),
-                 3);
+    const Point off = next(again),
+                way = normalized(b - a) * px(7) * static_cast<float>(std::fmod(phase * 2, 1.0));
+    paint_dashed(list, a + off + way, b + off, color_of_retries(), std::min(again, px(4)), 3);
   }
   if (well > 0) {
     const Point off = next(well);
-    list.AddLine(to_imvec(flow.a + off), to_imvec(flow.b + off), faded(t.accent, 0.75f), well);
+    list.AddLine(to_imvec(a + off), to_imvec(b + off), faded(t.accent, 0.75f), well);
   }
   if (failed > 0) {
     const Point off = next(failed);
-    list.AddLine(to_imvec(flow.a + off), to_imvec(flow.b + off), t.bad, failed);
+    list.AddLine(to_imvec(a + off), to_imvec(b + off), t.bad, failed);
   }
+}
+
+void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered) {
+  flow.for_each_leg([&](Point a, Point b) { paint_strands(list, flow, a, b, phase, hovered); });
 }
 
 // Retries and failures are strands on the outer side of the line, as wide as their share of it.
@@ -247,10 +250,12 @@ float paint_retry_and_failure_shares(ImDrawList& list, const DrawnFlow& flow, fl
 }
 
 void paint_hop(ImDrawList& list, const DrawnRequestHop& hop) {
-  const Point way = normalized(hop.b - hop.a), base = hop.b - way * px(12),
-              side = right_normal(hop.a, hop.b) * px(6);
-  list.AddLine(to_imvec(hop.a), to_imvec(base), faded(theme().accent, 0.22f), px(16));
-  list.AddLine(to_imvec(hop.a), to_imvec(base), theme().accent, px(2));
+  const Point way = hop.last_direction(), base = hop.b - way * px(12),
+              side = right_normal({}, way) * px(6);
+  Route{hop.a, base, hop.corners}.for_each_leg([&](Point a, Point b) {
+    list.AddLine(to_imvec(a), to_imvec(b), faded(theme().accent, 0.22f), px(16));
+    list.AddLine(to_imvec(a), to_imvec(b), theme().accent, px(2));
+  });
   list.AddTriangleFilled(to_imvec(hop.b), to_imvec(base + side), to_imvec(base - side),
                          theme().accent);
   add_test_probe("way:" + std::to_string(hop.from) + ">" + std::to_string(hop.to), to_imvec(base),

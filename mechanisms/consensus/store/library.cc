@@ -1,8 +1,8 @@
-#include "mechanisms/consensus/store/client.h"
+#include "mechanisms/consensus/store/library.h"
 
 namespace consensus {
 
-void ClientProtocol::begin(core::Step& step, Session& session) const {
+void LibraryProtocol::begin(core::Step& step, Session& session) const {
   // The store first sees a session with its first write, and treats it as evicted unless that has
   // serial number 1. Gets use up serial numbers but may never reach the store, so the first write
   // after them starts a new session.
@@ -16,27 +16,24 @@ void ClientProtocol::begin(core::Step& step, Session& session) const {
   session.operation = clients::make_operation_id(session.process, session.own.serial);
 }
 
-core::NodeId ClientProtocol::target(core::Step& step, const Session& session) const {
-  if (settings.load.only_server != 0) return settings.load.only_server;
+core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) const {
   if (session.target == core::kNobody && leader_ != core::kNobody) return leader_;
   return clients::next_server(servers_, session.target, *step.rng);
 }
 
-ClientRequest ClientProtocol::request(const Session& session) const {
+ClientRequest LibraryProtocol::request(const Session& session) const {
   const auto& o = session.wants;
   return {{session.process, session.own.serial, o.function, o.key, o.value, o.expected, 0}};
 }
 
-clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from,
-                                                const ClientReply& m, Session&) {
+clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from,
+                                                 const ClientReply& m, Session&) {
   switch (m.result.status) {
     case Status::ok:
-      leader_ = from;
-      return clients::ReplyAction::end(core::Outcome::ok, m.result.value);
     case Status::mismatch:
     case Status::absent:
       leader_ = from;
-      return clients::ReplyAction::end(core::Outcome::failed);
+      return clients::ReplyAction::end(core::Outcome::ok);
     case Status::expired:
       return clients::ReplyAction::end(core::Outcome::unknown);
     case Status::not_leader:

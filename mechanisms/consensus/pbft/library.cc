@@ -1,8 +1,8 @@
-#include "mechanisms/consensus/pbft/client.h"
+#include "mechanisms/consensus/pbft/library.h"
 
 namespace pbft {
 
-void ClientProtocol::begin(core::Step& step, Session& session) const {
+void LibraryProtocol::begin(core::Step& step, Session& session) const {
   if (session.process == 0) {
     session.process =
         static_cast<std::uint64_t>(id_) << consensus::kSessionBits | step.numbers->take();
@@ -13,8 +13,8 @@ void ClientProtocol::begin(core::Step& step, Session& session) const {
   session.operation = clients::make_operation_id(session.process, session.own.serial);
 }
 
-std::vector<core::NodeId> ClientProtocol::extra_targets(const Session& session,
-                                                        core::NodeId target) const {
+std::vector<core::NodeId> LibraryProtocol::extra_targets(const Session& session,
+                                                         core::NodeId target) const {
   std::vector<core::NodeId> others;
   if (session.target == core::kNobody) return others;
   for (const auto id : replicas_)
@@ -22,7 +22,7 @@ std::vector<core::NodeId> ClientProtocol::extra_targets(const Session& session,
   return others;
 }
 
-Request ClientProtocol::request(const Session& session) const {
+Request LibraryProtocol::request(const Session& session) const {
   const auto& o = session.wants;
   const consensus::Command command{.session = session.process,
                                    .serial = session.own.serial,
@@ -34,8 +34,8 @@ Request ClientProtocol::request(const Session& session) const {
   return {command, signer_.sign(command)};
 }
 
-clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
-                                                Session& session) {
+clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
+                                                 Session& session) {
   if (std::find(replicas_.begin(), replicas_.end(), from) == replicas_.end()) return {};
   session.own.answers[from] = m;
   std::size_t equal = 0;
@@ -45,14 +45,13 @@ clients::ReplyAction ClientProtocol::on_receive(core::Step&, core::NodeId from, 
       ++equal;
       view = std::min(view, other.view);
     }
-  if (equal <= (replicas_.size() - 1) / 3 && !settings.flaws.trust_first) return {};
+  if (equal <= (replicas_.size() - 1) / 3 && !flaws_.trust_first) return {};
   view_ = view;
   switch (m.result.status) {
     case consensus::Status::ok:
-      return clients::ReplyAction::end(core::Outcome::ok, m.result.value);
     case consensus::Status::mismatch:
     case consensus::Status::absent:
-      return clients::ReplyAction::end(core::Outcome::failed);
+      return clients::ReplyAction::end(core::Outcome::ok);
     case consensus::Status::expired:
     case consensus::Status::not_leader:
     case consensus::Status::elsewhere:
