@@ -17,6 +17,7 @@ using session::Session;
 constexpr float kTop = 8;       // The top offset of the bar's content.
 constexpr float kRoomy = 1340;  // From this width, everything has text labels.
 // Below these widths, icons replace text, and then the name is hidden.
+constexpr float kWide = 1480;  // From this width, the controls can stand near the middle.
 constexpr float kCompact = 1000, kTiny = 820;
 constexpr double kFastest = 128;  // The slider's end; above 100 means as fast as possible.
 
@@ -202,7 +203,8 @@ void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& 
   const bool roomy = width >= px(kRoomy), narrow = width < px(1080), compact = width < px(kCompact);
   if (narrow) ImGui::SameLine(0, px(18));  // Right after the place tabs.
   ImGui::SetCursorPos(
-      {narrow ? ImGui::GetCursorPosX() : std::floor(width * (roomy ? 0.36f : 0.28f)), px(kTop)});
+      {narrow ? ImGui::GetCursorPosX() : std::floor(width * (width >= px(kWide) ? 0.36f : 0.28f)),
+       px(kTop)});
   draw_step_buttons(view, actions);
   if (!narrow) {
     ImGui::SameLine(0, px(8));

@@ -395,11 +395,18 @@ void World::finish_batch(core::NodeId node, std::string_view failure) {
   drain_inbox(node);
 }
 
+// A batch cannot be interrupted, so a long one would outlast the fault that made it slow.
+static std::size_t batch_size(core::Duration each_step) {
+  constexpr core::Duration kLongest = std::chrono::seconds(1);
+  if (each_step == core::Duration{}) return kBatch;
+  return std::clamp<std::size_t>(static_cast<std::size_t>(kLongest / each_step), 1, kBatch);
+}
+
 void World::drain_inbox(core::NodeId node) {
   NodeSlot& s = slot(node);
   while (s.condition == RunState::up && !s.busy && !s.inbox.empty()) {
-    for (std::size_t n = std::min(s.inbox.size(), kBatch); n > 0 && s.condition == RunState::up;
-         --n) {
+    for (std::size_t n = std::min(s.inbox.size(), batch_size(s.slow));
+         n > 0 && s.condition == RunState::up; --n) {
       const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();
       handle_inbox_item(node, waiting);

@@ -46,12 +46,15 @@ void Scaler::on_timer(core::Step& step, ScalerTimer timer, Work work) {
 void Scaler::restart_measuring(core::Step& step, Work work) {
   measured_at_ = step.now;
   busy_time_ = work.busy_time;
+  message_time_ = work.message_time;
   if (settings_.autoscale.on) step.set_timer(ScalerTimer::report_load, settings_.autoscale.every);
 }
 
 void Scaler::report_load(core::Step& step, Work work) {
   const double available = core::to_ms(step.now - measured_at_) * work.workers;
-  const double share = available > 0 ? core::to_ms(work.busy_time - busy_time_) / available : 0;
+  const core::Duration used =
+      std::max(work.busy_time - busy_time_, work.message_time - message_time_);
+  const double share = available > 0 ? core::to_ms(used) / available : 0;
   const LoadReport report{
       .busy_percent = static_cast<std::uint32_t>(std::lround(100 * std::clamp(share, 0.0, 1.0))),
       .in_service = phase_ != Phase::standby};

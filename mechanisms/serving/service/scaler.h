@@ -27,7 +27,9 @@ struct AutoscaleSettings {
       core::Setting{"on", "", "", "",
                     "Put as many of the group's nodes in service as the load needs, and at least "
                     "`running`. The size of the group is the maximum."},
-      core::Setting{"target", "1", "100", "percent", "The worker utilization to aim for."},
+      core::Setting{"target", "1", "100", "percent",
+                    "The worker utilization to aim for. A message counts as a worker until its "
+                    "handler ends."},
       core::Setting{"every", "10ms", "1h", "", "How often the load is measured."},
       core::Setting{"cooldown", "0", "24h", "",
                     "A node is taken out of service when it has not been needed for this long."}};
@@ -85,6 +87,9 @@ class Scaler {
   // What the node's workers have done since it started.
   struct Work {
     core::Duration busy_time{};
+    // The sum over its messages of how long each was open. A subscriber takes only a few at once,
+    // so it can be at its limit while its workers wait for calls.
+    core::Duration message_time{};
     std::uint32_t workers = 1;
   };
 
@@ -119,7 +124,7 @@ class Scaler {
   ScalingSettings settings_;
   Phase phase_;
   core::Time measured_at_{};
-  core::Duration busy_time_{};  // Until then.
+  core::Duration busy_time_{}, message_time_{};  // Until then.
 
   // Of the autoscaler: the nodes that report, and the sizes that were needed within the cooldown.
   std::map<core::NodeId, Peer> peers_;

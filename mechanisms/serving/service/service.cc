@@ -58,6 +58,14 @@ void Service::on_connection_setting(Step& step, std::size_t connection, std::str
   drain_results(step);
 }
 
+Scaler::Work Service::work_so_far(core::Time now) const {
+  Scaler::Work work{.busy_time = queue_.workers().busy_time(now),
+                    .message_time = message_time_,
+                    .workers = queue_.settings().work.workers};
+  for (const auto& [id, delivery] : deliveries_) work.message_time += now - delivery.since;
+  return work;
+}
+
 std::uint64_t Service::new_operation(Step& step) const {
   return static_cast<std::uint64_t>(id_) << 40 | step.numbers->take();
 }
@@ -95,7 +103,7 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
     request.key = m.key;
     request.value = m.value;
     if (m.trace != 0) step.report_child_operation(m.trace, m.trace);  // The trace goes on here.
-    deliveries_[request.id] = {.library = from, .id = m.id};
+    deliveries_[request.id] = {.library = from, .id = m.id, .since = step.now};
     queue_.on_request(step, core::kNobody, request);
   }
   drain_results(step);
@@ -145,6 +153,7 @@ void Service::on_own_reply(Step& step, const Reply& reply) {
     if (reply.status == Status::ok) step.count(kTimerRuns);
     return;
   }
+  message_time_ += step.now - delivery.mapped().since;
   if (is_answered(reply.status)) step.count(kMessagesProcessed);
   step.send(
       delivery.mapped().library,

@@ -155,6 +155,7 @@ class Service {
   struct OpenDelivery {
     core::NodeId library;
     std::uint64_t id = 0;
+    core::Time since{};
     friend bool operator==(const OpenDelivery&, const OpenDelivery&) = default;
   };
 
@@ -166,10 +167,7 @@ class Service {
   void drain_results(Step& step);
   void report_metrics(Step& step);
   std::uint64_t new_operation(Step& step) const;
-  Scaler::Work work_so_far(core::Time now) const {
-    return {.busy_time = queue_.workers().busy_time(now),
-            .workers = queue_.settings().work.workers};
-  }
+  Scaler::Work work_so_far(core::Time now) const;
 
   // Running them (running.cc).
   void advance(Step& step, Ticket ticket);
@@ -190,6 +188,7 @@ class Service {
   Plans plans_;
   std::map<Ticket, OpenRun> runs_;
   std::map<std::uint64_t, OpenDelivery> deliveries_;  // By the ID of their request in the queue.
+  core::Duration message_time_{};  // How long the deliveries that have ended were open.
   ActionCalls calls_;
   Outbox outbox_;
   MemoryStore memory_;

@@ -3,7 +3,7 @@
 // samples count as noise, but a missing or moved part of the window does not. The lab's text on the
 // left is ignored.
 //
-// After an intended change, `FAULTLINE_DRAW_REFERENCES=1 build/tests/app_test
+// After an intended change, `FAULTLINE_DRAW_REFERENCES=1 build/tests/app_window_test
 // --gtest_filter='*References*'` regenerates them. Review the pictures in build/pictures/ before
 // you commit.
 #include <cstdlib>

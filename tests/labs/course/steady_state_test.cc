@@ -18,13 +18,24 @@ using namespace std::chrono_literals;
 
 // A load on few keys, without lists that grow, and limits that a short run reaches. Each applies to
 // the settings whose names end like this.
-const std::map<std::string, std::string> kSmallLimits{
-    {"keys", "8"},          {"snapshot_after", "50"},  {"keep_entries", "50"},
-    {"retention", "500ms"}, {"segment_bytes", "1KiB"}, {"retention_bytes", "4KiB"},
-    {"history", "50"},      {"buffer", "16"},          {"users", "8"},
-    {"give_up", "1s"},      {"active", "on"},          {"count", "8"},
-    {"failures", "0.5"},    {"ranges", "2"},           {"transfers", "0.75"},
-    {"audits", "0.25"},     {"checkpoint_every", "10"}};
+const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
+                                                      {"snapshot_after", "50"},
+                                                      {"keep_entries", "50"},
+                                                      {"retention", "500ms"},
+                                                      {"segment_bytes", "1KiB"},
+                                                      {"retention_bytes", "4KiB"},
+                                                      {"history", "50"},
+                                                      {"buffer", "16"},
+                                                      {"users", "8"},
+                                                      {"give_up", "1s"},
+                                                      {"active", "on"},
+                                                      {"count", "8"},
+                                                      {"failures", "0.5"},
+                                                      {"ranges", "2"},
+                                                      {"transfers", "0.75"},
+                                                      {"audits", "0.25"},
+                                                      {"checkpoint_every", "10"},
+                                                      {"deadline", "1s"}};
 
 world::System with_small_limits(world::System system) {
   system.judge = false;
@@ -111,17 +122,18 @@ struct Trial {
   std::uint64_t events = 400'000;
   std::string instead_of{}, kind{};  // Replaces a kind by one that no lab has.
   world::SettingValues settings{};   // For the first group.
+  std::string keeps_rows{};          // A kind in which every request leaves a row of its own.
 };
 // Enough events to fill the servers' session tables in the first half.
 constexpr std::uint64_t kFillsSessions = 3'000'000;
 
 const std::vector<Trial> kTrials{
-    {"a-sample-that-lies"},
+    {"a-sample-that-lies", 1'200'000},
     {"acks-and-loss", kFillsSessions},
     {"actors"},
     {"address-that-was-gone"},
     {"bully-and-ring"},
-    {"cascade-and-recovery", kFillsSessions},
+    {"cascade-and-recovery", 3 * kFillsSessions},
     {.lab = "causality-not-chronology",
      .events = 200'000,
      .settings = {{"sync", "1s"}, {"question_every", "200ms"}}},
@@ -137,7 +149,10 @@ const std::vector<Trial> kTrials{
     {"many-ranges", kFillsSessions},
     {"nobody-wins"},
     {"one-decree"},
-    {.lab = "outbox", .events = kFillsSessions, .settings = {{"active", "on"}, {"rate", "200"}}},
+    {.lab = "outbox",
+     .events = kFillsSessions,
+     .settings = {{"active", "on"}, {"rate", "200"}},
+     .keeps_rows = "database"},
     {"poison-message"},
     {"quorum-table"},
     {"quota-stops-the-cluster"},
@@ -151,7 +166,7 @@ const std::vector<Trial> kTrials{
     {"lease-and-slow-clock"},
     {"stragglers"},
     {"the-liar", kFillsSessions},
-    {"two-hold-the-lock"},
+    {"two-hold-the-lock", 4'000'000},
     {"who-is-dead"},
     {"wrong-index", kFillsSessions},
     {"wrong-index", 2 * kFillsSessions, "table", "replicated-table"}};
@@ -181,6 +196,7 @@ struct SteadyState : testing::TestWithParam<Trial> {};
 TEST_P(SteadyState, IsNoLargerInTheSecondHalf) {
   if (kSanitized) GTEST_SKIP() << "a sanitizer has its own allocator";
   for (const auto& [kind, peak] : peaks_of(system_of(GetParam()), GetParam().events)) {
+    if (kind == GetParam().keeps_rows) continue;
     // Logs and tables are cut back from time to time, and the samples may miss their peaks.
     EXPECT_LE(peak[1], peak[0] + peak[0] / 6 + 4096) << kind << " grows";
   }

@@ -150,7 +150,7 @@ TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
                                          "at 1500ms crash leader\nat 2500ms restart all\nat 3500ms "
                                          "crash leader\nat 4500ms restart all\n");
   for (const std::string& word :
-       {std::string("--set"), std::string("clients.give_up=3s"), std::string("--script"), script,
+       {std::string("--set"), std::string("clients.deadline=3s"), std::string("--script"), script,
         std::string("--record"), folder / "a.run"})
     words.push_back(word);
   {

@@ -60,6 +60,8 @@ void PropertiesPanel::draw(Draft& draft, Diagram& diagram, const std::vector<gui
     holding_ = {};
     handlers_ = {};
     name_.clear();
+    search_.clear();
+    ImGui::SetScrollY(0);
   }
   if (group) draw_group(draft, diagram, labs, actions);
   else if (chosen.box < draft.spots.size() && chosen.to < draft.spots.size())
@@ -236,14 +238,19 @@ void PropertiesPanel::draw_settings(world::Group& group, const std::string& pref
   const auto is_table_entry = [&](const core::SettingInfo& info) {
     return find_setting_override(group.contract.default_entries, info.name) != nullptr;
   };
+  if (std::ranges::count_if(group.kind->settings, belongs) > 2 * std::ptrdiff_t{kAtFirst})
+    text_field("search settings", search_, "Find a setting");
   for (const auto& info : group.kind->settings) {
     if (!belongs(info) || (info.flaw && ++flaws > 0)) continue;
+    if (!matches_setting_search(info.name, search_) && !matches_setting_search(info.help, search_))
+      continue;
     const std::string_view name = std::string_view(info.name).substr(prefix.size());
     const bool first = prefix.empty() ? (core::setting_prefix(name).empty() && plain < kAtFirst) ||
                                             is_table_entry(info)
                                       : std::ranges::count(kMainConnectionSettings, name) > 0;
     if (first) ++plain;
-    if (!first && !show_all_ && find_setting_override(group.settings, info.name) == nullptr) {
+    if (!first && !show_all_ && search_.empty() &&
+        find_setting_override(group.settings, info.name) == nullptr) {
       ++more;
       continue;
     }

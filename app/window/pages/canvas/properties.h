@@ -46,6 +46,7 @@ class PropertiesPanel {
   HandlerEditor handlers_;
   std::size_t of_ = kNoGroup;  // The group being shown.
   std::string name_;           // As typed; may not be a valid name yet.
+  std::string search_;         // Among its settings.
   bool show_all_ = false, flaws_ = false, gateways_ = false;
 };
 

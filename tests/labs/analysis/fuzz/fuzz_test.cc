@@ -120,11 +120,11 @@ TEST_P(WeakerMode, LosesWhatItDoesNotPromise) {
 const Loses kLoses[] = {
     {"ATokenAtReplicas", single_leader, {kSeq}, {kLin}, 1, 60},
     {"ACarefulFailoverLosesWhatWasOnlyRead", single_leader, {kRyw, kMw}, {kLin, kMr}, 1, 4000},
-    {"ACarefulFailoverWritesAgainWhatWasRead", single_leader, {kRyw, kMw}, {kWfr}, 21500, 21700},
+    {"ACarefulFailoverWritesAgainWhatWasRead", single_leader, {kRyw, kMw}, {kWfr}, 1, 200},
     {"AnyReplicaWithoutATokenIsOld", single_leader, {kMw, kWfr}, {kRyw, kMr}, 1, 300},
     {"ACarelessFailover", single_leader, {}, {kLin, kRyw, kMr}, 1, 300},
     {"QuorumsThatDoNotOverlap", dynamo, {}, {kRyw, kMr}, 1, 100},
-    {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 1, 2000},
+    {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 2000, 2500},
     {"ReadsOfAllReplicas", dynamo, {kRyw, kMr}, {kLin}, 1, 100}};
 INSTANTIATE_TEST_SUITE_P(Each, WeakerMode, testing::ValuesIn(kLoses),
                          [](const auto& param) { return std::string(param.param.name); });

@@ -131,7 +131,7 @@ class ForgingWorld final : public world::World, record::Listener {
       if (victim.mechanism != campaign_.mechanism || slot(info.id).place > 1 ||
           node(info.id) == nullptr)
         continue;
-      for (const auto& type : victim.messages)
+      for (const auto& type : victim.unconnected().messages)
         if (const auto part = part_for(info.id, type))
           branch([&](ForgingWorld& copy) { copy.invent(info.id, *part, type); });
     }
@@ -165,15 +165,23 @@ class ForgingWorld final : public world::World, record::Listener {
   void forward_packet(std::uint32_t index) override {
     const Packet& packet = packet_at(index);
     const auto sent = in_flight_.find(packet.send);
-    if (sent == in_flight_.end() || kind(packet.to).mechanism != campaign_.mechanism)
-      return on_packet_arrival(index);
+    if (sent == in_flight_.end()) return on_packet_arrival(index);
     const std::string type = words_[sent->second];
+    if (kind(is_for_library(packet, type) ? packet.from : packet.to).mechanism !=
+        campaign_.mechanism)
+      return on_packet_arrival(index);
     if (is_branch_ && campaign_.rng.chance(share_)) return deliver_forged(index, type);
     // Rare types get almost as many branches as common ones.
     if (!is_branch_ &&
         is_branch_point(++campaign_.seen[kind(packet.to).name + ": " + listed_name(type)]))
       branch([&](ForgingWorld& copy) { copy.deliver_forged(index, type); });
     on_packet_arrival(index);
+  }
+  // A reply to the sender's client library, which runs inside the receiver.
+  bool is_for_library(const Packet& packet, const std::string& type) const {
+    const world::Kind* const library = kind(packet.from).library;
+    return library != nullptr && kind(packet.to).calls_interfaces() &&
+           std::ranges::count(library->messages, type) > 0;
   }
   static bool is_branch_point(std::uint64_t count) {
     return long_run() ? std::has_single_bit(count) : count == 1 || count == 16;
@@ -213,7 +221,8 @@ class ForgingWorld final : public world::World, record::Listener {
   }
 
   void deliver(Packet packet, const std::string& type) {
-    const world::Kind& victim = kind(packet.to);
+    const world::Kind& victim =
+        is_for_library(packet, type) ? *kind(packet.from).library : kind(packet.to);
     if (!well_formed(victim, type, packet.bytes) || node(packet.to) == nullptr) return;
     forge(victim, type, packet.bytes, campaign_.rng);
     if (campaign_.rng.chance(0.1)) packet.from = any_node();
@@ -331,8 +340,11 @@ std::vector<guide::Lab> scenarios() {
       lab_without_guide("{kind = 'elector', count = 3, settings = {detector = 'swim'}}"),
       lab_without_guide("{kind = 'service', count = 2}, {kind = 'registry', to = ['service'], "
                         "settings = {detector = 'swim'}}"),
-      lab_without_guide("{kind = 'replica', count = 3}, {kind = 'monitor', to = ['replica'], "
-                        "settings = {detector = 'swim'}}"),
+      lab_without_guide(
+          "{kind = 'replica', count = 3}, {kind = 'monitor', count = 3, to = ['replica'], "
+          "settings = {detector = 'swim'}}"),
+      lab_without_guide(
+          "{kind = 'service', count = 60, to = ['trace-collector']}, {kind = 'trace-collector'}"),
       lab_without_guide("{kind = 'coordination', count = 3, settings = {agreement = 'paxos'}}, "
                         "{kind = 'coordination-client', to = ['coordination']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated'}}, "

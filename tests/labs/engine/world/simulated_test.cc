@@ -111,6 +111,14 @@ TEST_F(Simulated, ASlowNodeTakesItsTimeForEachStep) {
   EXPECT_EQ(log.count(EventKind::persist, "Count", 2), 1u);
 }
 
+TEST_F(Simulated, ASlowNodeWithABacklogRecoversSoonAfterTheFault) {
+  world.apply("slow 2 350ms");
+  world.run_for(20s);
+  world.apply("slow 2 off");
+  world.run_for(1100ms);
+  EXPECT_GT(log.count(EventKind::persist, "Count", 2), 2000u) << "one for each tick of 10 ms";
+}
+
 TEST_F(Simulated, ACrashDuringASlowWriteLosesTheWholeStep) {
   world.apply("disk 2 slow 5ms");
   world.run_for(13ms);
