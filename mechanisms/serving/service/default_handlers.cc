@@ -8,6 +8,8 @@ namespace {
 
 using Connections = std::span<const core::Connection>;
 
+constexpr std::string_view kSubmit = "submit";
+
 // The groups that it calls, by what they are used for.
 struct Dependencies {
   std::vector<std::string> stores{}, topics{}, locks{};
@@ -41,6 +43,10 @@ std::string on_each(const std::vector<std::string>& groups, std::string_view ope
   return step;
 }
 
+std::string publish_on_each(const std::vector<std::string>& topics) {
+  return on_each(topics, "publish " + std::string(kDefaultTopic));
+}
+
 std::string default_read(const Dependencies& used) {
   if (used.stores.empty()) return std::string(handlers::kMemory) + ".forward";
   return on_each(used.stores, handlers::kForward) +
@@ -50,11 +56,11 @@ std::string default_read(const Dependencies& used) {
 std::string default_write(const Dependencies& used) {
   std::string steps = on_each(used.locks, handlers::kAcquire);
   append(steps, "; ", default_read(used));
-  append(steps, "; ", on_each(used.topics, "publish " + std::string(kDefaultTopic)));
+  append(steps, "; ", publish_on_each(used.topics));
   return steps;
 }
 
-void add_call_handlers(HandlerTexts& defaults, Connections connections) {
+void add_call_handlers(HandlerTexts& defaults, Connections connections, bool is_used_as_store) {
   for (const core::Connection& connection : connections)
     for (const std::string& endpoint : connection.offer.endpoints)
       append(defaults[endpoint], " & ", connection.group + "." + endpoint);
@@ -63,6 +69,11 @@ void add_call_handlers(HandlerTexts& defaults, Connections connections) {
   };
   if (!defaults.empty() && std::ranges::all_of(connections, has_only_endpoints)) return;
   const Dependencies used = classify(connections);
+  // In front of a queue there is nothing to read, and every request is a job.
+  if (used.stores.empty() && !used.topics.empty() && !is_used_as_store) {
+    defaults[std::string(kSubmit)] = publish_on_each(used.topics);
+    return;
+  }
   defaults[std::string(handlers::kRead)] = default_read(used);
   defaults[std::string(handlers::kWrite)] = default_write(used);
 }
@@ -78,12 +89,13 @@ bool handles_messages_of(const HandlerTexts& given, const std::string& group) {
 
 HandlerTexts default_handlers(const HandlerTexts& given, Connections connections) {
   HandlerTexts defaults;
-  add_call_handlers(defaults, connections);
+  const std::string read(handlers::kRead), write(handlers::kWrite);
+  const bool is_used_as_store = given.contains(read) || given.contains(write);
+  add_call_handlers(defaults, connections, is_used_as_store);
   const auto is_new = [&](const auto& handler) { return !defaults.contains(handler.first); };
   if (std::ranges::any_of(given, is_new)) defaults.clear();
   // The stores of a service with endpoints of its own are for those, and not open to its callers.
-  if (const std::string read(handlers::kRead), write(handlers::kWrite);
-      !given.empty() && !given.contains(read) && !given.contains(write)) {
+  if (!given.empty() && !is_used_as_store) {
     defaults.erase(read);
     defaults.erase(write);
   }

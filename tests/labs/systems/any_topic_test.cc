@@ -275,5 +275,14 @@ TEST(NamedTopics, WhatASingleNodeOrQueueCannotDoIsRefused) {
                  "only some"));
 }
 
+TEST(ServiceBeforeAQueue, PublishesEveryRequestByDefault) {
+  SystemRun run(group("users", "users", 1, "to = [\"api\"]\nsettings = { rate = 100 }") +
+                group("api", "service", 2, "to = [\"jobs\"]") +
+                group("jobs", "queue", 1, "to = [\"workers\"]") + group("workers", "service", 2));
+  run.run_for(5s);
+  EXPECT_GT(run.metric("workers", "service_messages_total"), 400);
+  EXPECT_EQ(run.metric("users", "user_stale_reads_total"), 0);
+}
+
 }  // namespace
 }  // namespace systems::topics
