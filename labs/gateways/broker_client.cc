@@ -13,9 +13,7 @@ constexpr auto kRelayRetry = std::chrono::milliseconds(300),
 }  // namespace
 
 bool BrokerClient::can_send(const GatewayContext& house, core::TypeId request) {
-  const auto& requests = house.world.kind(house.client).requests;
-  return std::any_of(requests.begin(), requests.end(),
-                     [&](const auto& item) { return item.type == request; });
+  return house.world.kind(house.client).relays(request);
 }
 
 BrokerClient::BrokerClient(Gateway& gateway)
@@ -35,7 +33,7 @@ void BrokerClient::post(std::function<void()> then) {
 }
 
 void BrokerClient::refresh_leaders() {
-  world_.submit_operation(cluster_.node(), messaging::wrap_request(messaging::AskLeaders{}));
+  world_.submit_operation(cluster_.node(), interfaces::wrap_request(messaging::AskLeaders{}));
 }
 
 void BrokerClient::begin(std::uint64_t number, clients::KvOperation request,

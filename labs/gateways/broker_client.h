@@ -1,14 +1,15 @@
-// Calls from a gateway to brokers. A client node sends each request (mechanisms/messaging/relay/),
-// and the reply counts once the world has delivered it to that node. Requests are retried, at
-// growing intervals, until there is a final reply or they time out.
+// Calls from a gateway to brokers. The client library in its node sends each request
+// (mechanisms/interfaces/native_request.h), and the reply counts once the world has delivered it to
+// that node. Requests are retried, at growing intervals, until there is a final reply or they time
+// out.
 #pragma once
 #include <variant>
 
 #include "labs/gateways/gateways.h"
+#include "mechanisms/interfaces/native_request.h"
 #include "mechanisms/messaging/clients/partition_leaders.h"
 #include "mechanisms/messaging/groups/messages.h"
 #include "mechanisms/messaging/pubsub/messages.h"
-#include "mechanisms/messaging/relay/relay_codec.h"
 
 namespace gateways {
 
@@ -29,7 +30,7 @@ class BrokerClient final : public record::Listener {
   template <class Result, class Message>
   void call(Message request, std::function<void(const Result*)> then) {
     request.number = next_unique_id();
-    begin(request.number, messaging::wrap_request(request),
+    begin(request.number, interfaces::wrap_request(request),
           [then = std::move(then)](const AnyReply* reply) { then(std::get_if<Result>(reply)); });
   }
   void refresh_leaders();

@@ -5,7 +5,6 @@
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
-#include "labs/gateways/resp/as_transaction.h"
 #include "mechanisms/core/codec.h"
 
 namespace gateways {
@@ -35,11 +34,6 @@ ClusterClient::~ClusterClient() {
 }
 
 bool ClusterClient::supports(core::Function function) const {
-  return supports_natively(function) ||
-         (supports_natively(core::Function::txn) && as_transaction({function, "", "", ""}));
-}
-
-bool ClusterClient::supports_natively(core::Function function) const {
   const auto which = static_cast<std::size_t>(function);
   return which < can_.size() && can_[which];
 }
@@ -87,15 +81,6 @@ void ClusterClient::begin(QueuedOperation item) {
   track_value_sizes(item);
   const bool possible = supports(item.what.function);
   const auto function = item.what.function;
-  if (possible && !supports_natively(function)) {
-    item.what = *as_transaction(item.what);
-    item.then = [function, then = std::move(item.then)](OperationResult answer) {
-      answer.value = function == core::Function::get && answer.value
-                         ? extract_read_value(*answer.value)
-                         : std::nullopt;
-      then(answer);
-    };
-  }
   beginning_ = true;
   const std::uint64_t operation =
       possible ? world_.submit_operation(node_, std::move(item.what)) : 0;
@@ -108,7 +93,8 @@ void ClusterClient::begin(QueuedOperation item) {
                                         {},
                                         possible ? name_ + " is unavailable or overloaded"
                                                  : "the backing store does not support this: " +
-                                                       std::string(core::name_of(function))});
+                                                       std::string(core::name_of(function)),
+                                        true});
     return schedule_callbacks();
   }
   open_.emplace(operation, std::move(item.then));
@@ -122,8 +108,8 @@ void ClusterClient::on_event(const record::Event& event, core::BytesView body) {
     auto done = core::decode<core::Completion>(body);
     OperationResult answer{done.outcome, std::move(done.value), std::move(done.siblings),
                            std::move(done.reason)};
-    if (done.outcome == core::Outcome::failed && answer.value)
-      answer.why = *std::exchange(answer.value, {});
+    answer.refused = done.outcome == core::Outcome::failed && answer.value;
+    if (answer.refused) answer.why = *std::exchange(answer.value, {});
     if (beginning_) early_.emplace_back(event.ref, std::move(answer));
     else end(event.ref, std::move(answer));
   } else if (event.kind == record::EventKind::crash) {

@@ -21,7 +21,8 @@ struct OperationResult {
   core::Outcome outcome{};
   std::optional<std::string> value;  // The result of a get; nullopt: no such key.
   std::vector<std::string> siblings;
-  std::string why;  // The reason, if it could not start or the store refused it.
+  std::string why;       // The reason, if it could not start or the store refused it.
+  bool refused = false;  // It has failed, and would do so again.
 };
 using ResultCallback = std::function<void(const OperationResult&)>;
 
@@ -56,7 +57,7 @@ class ClusterClient final : public record::Listener {
     submit(current_ticket(), std::move(operation), std::move(then));
   }
   void after(core::Duration time, std::function<void()> then);
-  // Whether the store supports this, if necessary as a transaction.
+  // Whether the store has this operation.
   bool supports(core::Function function) const;
   // How large a value a read of this key will probably return.
   std::size_t estimated_value_size(std::string_view key) const { return sizes_->lookup(key); }
@@ -74,7 +75,6 @@ class ClusterClient final : public record::Listener {
     clients::KvOperation what;
     ResultCallback then;
   };
-  bool supports_natively(core::Function function) const;
   void track_value_sizes(QueuedOperation& operation);
   void begin(QueuedOperation operation);
   void end(std::uint64_t operation, OperationResult answer);

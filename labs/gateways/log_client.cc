@@ -5,7 +5,8 @@ namespace gateways {
 LogClient::LogClient(Gateway& gateway) : relay(gateway) {
   if (!BrokerClient::can_send(gateway.house, core::type_id<messaging::Poll>))
     throw world::BadCommand(
-        "this gateway needs a node of kind log-relay. Try the lab rebalance-stops-the-world");
+        "this gateway needs users that are connected to a log. Try the lab "
+        "rebalance-stops-the-world");
   relay.post([this] { discover_partitions(); });
 }
 

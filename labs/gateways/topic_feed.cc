@@ -7,7 +7,8 @@ constexpr std::size_t kFeedBytes = 64 * 1024;
 TopicPublisher::TopicPublisher(Gateway& gateway) : relay(gateway) {
   if (!BrokerClient::can_send(gateway.house, core::type_id<pubsub::Publish>))
     throw world::BadCommand(
-        "this gateway needs a node of kind topic-client. Try the lab slow-subscriber");
+        "this gateway needs users that are connected to a topic broker. Try the lab "
+        "slow-subscriber");
 }
 
 void TopicPublisher::publish(std::uint64_t client, pubsub::Publish item,

@@ -155,9 +155,10 @@ bool is_valid_name(const std::string& name) {
 
 world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
                               Assignments& assignments) {
-  reject_unknown_keys(table, first_line,
-                      {"name", "kind", "count", "shards", "preload", "to", "settings", "on"},
-                      "[[group]]");
+  reject_unknown_keys(
+      table, first_line,
+      {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings", "on"},
+      "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
   if (kind == nullptr) fail_at(table, first_line, "a [[group]] needs a `kind`");
@@ -168,6 +169,13 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
     fail_at(*kind, first_line,
             "unknown kind `" + kind_name + "`" +
                 (near.empty() ? "" : ", did you mean `" + near + "`?"));
+  }
+  if (const auto* replicated = table.get("replicated")) {
+    if (!replicated->is_boolean())
+      fail_at(*replicated, first_line, "`replicated` is true or false");
+    if (group.kind->replicated == nullptr)
+      fail_at(*replicated, first_line, "`" + kind_name + "` has no form with `replicated`");
+    if (replicated->value_or(false)) group.kind = group.kind->replicated;
   }
   const auto* name = table.get("name");
   group.name = name != nullptr ? scalar_text(*name, first_line, "name") : kind_name;
@@ -361,10 +369,12 @@ std::string format_handler_line(const std::string& name, const std::string& text
 }
 
 std::string format_group(const world::System& system, const world::Group& group) {
+  const world::Kind* const plain = group.kind->unreplicated;
   std::string out = "[[group]]\nname = " + toml_quoted(group.name) +
-                    "\nkind = " + toml_quoted(group.kind->name) +
+                    "\nkind = " + toml_quoted((plain != nullptr ? plain : group.kind)->name) +
                     "\ncount = " + std::to_string(group.shard_size()) + "\n";
   if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
+  if (plain != nullptr) out += "replicated = true\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
   std::vector<std::string> to = group.to;
   std::erase_if(to, [&](const std::string& name) {

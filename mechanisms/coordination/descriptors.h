@@ -23,12 +23,4 @@ inline constexpr core::Descriptor kCoordination{
                    core::Property::available},
 };
 
-inline constexpr core::Descriptor kCoordinationClient{
-    .name = "coordination-client",
-    .title = "Coordination clients",
-    .summary = "Clients that use a coordination service as a key-value store.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
-};
-
 }  // namespace descriptors

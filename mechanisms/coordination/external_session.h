@@ -1,6 +1,6 @@
 // The session of an external client, connected through a gateway
-// (labs/gateways/zookeeper/zookeeper.h). The gateway submits each call as an operation of the
-// client node and reads the reply from the node's insides, so the reply is recorded too.
+// (labs/gateways/zookeeper/zookeeper.h). The gateway hands each call to the client library in
+// its node and reads the reply from the library's insides, so the reply is recorded too.
 #pragma once
 #include <array>
 #include <string>
@@ -22,9 +22,6 @@ enum class ExternalCallType : std::uint8_t {
 constexpr auto names(ExternalCallType) {
   return std::array<std::string_view, 6>{"open", "ping", "ask", "close", "leave", "taken"};
 }
-
-// The key of a txn operation whose value is an encoded ExternalCall.
-inline constexpr char kGuestKey[] = "guest";
 
 struct ExternalCall {
   std::uint64_t guest{};   // Assigned by the gateway.

@@ -1,22 +1,18 @@
-// Sessions that this client node maintains for external programs (external_session.h).
-#include "mechanisms/coordination/client.h"
+// Sessions that the client library maintains for external programs (external_session.h).
+#include "mechanisms/coordination/library.h"
+#include "mechanisms/interfaces/native_request.h"
 #include "mechanisms/traffic/clients/operation_number.h"
 
 namespace coordination {
 
-std::uint64_t Client::on_external_call(Step& step, const std::string& bytes) {
-  ExternalCall call;
-  try {
-    core::decode_into(call, {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()});
-  } catch (const core::Malformed&) {
-    return 0;
-  }
+std::uint64_t Library::on_operation(Step& step, const clients::KvOperation& operation) {
+  const ExternalCall call = interfaces::unwrap_request<ExternalCall>(operation).value();
   if (guests_.find(call.guest) == nullptr) {
     if (call.intent != ExternalCallType::open || call.guest == 0) return 0;
-    guests_.add(step, call.guest, ExternalSession(servers_, kGuestTimers + call.guest));
+    guests_.add(step, call.guest, ExternalSession(protocol_.servers(), kGuestTimers + call.guest));
   }
   record_write_invocations(step, call);
-  SessionSettings settings = protocol_.settings.session_settings();
+  SessionSettings settings = protocol_.options().session_settings();
   settings.session_timeout = call.timeout;
   const bool begins = call.intent == ExternalCallType::open && call.session == 0;
   const SessionId fresh = begins ? protocol_.new_session(step) : 0;
@@ -30,7 +26,7 @@ std::uint64_t Client::on_external_call(Step& step, const std::string& bytes) {
 }
 
 // The servers address the client node, not one of its parts.
-void Client::on_external_reply(Step& step, core::NodeId from, const SessionReply& m) {
+void Library::on_guest_reply(Step& step, core::NodeId from, const SessionReply& m) {
   for (const std::uint64_t number : guests_.numbers()) {
     ExternalSession& guest = *guests_.find(number);
     if (guest.session().session_id() != m.line.session) continue;
@@ -44,7 +40,7 @@ void Client::on_external_reply(Step& step, core::NodeId from, const SessionReply
 // Guests' writes go into the history so that other clients' reads can be checked. Each write is a
 // separate process, because one request can make several. Sequential nodes are omitted: their names
 // are not known in advance.
-void Client::record_write_invocations(Step& step, const ExternalCall& call) {
+void Library::record_write_invocations(Step& step, const ExternalCall& call) {
   if (call.intent != ExternalCallType::ask) return;
   const auto invoke = [&](core::Function function, const Change& change) {
     const std::uint64_t process = protocol_.new_session(step);
@@ -65,7 +61,7 @@ void Client::record_write_invocations(Step& step, const ExternalCall& call) {
   }
 }
 
-void Client::record_write_completions(Step& step, std::uint64_t guest) {
+void Library::record_write_completions(Step& step, std::uint64_t guest) {
   const ExternalSession::Insides shown = guests_.find(guest)->insides();
   if (guests_.find(guest)->is_waiting()) return;
   const auto open = writes_.extract(guest);

@@ -5,13 +5,13 @@ namespace coordination {
 using interfaces::CallResult;
 using interfaces::CallStatus;
 
-// --- The protocol.
+using clients::KvOperation;
+using core::Function;
 
-void LibraryProtocol::configure(const Options& options) {
-  settings.load.timeout = options.library.attempt_timeout;
-  settings.load.only_server = options.library.only_server;
-  settings.session_timeout = options.session_timeout;
-}
+// The staleness of a read that is further behind is underestimated.
+constexpr std::size_t kStatesKept = 4096;
+
+// --- The protocol.
 
 // With a slash, writing one key would create another: its parent.
 std::string LibraryProtocol::refusal(const interfaces::Call& call) {
@@ -26,15 +26,81 @@ std::string LibraryProtocol::refusal(const interfaces::Call& call) {
   return "";
 }
 
+SessionClient::Call LibraryProtocol::make_call(const KvOperation& wants, core::Rng& rng) const {
+  const std::string path = path_of(wants.key);
+  switch (wants.function) {
+    case Function::get:
+      return Read{.line = {},
+                  .path = path,
+                  .sync = options_.sync,
+                  .list = false,
+                  .watch = rng.chance(options_.watches),
+                  .at = 0};
+    case Function::cas:
+      return std::vector<Change>{{ChangeType::compare, path, wants.expected},
+                                 {ChangeType::set, path, wants.value}};
+    case Function::del:
+      return std::vector<Change>{{ChangeType::remove, path}};
+    case Function::create:
+      return std::vector<Change>{{ChangeType::create, path, wants.value}};
+    default:
+      return std::vector<Change>{{ChangeType::put, path, wants.value}};
+  }
+}
+
+void LibraryProtocol::begin(core::Step& step, Session& session) const {
+  auto& connection = session.own.connection;
+  if (!connection) connection.emplace(servers_, session.slot);
+  if (connection->session_id() == 0)
+    connection->open(step, options_.session_settings(), new_session(step));
+  session.process = connection->session_id();
+  session.operation = connection->call_number() + 1;  // That of its first call.
+  const KvOperation& wants = session.wants;
+  session.own.update.reset();
+  for (const Function computed : {Function::append, Function::add, Function::insert, Function::txn})
+    if (wants.function == computed) session.own.update.emplace(wants);
+}
+
+void LibraryProtocol::send(core::Step& step, Session& session) const {
+  session.own.connection->submit(step, session.own.update ? session.own.update->next_call()
+                                                          : make_call(session.wants, *step.rng));
+}
+
 clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId from,
                                                  const SessionReply& m, Session& session) {
-  const SessionClient& connection = *session.own.connection;
-  const std::uint64_t call_before = connection.call_number();
-  if (auto completion = Base::on_receive(step, from, m, session))
-    return {.next = clients::ReplyAction::Next::end, .result = std::move(*completion)};
-  if (connection.busy() && connection.call_number() != call_before)
+  using clients::ReplyAction;
+  SessionClient& connection = *session.own.connection;
+  const auto answer = connection.on_receive(step, from, m);
+  connection.take_events();
+  if (!answer || !session.open) return {};
+  note_seen_index(m.index, step.now);
+  if (answer->status == Status::expired || answer->status == Status::denied)
+    return ReplyAction::end(core::Outcome::unknown);
+  if (session.own.update) {
+    if (auto result = session.own.update->on_receive(*answer))
+      return {.next = ReplyAction::Next::end, .result = std::move(*result)};
+    send(step, session);
     step.report_child_operation(session.call.trace, connection.call_number());
-  return {};
+    return {};
+  }
+  if (session.wants.function != Function::get) return ReplyAction::end(core::Outcome::ok);
+  step.timing(metrics::kStaleness, core::to_ms(staleness(m.index, session.began)));
+  return ReplyAction::end(core::Outcome::ok, answer->found.value_or(ReadResult{}).data);
+}
+
+void LibraryProtocol::note_seen_index(Index index, core::Time now) {
+  if (!seen_indexes_.empty() && index <= seen_indexes_.back().first) return;
+  if (seen_indexes_.size() == kStatesKept) seen_indexes_.pop_front();
+  seen_indexes_.emplace_back(index, now);
+}
+
+// A lower bound that needs only one clock: the server may have missed earlier changes that this
+// node never heard of.
+core::Duration LibraryProtocol::staleness(Index read, core::Time began) const {
+  const auto missed = std::partition_point(seen_indexes_.begin(), seen_indexes_.end(),
+                                           [&](const auto& entry) { return entry.first <= read; });
+  return missed == seen_indexes_.end() ? core::Duration{}
+                                       : std::max(began - missed->second, core::Duration{});
 }
 
 CallResult LibraryProtocol::end_operation(core::Step&, Session& session, const SessionReply& m,
@@ -66,14 +132,14 @@ CallResult LibraryProtocol::end_operation(core::Step&, Session& session, const S
 
 // --- The library.
 
-Library::Library(const core::Roster& roster, const Settings& settings, Durable durable)
-    : Base(roster, settings, durable), locks_(roster) {
-  locks_.configure(protocol_.settings.session_settings(), settings.library.max_sessions);
+Library::Library(const core::Roster& roster, const Settings& settings, Durable)
+    : Base(roster, settings, {}), locks_(roster) {
+  locks_.configure(settings.locks, settings.session_settings(), settings.library.max_sessions);
 }
 
 void Library::on_settings(Step& step, const Settings& settings) {
   Base::on_settings(step, settings);
-  locks_.configure(protocol_.settings.session_settings(), settings.library.max_sessions);
+  locks_.configure(settings.locks, settings.session_settings(), settings.library.max_sessions);
   for (Slot& slot : slots_)
     if (auto& connection = slot.session.own.connection)
       connection->set_reply_timeout(settings.library.attempt_timeout);
@@ -89,15 +155,37 @@ void Library::on_message(Step& step, core::NodeId from, const interfaces::Call& 
 void Library::on_message(Step& step, core::NodeId from, const SessionReply& m) {
   Base::on_message(step, from, m);
   locks_.on_reply(step, from, m);
+  on_guest_reply(step, from, m);
 }
 
 void Library::on_timer(Step& step, core::Timer<SessionTimer> timer) {
+  if (timer.key >= kGuestTimers) {
+    if (ExternalSession* const guest = guests_.find(timer.key - kGuestTimers))
+      guest->on_timer(step, timer.kind);
+    return;
+  }
   if (timer.key >= LockHolders::kFirstTimerKey) return locks_.on_timer(step, timer);
   Session& session = slots_[timer.key].session;
   if (!session.own.connection) return;
   if (!session.open && step.now - session.began >= kMaxIdleTime)
     session.own.connection->close(step);
   else session.own.connection->on_timer(step, timer.kind);
+}
+
+std::string Library::Invariants::after(std::span<const Library* const> libraries,
+                                       std::size_t stepped, const core::GroundTruth& truth) {
+  const Library* const library = libraries[stepped];
+  if (library == nullptr) return "";
+  for (const Slot& slot : library->slots_)
+    if (const auto& connection = slot.session.own.connection;
+        connection && !connection->watch_order_violation().empty())
+      return "Watches come first: a client has read a new value of " +
+             connection->watch_order_violation() + " before the event that it was promised";
+  if (!library->protocol_.options().locks.check_lease) return "";
+  std::vector<const LockHolders*> holders;
+  for (const Library* other : libraries)
+    if (other != nullptr) holders.push_back(&other->locks_);
+  return locks_.after(holders, library->locks_, truth);
 }
 
 }  // namespace coordination

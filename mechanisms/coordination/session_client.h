@@ -18,17 +18,9 @@ namespace coordination {
 
 struct SessionSettings {
   core::Duration session_timeout = std::chrono::seconds(2);
-  core::Duration timeout = std::chrono::milliseconds(200);
-  std::uint32_t only_server = 0;
-  FIELDS(SessionSettings, session_timeout, timeout, only_server)
-  static constexpr bool kFlattenSettings = true;
-  static constexpr std::array kDeclared{
-      core::Setting{"session_timeout", "1ms", "1h", "",
-                    "If a client is silent for this long, the service ends its session and removes "
-                    "its ephemeral nodes."},
-      core::Setting{"timeout", "1ms", "1h", "",
-                    "How long it waits for a reply before it tries another server."},
-      core::Setting{"only_server", "0", "65535", "", "Use only this server; 0: any."}};
+  core::Duration timeout = std::chrono::milliseconds(200);  // For a reply; then it tries the next.
+  std::uint32_t only_server = 0;                            // 0: any.
+  friend bool operator==(const SessionSettings&, const SessionSettings&) = default;
 };
 
 enum class SessionTimer : std::uint8_t {
@@ -75,7 +67,6 @@ class SessionClient {
   const std::optional<Lease>& lease() const { return lease_; }
   core::NodeId server() const { return server_; }
   const SessionSettings& settings() const { return settings_; }
-  void set(const SessionSettings& settings) { settings_ = settings; }
   // Leaves the session's timeout as the service has granted it.
   void set_reply_timeout(core::Duration timeout) { settings_.timeout = timeout; }
   // It has read data newer than a watch event that it has not received.

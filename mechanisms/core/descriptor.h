@@ -78,6 +78,7 @@ struct Descriptor {
   // Likewise for its own connections to stores that have a client library.
   std::string_view library_defaults{};
   Companion companion{};
+  bool stands_alone = false;  // A protocol that is studied by itself, and joins no other kind.
 
   constexpr bool generates_load() const { return !load.rate.empty(); }
 };

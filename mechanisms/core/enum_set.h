@@ -24,6 +24,10 @@ class EnumSet {
     a.bits_ |= b.bits_;
     return a;
   }
+  friend constexpr EnumSet operator-(EnumSet a, EnumSet b) {
+    a.bits_ &= ~b.bits_;
+    return a;
+  }
   friend constexpr EnumSet operator&(EnumSet a, EnumSet b) {
     a.bits_ &= b.bits_;
     return a;

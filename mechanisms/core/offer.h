@@ -29,6 +29,8 @@ inline constexpr Operations kAtomicOperations =
     kBasicOperations | Operations{Function::append, Function::cas,    Function::create,
                                   Function::add,    Function::insert, Function::txn};
 inline constexpr Operations kStoreOperations = kAtomicOperations | Operations{Function::scan};
+// These may touch any key, so they pass through no cache and over no shards.
+inline constexpr Operations kQueryOperations{Function::statements, Function::find};
 
 enum class Property : std::uint8_t {
   linearizable,  // Each key behaves like one copy, so no read is stale.

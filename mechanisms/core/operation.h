@@ -33,11 +33,14 @@ enum class Function : std::uint8_t {
   release,
   scan,  // Of a range of keys. Only in calls between nodes.
   call,  // Of a service's endpoint, by name. In a history, the value is that name.
+  // Only some databases have these, and only in calls between nodes.
+  statements,  // A transaction of interfaces/store/access.h. In a history, it is a `txn`.
+  find,        // The keys of the rows that have a value.
 };
 constexpr auto names(Function) {
-  return std::array<std::string_view, 17>{"get",   "put",     "append",  "cas",  "delete", "create",
-                                          "add",   "insert",  "txn",     "send", "poll",   "read",
-                                          "write", "acquire", "release", "scan", "call"};
+  return std::array<std::string_view, 19>{
+      "get",  "put",  "append", "cas",     "delete",  "create", "add",  "insert",     "txn", "send",
+      "poll", "read", "write",  "acquire", "release", "scan",   "call", "statements", "find"};
 }
 
 // The functions of a key-value store come first, so that they can index tables of this size.

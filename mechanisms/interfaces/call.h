@@ -2,8 +2,8 @@
 //
 // The callee decides how it is called. Finding the leader, keeping a session, collecting f + 1
 // replies or batching for a log is the job of its *client library*, which runs inside the caller,
-// as in real systems. A library is written like any node (core/step.h), without durable state or
-// parts, and is listed beside its kind: `catalog::add<Server, Library>(..)`. The host makes one
+// as in real systems. A library is written like any node (core/step.h), without durable state,
+// and is listed beside its kind: `catalog::add<Server, Library>(..)`. The host makes one
 // for each connection and shard. Its roster has the caller as `self`, and the servers as its only
 // upstream.
 //
@@ -22,6 +22,8 @@
 namespace interfaces {
 
 //   store   a function of interfaces/store/perform.h
+//           `statements` runs those in `value`, and returns what they read and wrote, for Elle.
+//           `find` returns the keys of the rows with `value`; `key`, if any, should be among them.
 //   topic   `send` publishes `value` under `key` to `topic`
 //   lock    `acquire` waits for the lock `key` on behalf of the holder named `value`, and returns a
 //           fencing token that is greater than any earlier one for this lock. `release` with the
@@ -63,6 +65,12 @@ struct CallResult {
   std::string reason{};
   std::string position{};  // In the order of the whole store, as in core::Completion::version.
   FIELDS(CallResult, id, status, value, siblings, version, reason, position)
+};
+
+// The library has found that a holder's lease may have ended. It does so only if it is told to look.
+struct LockLost {
+  std::string key, holder;
+  FIELDS(LockLost, key, holder)
 };
 
 // Each message of the topic goes to one member of each group, at least once.

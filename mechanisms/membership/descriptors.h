@@ -13,7 +13,7 @@ inline constexpr core::Descriptor kMember{
     .nodes = 5,
     .guarantees = {"All other nodes eventually detect a dead node"},
     .usual_role = "member",
-    .provides = {core::Interface::membership},
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

@@ -19,7 +19,9 @@ using core::Step;
 using core::Function;  // operations.h applies those of a store.
 
 // Whether it may write.
-constexpr bool is_write(Function f) { return f != Function::get && f != Function::scan; }
+constexpr bool is_write(Function f) {
+  return f != Function::get && f != Function::scan && f != Function::find;
+}
 
 struct Request {
   std::uint64_t id{};  // The caller's ID for this attempt, echoed in the reply.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "mechanisms/core/offer.h"
 #include "mechanisms/interfaces/store/perform.h"
 
 namespace serving {
@@ -62,7 +63,8 @@ core::Completion to_completion(Function function, const Reply& reply) {
   const bool conditional =
       function == Function::del || function == Function::cas || function == Function::create;
   const bool returns = function == Function::get || function == Function::add ||
-                       function == Function::txn || function == Function::call;
+                       function == Function::txn || function == Function::call ||
+                       core::kQueryOperations.contains(function);
   if (reply.status == Status::ok)
     return {.outcome = Outcome::ok,
             .value = returns ? std::optional(reply.value) : std::nullopt,

@@ -5,15 +5,21 @@
 namespace serving {
 namespace {
 
+// Services with sagas take transactions, and no get or put.
+bool serves_store_requests(const core::Offer& offer) {
+  return offer.is_store() || offer.operations.contains(Function::statements);
+}
+
 bool serves(const core::Offer& offer, std::string_view name) {
-  if (name == core::kStoreRequests) return offer.is_store();
+  if (name == core::kStoreRequests) return serves_store_requests(offer);
   return name == kPublishRequests ? offer.is_topic() : offer.has_endpoint(name);
 }
 
 void add_requests(core::Offer& offer, const core::Offer& callee, const std::string& name) {
   if (serves(offer, name)) return;
   if (name == core::kStoreRequests) {
-    offer.operations = offer.operations | (callee.operations & core::kStoreOperations);
+    offer.operations =
+        offer.operations | (callee.operations & (core::kStoreOperations | core::kQueryOperations));
   } else if (name == kPublishRequests) {
     offer.operations.insert(Function::send);
   } else {
@@ -73,7 +79,7 @@ std::string_view request_name(const Request& request) {
 
 std::vector<std::string> request_names(const core::Offer& offer) {
   std::vector<std::string> names = offer.endpoints;
-  if (offer.is_store()) names.emplace_back(core::kStoreRequests);
+  if (serves_store_requests(offer)) names.emplace_back(core::kStoreRequests);
   if (offer.is_topic()) names.emplace_back(kPublishRequests);
   return names;
 }

@@ -5,7 +5,7 @@
 
 #include "mechanisms/caching/paths/read_path.h"
 #include "mechanisms/serving/routing.h"
-#include "mechanisms/traffic/clients/clients.h"
+#include "mechanisms/traffic/clients/transaction_mix.h"
 #include "mechanisms/traffic/workload/workload.h"
 
 namespace serving {
@@ -39,19 +39,22 @@ struct UsersSettings {
   double critical_share = 0;
   double sheddable = 0;
   std::uint32_t value_bytes = 0;
+  std::uint32_t values = 0;
   bool read_back = false;
+  bool find_back = false;
   core::Duration read_back_after{};
   workload::ArrivalSettings arrive;
   workload::KeySettings keys;
   workload::MixSettings mix;
+  clients::TransactionSettings txn;
   core::SettingTable<double> request;
   RoutingSettings routing;
   LocalCacheSettings own;
   FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
-         sheddable, value_bytes, read_back, read_back_after, arrive, keys, mix, request, routing,
-         own)
+         sheddable, value_bytes, values, read_back, find_back, read_back_after, arrive, keys, mix,
+         txn, request, routing, own)
   static constexpr auto kDeclared = std::array{
-      clients::kActive,
+      core::Setting{"active", "", "", "", "Whether the client issues operations automatically."},
       core::Setting{"rate", "0", "1000000", "/s",
                     "Open loop: requests per second, regardless of responses. 0: a closed loop of "
                     "`sessions`."},
@@ -72,8 +75,12 @@ struct UsersSettings {
       core::Setting{"request", "0", "1000000", "",
                     "How often users send this request, relative to the others."},
       clients::kValueBytes,
+      core::Setting{"values", "0", "100000", "values",
+                    "Puts write one of v1, v2, .. up to this one. 0: every value is different."},
       core::Setting{"read_back", "", "", "",
                     "Closed loop: after a write, the user reads that key."},
+      core::Setting{"find_back", "", "", "",
+                    "Closed loop: after a write, the user searches for the rows with that value."},
       core::Setting{"read_back_after", "0", "1h", "", "How long it waits before that read."}};
   std::string conflict() const {
     return critical_share + sheddable > 1 ? "critical_share and sheddable add up to more than 1"

@@ -173,7 +173,7 @@ TEST(Usage, ANewFamilyNeedsAnUnusedLowercaseName) {
     expect_refused({"new-family", name}, "lowercase words");
   expect_refused({"new-family", "consensus"}, "already the name of a family");
   expect_refused({"new-family", "raft"}, "already the name of a kind");
-  expect_refused({"new-family", "ntp"}, "already the name of a fuzz target");
+  expect_refused({"new-family", "sagas"}, "already the name of a fuzz target");
 }
 
 TEST(Usage, ANewFamilyOverwritesNothing) {

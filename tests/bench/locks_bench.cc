@@ -26,6 +26,18 @@ world::System locking(const char* clients, std::uint32_t count,
   return system;
 }
 
+// Each user takes one of these locks, and gives it back at once.
+world::System taking_locks(const char* locks) {
+  world::System system = locking("service", 1, {{"on.take", "servers.acquire"}, {"time", "0s"}});
+  system.groups.push_back(
+      {"users",
+       catalog::find_kind("users"),
+       1,
+       {"workers"},
+       {{"rate", "0"}, {"sessions", std::to_string(kLockClients)}, {"keys.count", locks}}});
+  return system;
+}
+
 // The counter's rate per second.
 double rate_of(const char* metric, const world::System& system) {
   world::LoopbackWorld world(system, 1);
@@ -43,8 +55,10 @@ double rate_of(const char* metric, const world::System& system) {
 
 // Milliseconds from a holder's death until the next client has the lock.
 double takeover(const char* timeout, std::uint64_t seed) {
-  world::System system =
-      locking("lock-client", 5, {{"hold", "1000h"}, {"session_timeout", timeout}});
+  world::System system = locking("service", 5,
+                                 {{"on.every-100ms", "servers.acquire a; work 1h"},
+                                  {"to.servers.timeout", "1h"},
+                                  {"to.servers.session_timeout", timeout}});
   system.link.delay = 1ms;
   world::SimulatedWorld world(system, seed);
   guide::RunStats facts(world.nodes());
@@ -62,14 +76,13 @@ double takeover(const char* timeout, std::uint64_t seed) {
 
 std::vector<Figure> locks_bench() {
   std::vector<Figure> figures;
-  const double writes = rate_of("client_operations_total",
-                                locking("coordination-client", kLockClients, {{"reads", "0"}}));
+  const double writes = rate_of(
+      "user_answers_total",
+      locking("users", kLockClients, {{"rate", "0"}, {"sessions", "1"}, {"mix.reads", "0"}}));
   const std::string clients = ", " + std::to_string(kLockClients) + " clients, memory disk";
   figures.push_back({"writes to a coordination service of 3" + clients, writes, "writes/s", ""});
   for (const char* locks : {"1", "100"}) {
-    const double rate = rate_of(
-        "lock_acquired_total",
-        locking("lock-client", kLockClients, {{"hold", "0s"}, {"think", "0s"}, {"locks", locks}}));
+    const double rate = rate_of("lock_acquired_total", taking_locks(locks));
     const std::string of = std::string(locks) + (locks[1] == 0 ? " lock" : " locks");
     figures.push_back({of + " contended" + clients, rate, "locks/s", ""});
     figures.push_back({of + ": two writes each / writes", 2 * rate / writes, "", ""});

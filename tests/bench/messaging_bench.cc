@@ -48,11 +48,7 @@ world::System broker_system(bool mqtt, int partitions, bool files) {
   world::System system;
   if (mqtt)
     system.groups = {{"broker", find_kind("topic-broker"), 1, {}, {}},
-                     {"gateway",
-                      find_kind("topic-client"),
-                      1,
-                      {"broker"},
-                      {{"rate", "0"}, {"subscribe", "off"}}}};
+                     {"gateway", find_kind("users"), 1, {"broker"}, {{"active", "off"}}}};
   else
     system.groups = {{"broker", find_kind("broker"), 1, {}, {{"segment_bytes", "1MiB"}}},
                      {"controller",
@@ -60,7 +56,7 @@ world::System broker_system(bool mqtt, int partitions, bool files) {
                       1,
                       {"broker"},
                       {{"partitions", std::to_string(partitions)}, {"broker_timeout", "1h"}}},
-                     {"gateway", find_kind("log-relay"), 1, {"broker"}, {}}};
+                     {"gateway", find_kind("users"), 1, {"broker"}, {{"active", "off"}}}};
   system.disk.files = files;
   system.judge = false;
   return system;

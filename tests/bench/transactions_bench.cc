@@ -18,12 +18,14 @@ using namespace std::chrono_literals;
 constexpr std::uint32_t kRanges = 12;
 using DrawOperation = std::function<clients::KvOperation(core::Rng&)>;
 
-world::System store_of(const char* kind, std::size_t nodes, world::SettingValues settings,
-                       const char* client) {
+world::System store_of(const char* kind, std::size_t nodes, world::SettingValues settings) {
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(kind), nodes, {}, std::move(settings)});
-  system.groups.push_back(
-      {"clients", catalog::find_kind(client), 1, {"servers"}, {{"active", "off"}}});
+  system.groups.push_back({"clients",
+                           catalog::find_kind("users"),
+                           1,
+                           {"servers"},
+                           {{"active", "off"}, {"deadline", "5s"}}});
   system.disk.files = false;
   system.judge = false;
   return system;
@@ -87,9 +89,8 @@ world::System ranged_store() {
                                   {{"ranges", std::to_string(kRanges)},
                                    {"max_in_flight", "1"},
                                    {"pause", "0s"},
-                                   {"clock_error", "0s"}},
-                                  "transaction-client");
-  system.groups[1].settings.emplace_back("range_cache", "on");
+                                   {"clock_error", "0s"}});
+  system.groups[1].settings.emplace_back("to.servers.range_cache", "on");
   return system;
 }
 
@@ -100,7 +101,7 @@ void measure_throughput(std::vector<Figure>& figures) {
   for (const std::uint32_t clients : {1u, 8u, 64u}) {
     const std::string of = ", " + std::to_string(clients) + (clients == 1 ? " client" : " clients");
     const double plain =
-        LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}}, "users")).rate(clients, writes);
+        LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}})).rate(clients, writes);
     LoadedStore spanner(ranged_store());
     figures.push_back({"plain Raft store" + of, plain, "writes/s", ""});
     figures.push_back({"12 ranges, single-key writes / plain" + of,
@@ -119,8 +120,7 @@ double abort_percent(const char* control, const char* isolation, double hot) {
   world::SimulatedWorld world(
       store_of(
           "database", 1,
-          {{"control", control}, {"isolation", isolation}, {"attempts", "1"}, {"accounts", "0"}},
-          "transaction-client"),
+          {{"control", control}, {"isolation", isolation}, {"attempts", "1"}, {"accounts", "0"}}),
       1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
@@ -138,10 +138,9 @@ double abort_percent(const char* control, const char* isolation, double hot) {
 }
 
 double commit_wait(const char* clock_error) {
-  world::System system =
-      store_of("spanner", 3, {{"clock_error", clock_error}}, "transaction-client");
+  world::System system = store_of("spanner", 3, {{"clock_error", clock_error}});
   system.link.delay = 1ms;
-  system.groups[1].settings.clear();
+  system.groups[1].settings = {{"rate", "0"}, {"sessions", "1"}, {"txn.transfers", "1"}};
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);

@@ -275,12 +275,14 @@ void Player::update_branch_names() {
 RunView Player::view() const {
   const Branch& branch = current_branch();
   const auto size = branch.session->recording().size();
+  // On a busy machine the index falls behind the world. The time between them would look idle.
+  const Time shown = live_ && !branch.known ? std::min(at_, branch.line->end()) : at_;
   return {branch.session->config().lab,
           branch.session->recording(),
           *branch.line,
           branch.status,
           moment_,
-          at_,
+          std::max(shown, core::kStart),
           end_of(branch),
           live_,
           playing_,

@@ -18,9 +18,9 @@ world::System make_system(std::size_t transactions, const IsolationLevel& level)
                        {"write_conflicts", "at-write"}, {"pause", "0"},
                        {"attempt_timeout", "1h"},       {"attempts", "1"},
                        {"gc_interval", "1h"},           {"accounts", "0"}};
-  world::Group clients{
-      "clients", catalog::require_kind("transaction-client"), transactions, {"database"}, {}};
-  clients.settings = {{"active", "false"}, {"timeout", "1h"}, {"give_up", "1h"}};
+  world::Group clients{"clients", catalog::require_kind("users"), transactions, {"database"}, {}};
+  clients.settings = {
+      {"active", "false"}, {"to.database.attempt_timeout", "1h"}, {"deadline", "1h"}};
   world::System system;
   system.groups = {database, clients};
   system.link.delay = 1us;

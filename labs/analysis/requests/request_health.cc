@@ -29,6 +29,7 @@ void RequestHealth::on_event(const record::Event& event, core::BytesView body) t
   if (event.kind == record::EventKind::invoke) {
     if (open_.size() == kMaxOpenRequests) open_.clear();
     const auto invocation = core::decode<core::Invocation>(body);
+    if (core::is_message_function(invocation.function)) return;  // No user waits for these.
     open_[event.ref] =
         invocation.function == core::Function::call ? invocation.value : core::kStoreRequests;
   }

@@ -29,7 +29,7 @@ std::optional<std::string> message_text(const record::Recording& recording,
   if (const auto* sender = kind_of(recording, sent.node);
       sender != nullptr && sender->library != nullptr)
     if (auto text = sender->library->message_text(type, body, recording.node_names())) return text;
-  for (const auto* kind : kinds())
+  for (const auto* kind : kinds_and_forms())
     if (auto text = kind->message_text(type, body, recording.node_names())) return text;
   return std::nullopt;
 }

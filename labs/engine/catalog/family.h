@@ -34,4 +34,15 @@ void add(KindList& kinds, const core::Descriptor& descriptor) {
         });
 }
 
+// What a group of a kind that is already listed runs with `replicated = true`.
+template <class Node, class Library>
+void add_replicated(KindList& kinds, const core::Descriptor& plain) {
+  add<Node, Library>(kinds, replicated_descriptor(plain));
+  for (const ListedKind& listed : kinds) {
+    if (listed.kind->name != plain.name) continue;
+    listed.kind->replicated = kinds.back().kind;
+    kinds.back().kind->unreplicated = listed.kind;
+  }
+}
+
 }  // namespace catalog

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <deque>
 #include <map>
 #include <mutex>
 #include <unordered_map>
@@ -17,7 +18,7 @@ namespace {
 struct KindRegistry {
   const KindRegistry* previous = nullptr;
   std::map<std::string, KindList> families{};
-  std::vector<const world::Kind*> kinds{};
+  std::vector<const world::Kind*> kinds{}, kinds_and_forms{};
   std::unordered_map<std::string_view, const core::Metric*> metrics{};
 };
 std::atomic<const KindRegistry*> latest{nullptr};
@@ -29,7 +30,9 @@ void build_indexes(KindRegistry& snapshot) {
   std::ranges::stable_sort(snapshot.kinds, {}, [](const world::Kind* kind) {
     return std::pair(kind->descriptor.purpose, !kind->descriptor.common);
   });
-  for (const world::Kind* kind : snapshot.kinds)
+  snapshot.kinds_and_forms = snapshot.kinds;
+  std::erase_if(snapshot.kinds, [](const world::Kind* kind) { return kind->unreplicated; });
+  for (const world::Kind* kind : snapshot.kinds_and_forms)
     for (const world::Kind* source : {kind, kind->library})
       if (source != nullptr)
         for (const core::Metric* metric : source->metrics)
@@ -42,7 +45,7 @@ const KindRegistry& current_registry() {
 }
 
 const world::Kind* find_loaded_kind(std::string_view name) {
-  for (const world::Kind* kind : kinds())
+  for (const world::Kind* kind : kinds_and_forms())
     if (kind->name == name) return kind;
   return nullptr;
 }
@@ -74,6 +77,23 @@ bool load_new_families() {
 }
 
 const std::vector<const world::Kind*>& kinds() { return current_registry().kinds; }
+
+const std::vector<const world::Kind*>& kinds_and_forms() {
+  return current_registry().kinds_and_forms;
+}
+
+core::Descriptor replicated_descriptor(const core::Descriptor& plain) {
+  static auto& texts = *new std::deque<std::string>();  // They live as long as the kinds.
+  core::Descriptor form = plain;
+  form.name = texts.emplace_back(std::string(kReplicatedPrefix) + std::string(plain.name));
+  form.title = texts.emplace_back(std::string(plain.title) + ", replicated");
+  form.nodes = 3;
+  form.guarantees[1] = plain.guarantees[plain.guarantees[2].empty() ? 1 : 2];
+  form.guarantees[2] = "A shard works while a majority of its copies can talk to each other";
+  form.usual_role = "follower";
+  form.properties.insert(core::Property::available);
+  return form;
+}
 
 const world::Kind* find_kind(std::string_view name) {
   if (const world::Kind* const kind = find_loaded_kind(name)) return kind;

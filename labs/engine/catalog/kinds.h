@@ -14,7 +14,7 @@ struct ListedKind {
     std::string prefix;                         // `range / `
     core::Picture (*picture)(core::BytesView);  // Throws core::Malformed.
   };
-  const world::Kind* kind = nullptr;  // Lives as long as the program.
+  world::Kind* kind = nullptr;  // Lives as long as the program.
   std::vector<Part> parts{};
 };
 using KindList = std::vector<ListedKind>;
@@ -22,6 +22,11 @@ using KindList = std::vector<ListedKind>;
 // Those of the families that are loaded, by purpose, and within a purpose the common ones first. A
 // list that was returned stays valid, and does not change.
 const std::vector<const world::Kind*>& kinds();
+// With the replicated forms of those that have one.
+const std::vector<const world::Kind*>& kinds_and_forms();
+// Recordings call the replicated form of `database` `replicated-database`.
+inline constexpr std::string_view kReplicatedPrefix = "replicated-";
+core::Descriptor replicated_descriptor(const core::Descriptor& plain);
 // Loads its family if need be. Null if there is no such kind, or if its family is not built.
 const world::Kind* find_kind(std::string_view name);
 // The same, but throws NotReady (libraries.h) if its family is not built.

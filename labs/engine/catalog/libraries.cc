@@ -10,6 +10,8 @@
 #include <mutex>
 #include <sstream>
 
+#include "labs/engine/catalog/kinds.h"
+
 namespace catalog {
 namespace {
 
@@ -80,6 +82,7 @@ const std::vector<Library>& libraries() {
 }
 
 const Library* family_of(std::string_view kind) {
+  if (kind.starts_with(kReplicatedPrefix)) kind.remove_prefix(kReplicatedPrefix.size());
   for (const Library& library : libraries())
     if (std::ranges::count(library.kinds, kind) > 0) return &library;
   return nullptr;

@@ -124,6 +124,8 @@ class Kind {
   std::vector<core::SettingInfo> connection_settings;
   std::vector<std::string_view> routing_settings;
   const Kind* library = nullptr;  // Runs inside its callers: mechanisms/interfaces/call.h.
+  // What its groups run with `replicated = true`, and the way back. Null if there is no such form.
+  const Kind *replicated = nullptr, *unreplicated = nullptr;
   // The names of its nodes' messages, timers and writes, including those of their parts
   // (`range / AppendEntries`).
   std::vector<std::string> messages, timers, writes;
@@ -135,6 +137,7 @@ class Kind {
   std::vector<Request> requests;  // those that nodes to which it is connected must understand,
   std::vector<Request> other_requests;  // or else these, if there are any,
   std::vector<Request> awaits;          // and those that it needs in order to start.
+  std::vector<Request> relayed;         // By its libraries: mechanisms/interfaces/native_request.h.
   std::vector<core::AdminCommand> admin_commands;
   std::vector<const core::Metric*> metrics;
   // Its nodes are clients that accept external operations, so gateways can attach to them.
@@ -149,6 +152,7 @@ class Kind {
   bool works = false;      // Its nodes have workers and a request queue.
 
   bool calls_interfaces() const { return !connection_settings.empty(); }
+  bool relays(core::TypeId request) const;
   // The kind as its family lists it, without the connections of a group (connected_kind.h).
   virtual const Kind& unconnected() const { return *this; }
 

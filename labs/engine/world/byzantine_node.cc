@@ -52,8 +52,7 @@ void ByzantineNode::restart_twin() {
 void ByzantineNode::copy_timers() {
   auto& s = world_.slot(node_);
   std::vector<std::pair<ArmedTimer, World::TypeLabel>> armed;
-  for (const auto& timer : s.timers)
-    if (timer.armed) armed.emplace_back(timer, world_.labels_[timer.kind]);
+  for (const auto& timer : s.timers) armed.emplace_back(timer, world_.labels_[timer.kind]);
   for (const auto& [timer, label] : armed) {
     const std::string part = world_.names_.lookup(label.part),
                       word = world_.names_.lookup(label.word);

@@ -434,8 +434,8 @@ void CommandExecutor::operator()(const FireTimer& c) {
   for (const auto id : who)
     for (auto& timer : world_.slot(id).timers) {
       const std::string name = world_.names_.lookup(world_.labels_[timer.kind].word);
-      if (timer.armed && name == c.timer) meant.emplace_back(id, &timer);
-      if (timer.armed && std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
+      if (name == c.timer) meant.emplace_back(id, &timer);
+      if (std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
     }
   if (meant.empty()) {
     const std::string text = strings::join(set, ", ");

@@ -5,33 +5,53 @@
 #include <mutex>
 
 #include "labs/engine/world/connected_node.h"
+#include "labs/engine/world/disk.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/core/picture.h"
 
 namespace world {
 namespace {
 
-// Lets a kind's invariants see its own nodes.
-class CallerChecker final : public InvariantChecker {
+// Lets the invariants of a kind see its own nodes, and those of each library its instances.
+class ConnectedChecker final : public InvariantChecker {
  public:
-  explicit CallerChecker(std::unique_ptr<InvariantChecker> checker)
-      : checker_(std::move(checker)) {}
+  struct Member {
+    ClonePtr<InvariantChecker> checker;
+    std::optional<std::size_t> library;  // Otherwise the caller.
+  };
+
+  explicit ConnectedChecker(std::vector<Member> members) : members_(std::move(members)) {}
   std::unique_ptr<InvariantChecker> clone() const override {
-    return std::make_unique<CallerChecker>(*this);
+    return std::make_unique<ConnectedChecker>(*this);
   }
   std::string after(std::span<const AnyNode* const> nodes, std::size_t stepped,
                     const core::GroundTruth& truth) override {
-    callers_.clear();
-    for (const AnyNode* node : nodes)
-      callers_.push_back(node == nullptr ? nullptr
-                                         : &static_cast<const ConnectedNode*>(node)->caller());
-    return checker_->after(callers_, stepped, truth);
+    for (const Member& member : members_) {
+      checked_.clear();
+      for (const AnyNode* node : nodes) {
+        const auto* const connected = static_cast<const ConnectedNode*>(node);
+        checked_.push_back(node == nullptr  ? nullptr
+                           : member.library ? &connected->library(*member.library)
+                                            : &connected->caller());
+      }
+      if (std::string broken = member.checker->after(checked_, stepped, truth); !broken.empty())
+        return broken;
+    }
+    return "";
   }
 
  private:
-  ClonePtr<InvariantChecker> checker_;
-  std::vector<const AnyNode*> callers_;  // Scratch space, kept to reuse its memory.
+  std::vector<Member> members_;
+  std::vector<const AnyNode*> checked_;  // Scratch space, kept to reuse its memory.
 };
+
+// A library keeps nothing, but the removal of one of its parts is a write.
+std::vector<core::Bytes> writes_of_caller(std::span<const core::Bytes> disk) {
+  std::vector<core::Bytes> writes;
+  for (const core::Bytes& write : disk)
+    if (!decode_disk_write(write).part.starts_with(kConnectionPart)) writes.push_back(write);
+  return writes;
+}
 
 // `route=table retry.attempts=5`
 SettingValues parse_assignments(std::string_view text) {
@@ -82,8 +102,9 @@ bool stores_lack(const core::AdminCommand& command, std::span<const core::Connec
     return false;
   core::Operations offered;
   for (const core::Connection& connection : connections)
-    if (connection.offer.is_store()) offered = offered | connection.offer.operations;
-  return !offered.empty() && !offered.contains(function);
+    offered = offered | connection.offer.operations;
+  if (offered.contains(core::Function::statements)) offered.insert(core::Function::txn);
+  return !connections.empty() && !offered.contains(function);
 }
 
 }  // namespace
@@ -143,6 +164,7 @@ void ConnectedKind::add_library_names(const Kind& library_kind) {
   append_missing(messages, library_kind.messages);
   append_missing(replies, library_kind.replies);
   append_missing(metrics, library_kind.metrics);
+  relayed.insert(relayed.end(), library_kind.requests.begin(), library_kind.requests.end());
 }
 
 ConnectedKind::ConnectionValues ConnectedKind::values_of(std::size_t index,
@@ -171,16 +193,21 @@ std::unique_ptr<AnyNode> ConnectedKind::make(const core::Roster& roster,
     for (std::size_t shard = 0; shard < connection.libraries.size(); ++shard) {
       const core::Roster of_library = library_roster(roster, connection, shard);
       const std::size_t number = connection.libraries.size() == 1 ? 0 : shard + 1;
-      libraries.push_back({.connection = i,
-                           .part = core::part_name("to " + connection.group, number),
-                           .first_server = of_library.upstream[0].nodes.front(),
-                           .last_server = of_library.upstream[0].nodes.back(),
-                           .kind = wiring_.libraries[i],
-                           .node = wiring_.libraries[i]->make(of_library, split.of_library, {})});
+      libraries.push_back(
+          {.connection = i,
+           .part = core::part_name(std::string(kConnectionPart) + connection.group, number),
+           .first_server = of_library.upstream[0].nodes.front(),
+           .last_server = of_library.upstream[0].nodes.back(),
+           .kind = wiring_.libraries[i],
+           .node = wiring_.libraries[i]->make(of_library, split.of_library, {})});
     }
   }
-  return std::make_unique<ConnectedNode>(roster, unconnected().make(of_caller, values, disk),
-                                         std::move(libraries));
+  return std::make_unique<ConnectedNode>(
+      roster, unconnected().make(of_caller, values, writes_of_caller(disk)), std::move(libraries));
+}
+
+std::vector<core::Bytes> ConnectedKind::compact_disk(std::span<const core::Bytes> disk) const {
+  return unconnected().compact_disk(writes_of_caller(disk));
 }
 
 std::string ConnectedKind::connection_error(std::size_t index, const SettingValues& values) const {
@@ -215,9 +242,16 @@ std::string ConnectedKind::setting_error(std::string_view setting, std::string_v
 }
 
 std::unique_ptr<InvariantChecker> ConnectedKind::make_checker() const {
-  std::unique_ptr<InvariantChecker> checker = unconnected().make_checker();
-  if (checker == nullptr) return nullptr;
-  return std::make_unique<CallerChecker>(std::move(checker));
+  std::vector<ConnectedChecker::Member> members;
+  const auto add = [&](const Kind& kind, std::optional<std::size_t> index) {
+    if (auto checker = kind.make_checker()) members.push_back({std::move(checker), index});
+  };
+  add(unconnected(), std::nullopt);
+  for (std::size_t i = 0; i < wiring_.connections.size(); ++i)
+    for (const core::NodeId address : wiring_.connections[i].libraries)
+      add(*wiring_.libraries[i], address - kFirstLibraryAddress);
+  if (members.empty()) return nullptr;
+  return std::make_unique<ConnectedChecker>(std::move(members));
 }
 
 core::Picture ConnectedKind::picture(core::BytesView bytes, bool large) const {

@@ -26,9 +26,7 @@ class ConnectedKind final : public Kind {
   const Kind& unconnected() const override { return *wiring_.kind; }
   std::unique_ptr<AnyNode> make(const core::Roster& roster, const SettingValues& values,
                                 std::span<const core::Bytes> disk) const override;
-  std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const override {
-    return unconnected().compact_disk(disk);
-  }
+  std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const override;
   std::string conflict(const SettingValues& values, std::size_t nodes) const override;
   core::Contract contract(const SettingValues& values,
                           const core::GroupContext& group) const override {

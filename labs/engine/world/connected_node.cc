@@ -150,18 +150,26 @@ void ConnectedNode::set_connection(core::Step& step, std::size_t connection,
   deliver_local_messages(step, mailbox);
 }
 
-// `to db` labels the timers and metrics of a connection. It is no part of the caller.
 std::optional<core::RoleInfo> ConnectedNode::insides(std::string_view part,
                                                      core::Bytes& out) const {
-  if (part.starts_with("to ")) return std::nullopt;
-  return caller_->insides(part, out);
+  if (!part.starts_with(kConnectionPart)) return caller_->insides(part, out);
+  const std::size_t end = part.find(core::kInside);
+  if (end == part.npos) return std::nullopt;
+  const auto library = std::ranges::find(libraries_, part.substr(0, end), &Library::part);
+  if (library == libraries_.end()) return std::nullopt;
+  return library->node->insides(part.substr(end + core::kInside.size()), out);
 }
 
 std::uint64_t ConnectedNode::on_operation(core::Step& step, clients::KvOperation operation) {
+  const auto relay = std::ranges::find_if(libraries_, [&](const Library& library) {
+    return operation.function == core::Function::txn &&
+           std::ranges::count(library.kind->requests, operation.key, &Kind::Request::name) > 0;
+  });
   Mailbox mailbox;
   std::uint64_t id = 0;
-  run_caller(step, mailbox,
-             [&](AnyNode& node) { id = node.on_operation(step, std::move(operation)); });
+  const auto submit = [&](AnyNode& node) { id = node.on_operation(step, std::move(operation)); };
+  if (relay == libraries_.end()) run_caller(step, mailbox, submit);
+  else run_library(step, mailbox, static_cast<std::size_t>(relay - libraries_.begin()), submit);
   deliver_local_messages(step, mailbox);
   return id;
 }

@@ -12,6 +12,9 @@ namespace world {
 // The first address of a library within a node. No node of a world has such a number.
 inline constexpr std::uint32_t kFirstLibraryAddress = 0x10000;
 
+// `to db` labels the timers, metrics and parts of a connection.
+inline constexpr std::string_view kConnectionPart = "to ";
+
 class ConnectedNode final : public AnyNode {
  public:
   struct Library {
@@ -27,6 +30,7 @@ class ConnectedNode final : public AnyNode {
                 std::vector<Library> libraries);
 
   const AnyNode& caller() const { return *caller_; }
+  const AnyNode& library(std::size_t index) const { return *libraries_[index].node; }
 
   std::unique_ptr<AnyNode> clone() const override;
   void start(core::Step& step) override;

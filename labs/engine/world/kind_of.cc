@@ -82,6 +82,10 @@ std::vector<std::string> Kind::guarantees(std::size_t nodes) const {
   return result;
 }
 
+bool Kind::relays(core::TypeId request) const {
+  return std::ranges::count(relayed, request, &Request::type) > 0;
+}
+
 bool Kind::is_retry_timer(std::string_view timer) const {
   return std::ranges::count(retry_timers, strip_part_numbers(timer)) > 0;
 }

@@ -21,8 +21,7 @@ enum class RunState : std::uint8_t { down, up, paused };
 struct ArmedTimer {
   std::uint32_t kind;  // An index into World::labels_.
   std::uint64_t key;
-  bool armed = false;  // False: it was cancelled, and only its queue entry is left.
-  core::Time due{};    // When it fires,
+  core::Time due{};  // When it fires,
   // and when its queue entry comes up, which is never later. kNoEntry: it has none.
   core::Time planned{};
   std::uint64_t generation = 0;  // That entry's generation; older entries are ignored.

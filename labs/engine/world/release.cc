@@ -129,8 +129,9 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
                  record::TimerSetting{change.key, due});
   };
   if (!change.set) {
-    if (found && std::exchange(at->armed, false)) say(core::kStart);
-    return;
+    if (!found) return;
+    from.timers.erase(at);  // Its queue entry will find nothing.
+    return say(core::kStart);
   }
   if (!found) {
     wanted.planned = kNoEntry;
@@ -138,8 +139,7 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
   }
   const core::Time due =
       now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{}));
-  const bool changes = !at->armed || at->due != due;
-  at->armed = true;
+  const bool changes = !found || at->due != due;
   at->due = due;
   if (at->planned == kNoEntry || at->planned > at->due) schedule_timer(*at, node);
   if (changes) say(due);
@@ -171,9 +171,7 @@ void World::fire_timer(std::uint32_t timer_index) {
   NodeSlot& s = slot(due.node);
   const auto set = find_timer(s, due);
   if (set == s.timers.end()) return;
-  if (!set->armed) {
-    s.timers.erase(set);
-  } else if (set->due > now_) {
+  if (set->due > now_) {
     schedule_timer(*set, due.node);
   } else {
     set->planned = kNoEntry;
@@ -186,9 +184,8 @@ void World::fire_timer(std::uint32_t timer_index) {
 bool World::take_timer(NodeSlot& at, const TimerExpiry& due) {
   const auto set = find_timer(at, due);
   if (set == at.timers.end()) return false;
-  const bool rings = set->armed;
   at.timers.erase(set);
-  return rings;
+  return true;
 }
 
 // Cancels a removed part's timers, and clears its displayed state for any later part with the same

@@ -33,6 +33,7 @@ core::Offer declared_offer(const Group& group) {
   core::Offer offer{.operations = descriptor.operations,
                     .connection_defaults = std::string(descriptor.connection_defaults)};
   if (offer.operations.empty()) return offer;
+  if (group.shards > 1) offer.operations = offer.operations - core::kQueryOperations;
   if (offer.is_store())
     offer.guarantees.push_back(declared_guarantee(group, Property::linearizable));
   offer.guarantees.push_back(declared_guarantee(group, Property::durable));
@@ -197,11 +198,11 @@ bool is_subscription(const Group& from, const Group& to) {
 }
 
 bool can_be_sharded(const Kind& kind) {
-  return kind.library != nullptr && kind.descriptor.provides.contains(core::Interface::store);
+  return kind.library != nullptr && kind.descriptor.operations.contains(core::Function::get);
 }
 
 bool can_be_preloaded(const Kind& kind) {
-  return !kind.calls_interfaces() && kind.descriptor.provides.contains(core::Interface::store);
+  return !kind.calls_interfaces() && kind.descriptor.operations.contains(core::Function::get);
 }
 
 void add_implied_parts(System& system,

@@ -17,8 +17,6 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<consensus::StoreServer<paxos::Server>, consensus::Library>(kinds,
                                                                           descriptors::kPaxos);
   catalog::add<pbft::Replica, pbft::Library>(kinds, descriptors::kPbft);
-  catalog::add<synod::Proposer>(kinds, descriptors::kProposer);
-  catalog::add<synod::Acceptor>(kinds, descriptors::kAcceptor);
-  catalog::add<synod::Learner>(kinds, descriptors::kLearner);
+  catalog::add<synod::Process>(kinds, descriptors::kSynod);
   catalog::add<broadcast::Process>(kinds, descriptors::kBroadcast);
 }

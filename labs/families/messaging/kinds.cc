@@ -3,6 +3,7 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/messaging/actors/descriptors.h"
 #include "mechanisms/messaging/actors/host.h"
+#include "mechanisms/messaging/actors/library.h"
 #include "mechanisms/messaging/clients/consumer.h"
 #include "mechanisms/messaging/clients/descriptors.h"
 #include "mechanisms/messaging/clients/log_library.h"
@@ -16,14 +17,10 @@
 #include "mechanisms/messaging/log/invariants.h"
 #include "mechanisms/messaging/pubsub/descriptors.h"
 #include "mechanisms/messaging/pubsub/topic_broker.h"
-#include "mechanisms/messaging/pubsub/topic_client.h"
 #include "mechanisms/messaging/pubsub/topic_library.h"
 #include "mechanisms/messaging/queue/descriptors.h"
 #include "mechanisms/messaging/queue/queue.h"
 #include "mechanisms/messaging/queue/queue_library.h"
-#include "mechanisms/messaging/queue/worker.h"
-#include "mechanisms/messaging/relay/descriptors.h"
-#include "mechanisms/messaging/relay/log_relay.h"
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<messaging::Broker, messaging::LogLibrary>(kinds, descriptors::kBroker);
@@ -31,11 +28,8 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<messaging::Producer>(kinds, descriptors::kProducer);
   catalog::add<messaging::Consumer>(kinds, descriptors::kConsumer);
   catalog::add<messaging::Queue, messaging::QueueLibrary>(kinds, descriptors::kQueue);
-  catalog::add<messaging::Worker>(kinds, descriptors::kWorker);
   catalog::add<events::Ledger>(kinds, descriptors::kLedger);
   catalog::add<fanout::ForkJoin>(kinds, descriptors::kForkJoin);
-  catalog::add<actors::Host>(kinds, descriptors::kActorHost);
+  catalog::add<actors::Host, actors::Library>(kinds, descriptors::kActorHost);
   catalog::add<pubsub::TopicBroker, pubsub::TopicLibrary>(kinds, descriptors::kTopicBroker);
-  catalog::add<pubsub::TopicClient>(kinds, descriptors::kTopicClient);
-  catalog::add<messaging::LogRelay>(kinds, descriptors::kLogRelay);
 }

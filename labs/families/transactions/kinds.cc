@@ -3,12 +3,10 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/time/ntp/invariants.h"
-#include "mechanisms/transactions/database/client.h"
 #include "mechanisms/transactions/database/database.h"
 #include "mechanisms/transactions/database/descriptors.h"
 #include "mechanisms/transactions/database/invariants.h"
 #include "mechanisms/transactions/database/library.h"
-#include "mechanisms/transactions/index/client.h"
 #include "mechanisms/transactions/index/descriptors.h"
 #include "mechanisms/transactions/index/library.h"
 #include "mechanisms/transactions/index/shard.h"
@@ -21,10 +19,8 @@ void add_replicated_kinds(catalog::KindList& kinds);  // replicated.cc
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<transactions::Database, transactions::Library>(kinds, descriptors::kDatabase);
-  catalog::add<saga::Service>(kinds, descriptors::kSaga);
-  catalog::add<transactions::Client>(kinds, descriptors::kTransactionClient);
+  catalog::add<saga::Service, transactions::Library>(kinds, descriptors::kSaga);
   catalog::add<spanner::Spanner, transactions::Library>(kinds, descriptors::kSpanner);
   catalog::add<indexes::Shard, indexes::Library>(kinds, descriptors::kTable);
-  catalog::add<indexes::Client>(kinds, descriptors::kTableClient);
   add_replicated_kinds(kinds);
 }

@@ -8,15 +8,16 @@
 #include "mechanisms/transactions/database/library.h"
 #include "mechanisms/transactions/index/library.h"
 #include "mechanisms/transactions/index/shard.h"
-#include "mechanisms/transactions/replicated/descriptors.h"
 #include "mechanisms/transactions/replicated/invariants.h"
+#include "mechanisms/transactions/saga/descriptors.h"
 #include "mechanisms/transactions/saga/invariants.h"
 
 void add_replicated_kinds(catalog::KindList& kinds) {
-  catalog::add<replicated::Server<transactions::Database, transactions::TransactionRequest>,
-               transactions::Library>(kinds, descriptors::kReplicatedDatabase);
-  catalog::add<replicated::Server<saga::Service, transactions::TransactionRequest>>(
-      kinds, descriptors::kReplicatedSaga);
-  catalog::add<replicated::Server<indexes::Shard, indexes::Query>, indexes::Library>(
-      kinds, descriptors::kReplicatedTable);
+  catalog::add_replicated<
+      replicated::Server<transactions::Database, transactions::TransactionRequest>,
+      transactions::Library>(kinds, descriptors::kDatabase);
+  catalog::add_replicated<replicated::Server<saga::Service, transactions::TransactionRequest>,
+                          transactions::Library>(kinds, descriptors::kSaga);
+  catalog::add_replicated<replicated::Server<indexes::Shard, indexes::Query>, indexes::Library>(
+      kinds, descriptors::kTable);
 }

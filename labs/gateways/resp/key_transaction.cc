@@ -74,7 +74,7 @@ class OptimisticTransaction : public std::enable_shared_from_this<OptimisticTran
   void on_commit(const OperationResult& done) {
     if (done.outcome != core::Outcome::failed)
       for (const auto& [key, value] : written_) keys_.record_write(key);
-    if (done.outcome != core::Outcome::failed || !done.why.empty()) return end(done);
+    if (done.outcome != core::Outcome::failed || done.refused) return end(done);
     if (++attempts_ == kAttempts) return fail("the store aborted every attempt");
     keys_.cluster_client().after(keys_.backoff(attempts_) * attempts_,
                                  [self = shared_from_this()] { self->read_keys(); });

@@ -142,9 +142,9 @@ std::string RespSession::messaging_error(const RespCommand& command, std::size_t
     return "ERR only SUBSCRIBE, UNSUBSCRIBE, PING and QUIT are allowed while subscribed";
   if (group != "stream" && group != "pubsub") return "";
   if (group == "pubsub" && !gateway.topics)
-    return "ERR channels need a node of kind topic-client. Try the lab slow-subscriber.";
+    return "ERR channels need users of a topic broker. Try the lab slow-subscriber.";
   if (group == "stream" && !gateway.streams)
-    return "ERR streams need a node of kind log-relay. Try the lab rebalance-stops-the-world.";
+    return "ERR streams need users of a log. Try the lab rebalance-stops-the-world.";
   if (group == "stream" && gateway.streams->log.relay.partition_count() == 0)
     return "LOADING the log has no partitions yet";
   if (transaction.open) return "ERR streams and channels cannot be used inside MULTI";

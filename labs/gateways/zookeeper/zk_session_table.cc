@@ -6,21 +6,17 @@
 
 #include "labs/engine/world/command.h"
 #include "mechanisms/core/parts.h"
+#include "mechanisms/interfaces/native_request.h"
 
 namespace gateways {
 
 ZkSessionTable::ZkSessionTable(world::LoopbackWorld& world, core::NodeId client)
     : world_(world), client_(client) {
-  const auto& requests = world.kind(client).requests;
-  const bool leads_there =
-      std::any_of(requests.begin(), requests.end(), [](const world::Kind::Request& request) {
-        return request.type == core::type_id<coordination::Transact>;
-      });
-  if (!leads_there)
+  if (!world.kind(client).relays(core::type_id<coordination::ExternalCall>))
     throw world::BadCommand("this gateway needs a coordination service, but " +
                             world.nodes()[client - 1].name +
-                            " is not a client of one: open it on a node of kind "
-                            "coordination-client, as in zookeeper@C1");
+                            " is not a client of one: open it on users that are "
+                            "connected to one, as in zookeeper@C1");
   world_.add_listener(this);
 }
 
@@ -36,12 +32,7 @@ std::uint64_t ZkSessionTable::add_session(StateCallback hear) {
 
 bool ZkSessionTable::submit(const coordination::ExternalCall& call) {
   ++request_count_;
-  const core::Bytes bytes = core::encode(call);
-  return world_.submit_operation(client_, {core::Function::txn,
-                                           coordination::kGuestKey,
-                                           std::string(bytes.begin(), bytes.end()),
-                                           "",
-                                           {}}) != 0;
+  return world_.submit_operation(client_, interfaces::wrap_request(call)) != 0;
 }
 
 void ZkSessionTable::remove_session(std::uint64_t guest) {
@@ -53,8 +44,11 @@ void ZkSessionTable::remove_session(std::uint64_t guest) {
 }
 
 void ZkSessionTable::on_name(record::NameId id, std::string_view name) {
+  const std::size_t library_end = name.find(core::kInside);
+  if (library_end == name.npos) return;
   try {
-    const core::PartPath path = core::split_part_path("guest", name);
+    const core::PartPath path =
+        core::split_part_path("guest", name.substr(library_end + core::kInside.size()));
     if (path.word == "guest" && path.number != 0) names_[id] = path.number;
   } catch (const core::Malformed&) {}  // Belongs to another part, or to none.
 }

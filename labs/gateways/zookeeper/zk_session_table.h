@@ -38,7 +38,7 @@ class ZkSessionTable final : public record::Listener {
   world::LoopbackWorld& world_;
   core::NodeId client_;
   std::map<std::uint64_t, StateCallback> guests_;
-  // Maps names such as `guest 3 / connected` to the guest.
+  // Maps names such as `to servers / guest 3 / connected` to the guest.
   std::map<record::NameId, std::uint64_t> names_;
   // Delivered from the loop, not from within a step.
   std::vector<std::pair<std::uint64_t, GuestInsides>> pending_updates_;

@@ -61,13 +61,13 @@ std::vector<std::string_view> messages_around(const world::Kind& kind) {
 // free in all mechanisms that use it.
 StyleIndexMap assign_style_indexes() {
   std::map<std::string_view, std::set<std::string_view>> mechanisms_of, messages_of;
-  for (const auto* kind : catalog::kinds())
+  for (const auto* kind : catalog::kinds_and_forms())
     for (const std::string_view message : messages_around(*kind)) {
       mechanisms_of[message].insert(kind->mechanism);
       messages_of[kind->mechanism].insert(message);
     }
   StyleIndexMap places;
-  for (const auto* kind : catalog::kinds())
+  for (const auto* kind : catalog::kinds_and_forms())
     for (const std::string_view message : messages_around(*kind)) {
       if (places.contains(message)) continue;
       std::set<std::size_t> taken;
@@ -85,7 +85,7 @@ StyleIndexMap assign_style_indexes() {
 bool is_declared_reply(std::string_view name) {
   thread_local std::set<std::string_view> replies;
   thread_local std::size_t kinds = 0;  // Families are loaded while the window is open.
-  if (const auto& all = catalog::kinds(); kinds != all.size()) {
+  if (const auto& all = catalog::kinds_and_forms(); kinds != all.size()) {
     kinds = all.size();
     for (const auto* kind : all)
       for (const world::Kind* const part : {kind, kind->library})
@@ -101,8 +101,8 @@ bool is_declared_reply(std::string_view name) {
 MessageStyle style_of_message(std::string_view name) {
   thread_local StyleIndexMap places;
   thread_local std::size_t kinds = 0;  // Families are loaded while the window is open.
-  if (kinds != catalog::kinds().size()) {
-    kinds = catalog::kinds().size();
+  if (kinds != catalog::kinds_and_forms().size()) {
+    kinds = catalog::kinds_and_forms().size();
     places = assign_style_indexes();
   }
   if (const auto it = places.find(name); it != places.end()) return style_at(it->second);

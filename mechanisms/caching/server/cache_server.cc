@@ -23,6 +23,7 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
     result.error = check_connection_count(group);
   } else {
     result = RoutingSettings{}.forwarding_contract(group);
+    offer.operations = offer.operations - core::kQueryOperations;
     offer.connection_defaults = group.declared.connection_defaults;
     offer_interchangeable_nodes(offer, group);
     revoke_guarantee(offer, Property::linearizable,

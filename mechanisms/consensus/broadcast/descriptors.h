@@ -11,6 +11,7 @@ inline constexpr core::Descriptor kBroadcast{
     .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"No post is delivered twice"},
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

@@ -27,17 +27,14 @@ struct ClientSession {
   std::map<core::NodeId, Reply> answers{};  // Replies to the outstanding operation.
 };
 
-class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
+class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
  public:
   using Options = LibrarySettings;
   using Reply = pbft::Reply;
   static constexpr core::Operations kOperations = descriptors::kPbft.operations;
 
   explicit LibraryProtocol(const core::Roster& roster)
-      : clients::LibraryProtocolBase<ClientSession>(roster),
-        id_(roster.self),
-        signer_(roster.self),
-        replicas_(roster.servers()) {}
+      : id_(roster.self), signer_(roster.self), replicas_(roster.servers()) {}
   void configure(const Options& options) { flaws_ = options.flaws; }
   void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step&, const Session&) const {

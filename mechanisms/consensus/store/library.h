@@ -12,15 +12,13 @@ struct ClientSession {
   bool wrote = false;        // The servers know it: it has started an operation other than a get.
 };
 
-class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
+class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
  public:
   using Reply = ClientReply;
   static constexpr core::Operations kOperations = descriptors::kRaft.operations;
 
   explicit LibraryProtocol(const core::Roster& roster)
-      : clients::LibraryProtocolBase<ClientSession>(roster),
-        id_(roster.self),
-        servers_(roster.servers()) {}
+      : id_(roster.self), servers_(roster.servers()) {}
   void begin(core::Step& step, Session& session) const;
   core::NodeId target(core::Step& step, const Session& session) const;
   ClientRequest request(const Session& session) const;

@@ -42,8 +42,7 @@ struct Accept {
 struct Accepted {
   Decree decree{};
   Proposal proposal;
-  std::uint64_t acceptors{};  // The total number of acceptors.
-  FIELDS(Accepted, decree, proposal, acceptors)
+  FIELDS(Accepted, decree, proposal)
 };
 // Only an optimization: it tells a proposer which ballot to beat.
 struct Rejected {

@@ -1,24 +1,26 @@
-// The settings, known bugs and metrics of proposers and acceptors.
+// The settings, known bugs and metrics of single-decree Paxos.
 #pragma once
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/settings.h"
 
 namespace synod {
 
-struct ProposerFlaws {
-  bool ignore_accepted{}, separate_quorums{};
-  FIELDS(ProposerFlaws, ignore_accepted, separate_quorums)
+struct Flaws {
+  bool ignore_accepted{}, separate_quorums{}, forget_promise{};
+  FIELDS(Flaws, ignore_accepted, separate_quorums, forget_promise)
   static constexpr std::array kDeclared{
       core::Setting{"ignore_accepted", "", "", "",
                     "Proposes its own value, whatever the promises report."},
       core::Setting{"separate_quorums", "", "", "",
-                    "Proceeds with one promise too few, so quorums may not overlap."}};
+                    "Proceeds with one promise too few, so quorums may not overlap."},
+      core::Setting{"forget_promise", "", "", "",
+                    "Accepts a ballot lower than the one it promised."}};
 };
-struct ProposerSettings {
+struct Settings {
   core::Span retry{std::chrono::milliseconds(150), std::chrono::milliseconds(300)};
   core::Duration decree_every{};
-  ProposerFlaws flaws;
-  FIELDS(ProposerSettings, retry, decree_every, flaws)
+  Flaws flaws;
+  FIELDS(Settings, retry, decree_every, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"retry", "1ms", "1h", "",
                     "How long the proposer waits before it retries with a higher ballot; "
@@ -26,18 +28,6 @@ struct ProposerSettings {
       core::Setting{
           "decree_every", "0", "1h", "",
           "How often the proposer proposes its own name for the next decree; 0: only on command."}};
-};
-
-struct AcceptorFlaws {
-  bool forget_promise{};
-  FIELDS(AcceptorFlaws, forget_promise)
-  static constexpr std::array kDeclared{core::Setting{
-      "forget_promise", "", "", "", "Accepts a ballot lower than the one it promised."}};
-};
-struct AcceptorSettings {
-  AcceptorFlaws flaws;
-  FIELDS(AcceptorSettings, flaws)
-  static constexpr std::array<core::Setting, 0> kDeclared{};
 };
 
 inline constexpr core::Metric kBallots{"synod_ballots_total", core::Metric::Kind::counter,

@@ -3,8 +3,16 @@
 
 namespace synod {
 
+Process::Process(const core::Roster& roster, const Settings& settings, Durable durable)
+    : roster_(roster),
+      settings_(settings),
+      acceptors_(is_acceptor() ? roster.peers : roster.servers()),
+      next_round_(durable.next),
+      ledgers_(std::move(durable.ledgers)),
+      last_(ledgers_.empty() ? AcceptorState{} : ledgers_.rbegin()->second) {}
+
 // Phase 1a.
-void Proposer::start_prepare_phase(Step& step) {
+void Process::start_prepare_phase(Step& step) {
   proposal_.ballot = {next_round_++, roster_.self};
   step.persist(clients::ReserveNumbers{next_round_});
   phase_ = Phase::prepare;
@@ -17,7 +25,7 @@ void Proposer::start_prepare_phase(Step& step) {
 }
 
 // Phase 1b.
-void Acceptor::on_message(Step& step, core::NodeId from, const Prepare& m) {
+void Process::on_message(Step& step, core::NodeId from, const Prepare& m) {
   const AcceptorState ledger = ledgers_[m.decree];
   if (m.ballot < ledger.promised) return step.send(from, Rejected{ledger.promised});
   save(step, {m.decree, m.ballot, ledger.accepted});
@@ -26,7 +34,7 @@ void Acceptor::on_message(Step& step, core::NodeId from, const Prepare& m) {
 
 // Phase 2a. A value accepted by any member of the majority may already be chosen, so it replaces
 // the proposer's own (P2c).
-void Proposer::on_message(Step& step, core::NodeId from, const Promise& m) {
+void Process::on_message(Step& step, core::NodeId from, const Promise& m) {
   if (phase_ != Phase::prepare || m.ballot != proposal_.ballot) return;
   if (highest_ < m.accepted.ballot && !settings_.flaws.ignore_accepted) {
     highest_ = m.accepted.ballot;
@@ -43,53 +51,41 @@ void Proposer::on_message(Step& step, core::NodeId from, const Promise& m) {
 }
 
 // Phase 2b.
-void Acceptor::on_message(Step& step, core::NodeId from, const Accept& m) {
+void Process::on_message(Step& step, core::NodeId from, const Accept& m) {
   const Ballot promised = ledgers_[m.decree].promised;
   if (m.proposal.ballot < promised && !settings_.flaws.forget_promise)
     return step.send(from, Rejected{promised});
   save(step, {m.decree, m.proposal.ballot, m.proposal});
   step.log("accepts " + m.proposal.value + " for decree " + std::to_string(m.decree));
-  const Accepted accepted{
-      .decree = m.decree, .proposal = m.proposal, .acceptors = roster_.peers.size()};
-  step.send(from, accepted);
-  for (const core::NodeId learner : roster_.servers()) step.send(learner, accepted);
+  step.send(from, Accepted{.decree = m.decree, .proposal = m.proposal});
 }
 
-void Acceptor::save(Step& step, const AcceptorState& ledger) {
+void Process::save(Step& step, const AcceptorState& ledger) {
   step.persist(ledger);
   last_ = ledgers_[ledger.decree] = ledger;
 }
 
 // --- Learning a chosen value (section 2.3).
 
-bool AcceptanceTally::record_acceptance(const Accepted& accepted, core::NodeId acceptor) {
-  auto& acceptors = acceptors_[{accepted.decree, accepted.proposal.ballot}];
-  return acceptors.insert(acceptor).second && acceptors.size() == accepted.acceptors / 2 + 1;
-}
-
-void Learner::on_message(Step& step, core::NodeId from, const Accepted& m) {
-  if (!tally_.record_acceptance(m, from)) return;
-  last_ = {m.decree, m.proposal.ballot.round, m.proposal};
-  step.log("decree " + std::to_string(m.decree) + " is " + m.proposal.value);
-  if (learned_.insert(m.decree).second) step.count(kLearned);
-}
-
-void Proposer::on_message(Step& step, core::NodeId from, const Accepted& m) {
+void Process::on_message(Step& step, core::NodeId from, const Accepted& m) {
   if (phase_ != Phase::accept || m.proposal != proposal_) return;
   answered_.insert(from);
   if (answered_.size() <= acceptors_.size() / 2) return;
   phase_ = Phase::idle;
   step.cancel_timer(TimerKind::retry);
+  learned_ = {decree_, proposal_.value};
+  step.log("decree " + std::to_string(decree_) + " is " + proposal_.value);
+  step.count(kLearned);
 }
 
 // --- Progress (section 2.4).
 
-void Proposer::on_message(Step& step, core::NodeId, const Rejected& m) {
+void Process::on_message(Step& step, core::NodeId, const Rejected& m) {
   next_round_ = std::max(next_round_, m.promised.round + 1);
   step.count(kRejections);
 }
 
-void Proposer::on_timer(Step& step, core::Timer<TimerKind> timer) {
+void Process::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (timer.kind == TimerKind::retry) return start_prepare_phase(step);
   if (settings_.decree_every == core::Duration{}) return;
   on_settings(step, settings_);
@@ -99,13 +95,13 @@ void Proposer::on_timer(Step& step, core::Timer<TimerKind> timer) {
   start_prepare_phase(step);
 }
 
-void Proposer::on_settings(Step& step, const Settings& settings) {
+void Process::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
   if (settings.decree_every > core::Duration{})
     step.set_timer(TimerKind::next_decree, settings.decree_every);
 }
 
-std::string Proposer::on_admin_command(Step& step, std::string_view line) {
+std::string Process::on_admin_command(Step& step, std::string_view line) {
   const auto tokens = core::split_words(line);
   Decree decree = 0;
   if (tokens.size() != 3 || tokens[0] != "propose" || !core::parse(tokens[1], decree))
@@ -118,29 +114,37 @@ std::string Proposer::on_admin_command(Step& step, std::string_view line) {
 
 // --- Invariants and insides.
 
-std::string check_agreement(std::map<Decree, std::string>& values, Decree decree,
-                            const std::string& value) {
-  const std::string& first = values.try_emplace(decree, value).first->second;
+std::string Process::Invariants::check_agreement(Decree decree, const std::string& value) {
+  const std::string& first = values_.try_emplace(decree, value).first->second;
   return first == value ? ""
                         : "Only one value is chosen: decree " + std::to_string(decree) +
                               " is both " + first + " and " + value;
 }
 
-std::string Acceptor::Invariants::after(std::span<const Acceptor* const> acceptors,
-                                        std::size_t stepped) {
-  if (acceptors[stepped] == nullptr) return "";
-  const auto& [decree, promised, accepted] = acceptors[stepped]->last_;
-  const bool chosen =
-      accepted.ballot.round > 0 && tally_.record_acceptance({decree, accepted, acceptors.size()},
-                                                            acceptors[stepped]->roster_.self);
-  return chosen ? check_agreement(chosen_, decree, accepted.value) : "";
+// A value is chosen when a majority has accepted the same proposal.
+std::string Process::Invariants::after(std::span<const Process* const> processes,
+                                       std::size_t stepped) {
+  const Process* const process = processes[stepped];
+  if (process == nullptr) return "";
+  std::string broken;
+  if (const auto& [decree, promised, accepted] = process->last_; accepted.ballot.round > 0) {
+    auto& acceptors = acceptances_[{decree, accepted.ballot}];
+    acceptors.insert(process->roster_.self);
+    if (acceptors.size() > processes.size() / 2) broken = check_agreement(decree, accepted.value);
+  }
+  if (broken.empty() && process->learned_)
+    broken = check_agreement(process->learned_->first, process->learned_->second);
+  return broken;
 }
 
-std::string Learner::Invariants::after(std::span<const Learner* const> learners,
-                                       std::size_t stepped) {
-  if (learners[stepped] == nullptr || learners[stepped]->learned_.empty()) return "";
-  return check_agreement(learned_, learners[stepped]->last_.decree,
-                         learners[stepped]->last_.proposal.value);
+Insides Process::insides() const {
+  if (is_acceptor()) return {last_.decree, last_.promised.round, last_.accepted};
+  return {decree_, proposal_.ballot.round, proposal_};
+}
+
+core::RoleInfo Process::role_info() const {
+  if (phase_ != Phase::idle) return {phase_ == Phase::prepare ? "preparing" : "proposing", 0};
+  return {is_acceptor() ? "acceptor" : "proposer", 0};
 }
 
 core::Picture picture(const Insides& shown) {

@@ -13,6 +13,7 @@ inline constexpr core::Descriptor kElector{
     .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .usual_role = "follower",
+    .stands_alone = true,
 };
 
 inline constexpr core::Descriptor kLeaseElector{
@@ -23,6 +24,7 @@ inline constexpr core::Descriptor kLeaseElector{
     .nodes = 5,
     .guarantees = {"At most one leader at a time"},
     .usual_role = "follower",
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

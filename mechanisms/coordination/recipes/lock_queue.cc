@@ -35,10 +35,8 @@ QueueStatus queue_status(const std::string& own_node, const std::vector<std::str
       // left.
       turn.go = came >= (place / places + 1) * places;
       return turn;
-    case Recipe::read_write_lock:
-      // Readers do not wait for readers.
-      if (own_node.starts_with(kReader))
-        std::erase_if(before, [](const std::string& name) { return name.starts_with(kReader); });
+    case Recipe::read_lock:
+      std::erase_if(before, [](const std::string& name) { return name.starts_with(kReader); });
       break;
     case Recipe::lock:
       break;

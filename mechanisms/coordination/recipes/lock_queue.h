@@ -11,13 +11,13 @@
 namespace coordination {
 
 enum class Recipe : std::uint8_t {
-  lock,             // One at a time.
-  read_write_lock,  // One writer, or any number of readers.
-  semaphore,        // A fixed number at a time.
-  barrier,          // None until a fixed number have arrived.
+  lock,       // One at a time.
+  read_lock,  // Any number at a time, while nobody holds it as a plain lock.
+  semaphore,  // A fixed number at a time.
+  barrier,    // None until a fixed number have arrived.
 };
 constexpr auto names(Recipe) {
-  return std::array<std::string_view, 4>{"lock", "read-write-lock", "semaphore", "barrier"};
+  return std::array<std::string_view, 4>{"lock", "read-lock", "semaphore", "barrier"};
 }
 
 // Readers' nodes are named like `r-0000000007`, all others like `w-0000000008`.

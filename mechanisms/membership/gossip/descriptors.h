@@ -12,7 +12,7 @@ inline constexpr core::Descriptor kGossip{
     .purpose = core::NodeCategory::coordination,
     .nodes = 10,
     .guarantees = {"Every rumor eventually reaches every node"},
-    .provides = {core::Interface::membership},
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

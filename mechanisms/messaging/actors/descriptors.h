@@ -12,6 +12,8 @@ inline constexpr core::Descriptor kActorHost{
     .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .guarantees = {"An actor lives on one host", "A mailbox moves with its actor"},
+    .provides = {core::Interface::endpoint},
+    .operations = {core::Function::call},
 };
 
 }  // namespace descriptors

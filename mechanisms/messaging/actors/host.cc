@@ -1,8 +1,24 @@
 #include "mechanisms/messaging/actors/host.h"
 
+#include "mechanisms/core/fingerprint.h"
 #include "mechanisms/messaging/arrivals.h"
 
 namespace actors {
+
+static void drop_letter(core::Step& step, const ActorMessage& letter) {
+  step.count(kDeadLetters);
+  if (letter.caller != core::kNobody) step.send(letter.caller, ActorReply{.number = letter.number});
+}
+
+core::Contract HostSettings::contract(const core::GroupContext& group) const {
+  core::Offer offer = group.declared;
+  offer.endpoints = {"ask"};
+  for (core::Guarantee& guarantee : offer.guarantees) {
+    guarantee.endpoint = offer.endpoints[0];
+    if (guarantee.property == core::Property::durable) guarantee.holds = persistent;
+  }
+  return {.offer = std::move(offer)};
+}
 
 Host::Host(const core::Roster& roster, const Settings& settings, const Durable& durable)
     : roster_(roster), settings_(settings) {
@@ -70,15 +86,20 @@ std::string Host::on_admin_command(core::Step& step, std::string_view text) {
   return "";
 }
 
+void Host::on_message(core::Step& step, core::NodeId from, const AskActor& m) {
+  const auto to = static_cast<ActorId>(1 + core::fingerprint(0, m.key) % settings_.actors);
+  route(step, {.to = to, .caller = from, .number = m.number});
+}
+
 void Host::route(core::Step& step, ActorMessage letter) {
   Actor& actor = find(letter.to);
   if (!is_local(actor) && !actor.leaving) {
-    if (letter.hops >= kMaxHops) return step.count(kDeadLetters);
+    if (letter.hops >= kMaxHops) return drop_letter(step, letter);
     if (letter.hops++ > 0) step.count(kForwarded);
     return step.send(actor.location.host, letter);
   }
   if (actor.mailbox.size() >= settings_.mailbox || (is_local(actor) && supervisor_.gave_up()))
-    return step.count(kDeadLetters);
+    return drop_letter(step, letter);
   actor.mailbox.push_back(letter);
   ++actor.unread;
   schedule_actors(step);
@@ -112,6 +133,8 @@ void Host::process_next_message(core::Step& step, Actor& actor) {
   ++actor.count;
   step.count(kProcessed);
   if (settings_.persistent) save(step, actor);
+  if (letter.caller != core::kNobody)
+    step.send(letter.caller, ActorReply{.number = letter.number, .count = actor.count});
 }
 
 void Host::handle_actor_crash(core::Step& step, ActorId crashed) {

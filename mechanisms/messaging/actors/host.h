@@ -2,10 +2,13 @@
 // counter, and a mailbox from which it takes one letter at a time. Actors start spread over the
 // hosts by number, and can move with state and mailbox.
 //
+// Callers reach the actors through the endpoint `ask`, by key (library.h).
+//
 // Guarantees
 //   1. An actor lives on at most one host. While that host is down, the actor is unavailable.
 //   2. A mailbox survives its actor's restarts and moves, as in Akka, but not a crash of its host.
 #pragma once
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/messaging/actors/messages.h"
 
@@ -53,6 +56,7 @@ struct HostSettings {
       core::Setting{
           "persistent", "", "", "",
           "Actors save their state after each letter, and recover it when they restart."}};
+  core::Contract contract(const core::GroupContext& group) const;
 };
 
 inline constexpr core::Metric kProcessed{"actor_processed_total", core::Metric::Kind::counter,
@@ -91,7 +95,7 @@ class Host {
   struct Invariants {
     static std::string after(std::span<const Host* const> hosts, std::size_t stepped);
   };
-  using Messages = core::Types<ActorMessage, Handoff, Location>;
+  using Messages = core::Types<AskActor, ActorMessage, Handoff, Location>;
   using Timers = core::Types<TimerKind>;
   using Durable = ActorStore;
   using Settings = HostSettings;
@@ -105,6 +109,7 @@ class Host {
 
   Host(const core::Roster& roster, const Settings& settings, const Durable& durable);
   void start(core::Step& step);
+  void on_message(core::Step& step, core::NodeId from, const AskActor& m);
   void on_message(core::Step& step, core::NodeId, const ActorMessage& m) { route(step, m); }
   void on_message(core::Step& step, core::NodeId from, const Handoff& m);
   void on_message(core::Step& step, core::NodeId, const Location& m);

@@ -13,7 +13,25 @@ struct ActorMessage {
   ActorId to{};
   bool poison{};  // Crashes the actor.
   std::uint32_t hops{};
-  FIELDS(ActorMessage, to, poison, hops)
+  // If it comes from a caller, the actor replies with its count: the ask pattern.
+  core::NodeId caller{};
+  std::uint64_t number{};
+  FIELDS(ActorMessage, to, poison, hops, caller, number)
+};
+
+// From a caller's library. The host chooses the actor by the key.
+struct AskActor {
+  std::uint64_t number{}, trace{};
+  std::string key;
+  FIELDS(AskActor, number, trace, key)
+  core::CallIds call() const { return {trace, number, false}; }
+};
+struct ActorReply {
+  std::uint64_t number{};
+  std::optional<std::uint64_t> count{};  // Empty: the letter is a dead letter.
+  static constexpr bool kReply = true;
+  FIELDS(ActorReply, number, count)
+  core::CallIds call() const { return {0, number, true}; }
 };
 
 // Where an actor lives. The new host announces it after a move, which also acknowledges the

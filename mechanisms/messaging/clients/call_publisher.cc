@@ -79,9 +79,21 @@ void CallPublisher::on_batch_started(Step& step, Partition partition) {
   for (const Entry& entry : queue.batch)
     if (entry.message.trace != 0)
       step.report_child_operation(entry.message.trace, queue.operation());
+  if (!records_history_) return;
+  std::string values;
+  for (const Entry& entry : queue.batch)
+    values += (values.empty() ? "" : " ") + entry.message.value;
+  step.invoke({queue.operation(), queue.session, core::Function::send, history_key(partition),
+               std::move(values), ""});
+  recorded_.insert(partition);
 }
 
 void CallPublisher::on_batch_ended(Step& step, Partition partition, const BatchResult& result) {
+  if (recorded_.erase(partition) > 0)
+    step.complete(
+        {.id = queues_[partition].operation(),
+         .outcome = result.outcome,
+         .version = result.outcome == core::Outcome::ok ? std::to_string(result.offset) : ""});
   const CallStatus failure = result.outcome == core::Outcome::unknown ? CallStatus::unknown
                              : result.status == Status::too_large     ? CallStatus::unsupported
                                                                       : CallStatus::unavailable;

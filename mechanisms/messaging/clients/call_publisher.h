@@ -1,6 +1,8 @@
 // The publishing half of a topic's client library (interfaces/call.h): each call is a message, and
 // is answered when its batch is acknowledged.
 #pragma once
+#include <set>
+
 #include "mechanisms/core/settings.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/messaging/clients/batch_producer.h"
@@ -28,6 +30,7 @@ class CallPublisher : public BatchProducer {
   void configure(Step& step, Acks acks, core::Duration linger) {
     set_options(step, options_of(acks, linger));
   }
+  void record_history(bool on) { records_history_ = on; }
   void publish(Step& step, const interfaces::Call& call, const std::string& topic);
   using BatchProducer::on_message;
   void on_message(Step& step, core::NodeId from, const ProduceReply& m);
@@ -35,12 +38,19 @@ class CallPublisher : public BatchProducer {
   void on_timer(Step& step, core::Timer<PublishTimer> timer);
 
  private:
+  // The key of its messages in the history.
+  virtual std::string history_key(Partition partition) const {
+    return partition_name(kEventsTopic, partition);
+  }
   static Options options_of(Acks acks, core::Duration linger);
   void on_batch_started(Step& step, Partition partition) override;
   void on_batch_ended(Step& step, Partition partition, const BatchResult& result) override;
   void on_message_dropped(Step& step, const Entry& entry, Status status) override;
   void answer(Step& step, std::uint64_t call, interfaces::CallStatus status,
               std::string reason = "") const;
+
+  bool records_history_ = false;
+  std::set<Partition> recorded_;  // Their batches in flight are open operations of the history.
 };
 
 }  // namespace messaging

@@ -51,6 +51,11 @@ void Inbox::discard(Partition partition) {
                 [&](const auto& entry) { return entry.second.origin.partition == partition; });
 }
 
+const interfaces::Delivery* Inbox::find(std::uint64_t id) const {
+  const auto entry = entries_.find(id);
+  return entry == entries_.end() ? nullptr : &entry->second.message;
+}
+
 bool Inbox::has_messages_of(Partition partition) const {
   return std::ranges::any_of(
       entries_, [&](const auto& entry) { return entry.second.origin.partition == partition; });

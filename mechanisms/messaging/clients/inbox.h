@@ -48,6 +48,8 @@ class Inbox {
   void on_timer(core::Step& step, core::Timer<InboxTimer> timer);
   void discard(Partition partition);
 
+  // Null if it was discarded.
+  const interfaces::Delivery* find(std::uint64_t id) const;
   std::size_t size() const { return entries_.size(); }
   bool has_messages_of(Partition partition) const;
   std::vector<Offset> offsets() const;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "mechanisms/interfaces/native_request.h"
+
 namespace messaging {
 using namespace std::chrono_literals;
 
@@ -43,13 +45,38 @@ void LogSubscriber::on_acknowledge(Step& step, const interfaces::Acknowledge& m)
 }
 
 void LogLibrary::on_message(Step& step, core::NodeId from, const Leaders& m) {
+  leaders_.on_metadata(m);
   publisher_.on_message(step, from, m);
   if (subscriber_.has_group()) subscriber_.on_message(step, from, m);
 }
 
 void LogLibrary::on_settings(Step& step, const Settings& settings) {
+  acks_ = settings.acks;
   publisher_.configure(step, settings.acks, settings.linger);
   subscriber_.inbox().set_concurrency(step, settings.concurrency);
+}
+
+std::uint64_t LogLibrary::on_operation(Step& step, const clients::KvOperation& operation) {
+  using interfaces::unwrap_request;
+  if (auto batch = unwrap_request<Produce>(operation)) return relay_batch(step, std::move(*batch));
+  if (const auto poll = unwrap_request<Poll>(operation)) relay(step, poll->partition, *poll);
+  else if (const auto beat = unwrap_request<GroupHeartbeat>(operation))
+    relay(step, kOffsets, *beat);
+  else if (const auto commit = unwrap_request<Commit>(operation)) relay(step, kOffsets, *commit);
+  else leaders_.request_metadata(step);
+  return 0;
+}
+
+// With `acks=leader`, it does not wait for replicas, whatever the program asks for.
+std::uint64_t LogLibrary::relay_batch(Step& step, Produce batch) {
+  std::vector<std::string_view> values;
+  for (const Message& message : batch.messages) values.push_back(message.value);
+  if (!values.empty())
+    batch.operation = history_.record_send(step, batch.number,
+                                           partition_name(kEventsTopic, batch.partition), values);
+  batch.acks = std::min(batch.acks, std::max(acks_, Acks::leader));  // A gateway needs replies.
+  relay(step, batch.partition, batch);
+  return batch.operation;
 }
 
 LogLibrary::Insides LogLibrary::insides() const {

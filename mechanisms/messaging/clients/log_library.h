@@ -1,11 +1,15 @@
 // The client library of the log (interfaces/call.h): an idempotent producer, and a member of a
 // consumer group that commits a batch once its caller has processed all of it. A message that keeps
 // failing holds up its partition, as in Kafka.
+//
+// It also sends the requests of a gateway to the leaders of their partitions, so faults hit these like
+// any others. The gateway reads the replies as they arrive, and does the retrying.
 #pragma once
 #include "mechanisms/core/metric.h"
 #include "mechanisms/messaging/clients/call_publisher.h"
 #include "mechanisms/messaging/clients/group_member.h"
 #include "mechanisms/messaging/clients/inbox.h"
+#include "mechanisms/messaging/clients/message_history.h"
 
 namespace messaging {
 
@@ -52,15 +56,19 @@ class LogLibrary {
   using Messages = core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Unsubscribe,
                                interfaces::Acknowledge, Leaders, ProduceReply, PollReply,
                                GroupReply, CommitReply>;
+  using Requests = core::Types<AskLeaders, Produce, Poll, GroupHeartbeat, Commit>;
   using Timers = core::Types<BatchTimer, PublishTimer, MemberTimer, InboxTimer>;
   using Durable = core::NoDurableState;
   using Step = core::Step;
-  static constexpr auto kMetrics =
-      core::concat_metrics(CallPublisher::kMetrics, LogSubscriber::kMetrics);
+  static constexpr auto kMetrics = core::concat_metrics(
+      CallPublisher::kMetrics, LogSubscriber::kMetrics, MessageHistory::kMetrics);
 
   LogLibrary(const core::Roster& roster, const Settings& settings, Durable)
       : publisher_(roster.self, roster.servers(), settings.acks, settings.linger),
-        subscriber_(roster, settings.concurrency) {}
+        subscriber_(roster, settings.concurrency),
+        acks_(settings.acks),
+        leaders_(roster.servers()),
+        history_(roster.self) {}
   void start(Step& step) { publisher_.start(step); }
 
   void on_message(Step& step, core::NodeId, const interfaces::Call& m) {
@@ -77,16 +85,17 @@ class LogLibrary {
   }
   void on_message(Step& step, core::NodeId from, const Leaders& m);
   void on_message(Step& step, core::NodeId from, const ProduceReply& m) {
+    if (m.status == Status::ok) history_.on_acknowledged(step, m.number, m.offset);
     publisher_.on_message(step, from, m);
   }
   void on_message(Step& step, core::NodeId from, const PollReply& m) {
-    subscriber_.on_message(step, from, m);
+    if (subscriber_.has_group()) subscriber_.on_message(step, from, m);
   }
   void on_message(Step& step, core::NodeId from, const GroupReply& m) {
-    subscriber_.on_message(step, from, m);
+    if (subscriber_.has_group()) subscriber_.on_message(step, from, m);
   }
   void on_message(Step& step, core::NodeId from, const CommitReply& m) {
-    subscriber_.on_message(step, from, m);
+    if (subscriber_.has_group()) subscriber_.on_message(step, from, m);
   }
   void on_timer(Step& step, core::Timer<BatchTimer> timer) { publisher_.on_timer(step, timer); }
   void on_timer(Step& step, core::Timer<PublishTimer> timer) { publisher_.on_timer(step, timer); }
@@ -95,13 +104,25 @@ class LogLibrary {
     subscriber_.inbox().on_timer(step, timer);
   }
   void on_settings(Step& step, const Settings& settings);
+  std::uint64_t on_operation(Step& step, const clients::KvOperation& operation);
   Insides insides() const;
   core::RoleInfo role_info() const { return {"client", 0}; }
   friend bool operator==(const LogLibrary&, const LogLibrary&) = default;
 
  private:
+  std::uint64_t relay_batch(Step& step, Produce batch);
+  template <class Request>
+  void relay(Step& step, Partition partition, const Request& request) {
+    if (const core::NodeId leader = leaders_.leader_of(partition); leader != core::kNobody)
+      step.send(leader, request);
+  }
+
   CallPublisher publisher_;
   LogSubscriber subscriber_;
+  // For a gateway.
+  Acks acks_;
+  PartitionLeaders leaders_;
+  MessageHistory history_;
 };
 
 }  // namespace messaging

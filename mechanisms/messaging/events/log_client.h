@@ -5,8 +5,8 @@
 #pragma once
 #include <span>
 
+#include "mechanisms/messaging/clients/message_history.h"
 #include "mechanisms/messaging/clients/partition_leaders.h"
-#include "mechanisms/messaging/relay/send_history.h"
 
 namespace events {
 
@@ -48,7 +48,7 @@ class LogClient {
 
   std::string name_;
   messaging::PartitionLeaders leaders_;
-  messaging::SendHistory history_;
+  messaging::MessageHistory history_;
   std::uint64_t reader_ = 0;  // Its process in the history.
   // Their numbers are random, so that a reply from before a restart matches neither.
   std::optional<messaging::Poll> poll_;

@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kForkJoin{
     .purpose = core::NodeCategory::messaging,
     .nodes = 4,
     .guarantees = {"Every task counts once"},
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

@@ -15,12 +15,4 @@ inline constexpr core::Descriptor kTopicBroker{
     .operations = {core::Function::send},
 };
 
-inline constexpr core::Descriptor kTopicClient{
-    .name = "topic-client",
-    .title = "Topic clients",
-    .summary = "Publishes to a topic broker, subscribes to its topics, or both.",
-    .purpose = core::NodeCategory::messaging,
-    .nodes = 2,
-};
-
 }  // namespace descriptors

@@ -1,12 +1,19 @@
 // The client library of a topic broker (interfaces/call.h). The nodes of a subscribing group share
-// one durable subscription. As in MQTT, it gets only what is published after it was first created,
-// and messages keep their order only within a node.
+// one subscription, or each has its own. As in MQTT, it gets only what is published after it was
+// first created, and messages keep their order only within a node.
+//
+// It also sends the requests of a gateway, which reads the replies as they arrive.
 #pragma once
 #include "mechanisms/messaging/clients/call_publisher.h"
 #include "mechanisms/messaging/clients/inbox.h"
+#include "mechanisms/messaging/clients/message_history.h"
 #include "mechanisms/messaging/pubsub/messages.h"
 
 namespace pubsub {
+
+inline constexpr core::Metric kReceived{"pubsub_received_total", core::Metric::Kind::counter,
+                                        "messages", "Messages that this subscriber has processed.",
+                                        core::BetterDirection::higher};
 
 // Batches and retries as for a log in which each topic is one partition, led by the broker.
 class TopicPublisher final : public messaging::CallPublisher {
@@ -16,6 +23,9 @@ class TopicPublisher final : public messaging::CallPublisher {
 
  private:
   void send_request(Step& step, core::NodeId broker, const messaging::Produce& request) override;
+  std::string history_key(messaging::Partition partition) const override {
+    return std::string(topic_of(layout_.topics, partition));
+  }
 
   messaging::Leaders layout_;
 };
@@ -25,15 +35,30 @@ class TopicLibrary {
   struct Settings {
     core::Duration linger{};
     std::uint32_t concurrency = messaging::kDefaultConcurrency;
-    FIELDS(Settings, linger, concurrency)
-    static constexpr std::array kDeclared{messaging::kLingerSetting,
-                                          messaging::kConcurrencySetting};
+    bool shared = true;
+    bool durable = true;
+    bool history = false;
+    FIELDS(Settings, linger, concurrency, shared, durable, history)
+    static constexpr std::array kDeclared{
+        messaging::kLingerSetting, messaging::kConcurrencySetting,
+        core::Setting{"shared", "", "", "",
+                      "Each message goes to one node of the subscribing group. Off: to every node. "
+                      "Read when the node starts."},
+        core::Setting{
+            "durable", "", "", "",
+            "The broker keeps a subscriber's messages while it is away, and across restarts."},
+        messaging::kHistorySetting};
   };
   struct Insides {
     std::map<messaging::Partition, std::uint32_t> unacknowledged;
     bool subscribed{};
     std::uint64_t unprocessed{};
     FIELDS(Insides, unacknowledged, subscribed, unprocessed)
+  };
+  // A subscriber with a subscription of its own misses a message only if the broker says that it
+  // was dropped.
+  struct Invariants {
+    static std::string after(std::span<const TopicLibrary* const> nodes, std::size_t stepped);
   };
   enum class TimerKind : std::uint8_t {
     fetch,  // The broker has not answered.
@@ -42,11 +67,13 @@ class TopicLibrary {
   using Messages =
       core::Types<interfaces::Call, interfaces::Subscribe, interfaces::Unsubscribe,
                   interfaces::Acknowledge, PublishReply, SubscriptionReply, Publications>;
+  using Requests = core::Types<Publish, ChangeSubscription, NextMessages>;
   using Timers =
       core::Types<messaging::BatchTimer, messaging::PublishTimer, messaging::InboxTimer, TimerKind>;
   using Durable = core::NoDurableState;
   using Step = core::Step;
-  static constexpr auto kMetrics = TopicPublisher::kMetrics;
+  static constexpr auto kMetrics = core::concat_metrics(
+      TopicPublisher::kMetrics, std::array{&kReceived}, messaging::MessageHistory::kMetrics);
 
   TopicLibrary(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
@@ -70,13 +97,17 @@ class TopicLibrary {
   }
   void on_timer(Step& step, core::Timer<TimerKind>) { fetch(step); }
   void on_settings(Step& step, const Settings& settings);
+  std::uint64_t on_operation(Step& step, const clients::KvOperation& operation);
   Insides insides() const { return {publisher_.unacknowledged(), subscribed_, inbox_.size()}; }
   core::RoleInfo role_info() const { return {"client", 0}; }
   friend bool operator==(const TopicLibrary&, const TopicLibrary&) = default;
 
  private:
   void fetch(Step& step);
+  void record_poll(Step& step, Offset offset, const interfaces::Delivery& message);
 
+  std::string node_name_;
+  bool is_shared_;
   core::NodeId broker_;
   Settings settings_;
   TopicPublisher publisher_;
@@ -85,8 +116,13 @@ class TopicLibrary {
   Filters filters_;
   bool wants_more_ = false;
   bool subscribed_ = false;        // The broker has confirmed the filters.
-  NextSharedMessages request_;     // The last one. A ChangeSubscription uses only its number.
+  NextSharedMessages request_;     // The last one. Other requests use only some of it.
   std::vector<Offset> processed_;  // Not yet known to have reached the broker, oldest first.
+  // With a subscription of its own: the last message since it started, and one that was neither
+  // delivered nor reported as dropped. 0: none.
+  Offset received_ = 0, missed_ = 0;
+  messaging::MessageHistory history_;
+  std::uint64_t process_ = 0;  // In the history.
 };
 
 }  // namespace pubsub

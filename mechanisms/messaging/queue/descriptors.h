@@ -17,13 +17,4 @@ inline constexpr core::Descriptor kQueue{
     .properties = {core::Property::durable},
 };
 
-inline constexpr core::Descriptor kWorker{
-    .name = "worker",
-    .title = "Queue workers",
-    .summary = "Takes jobs from a work queue, one at a time.",
-    .purpose = core::NodeCategory::messaging,
-    .common = true,
-    .nodes = 2,
-};
-
 }  // namespace descriptors

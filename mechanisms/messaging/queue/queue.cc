@@ -238,8 +238,8 @@ std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::siz
   }
   for (const auto& [job, back] : node.hidden_jobs())
     if (node.jobs().at(job).attempts > node.max_attempts())
-      return "Bounded attempts: job " + std::to_string(job) + " is tried for the " +
-             std::to_string(node.jobs().at(job).attempts) + "th time, and " +
+      return "Bounded attempts: job " + std::to_string(job) + " has had " +
+             std::to_string(node.jobs().at(job).attempts) + " attempts, and " +
              std::to_string(node.max_attempts()) + " are allowed";
   return "";
 }

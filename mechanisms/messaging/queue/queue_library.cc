@@ -8,7 +8,10 @@ QueueLibrary::QueueLibrary(const core::Roster& roster, const Settings& settings,
     : id_(roster.self),
       queue_(roster.servers().front()),
       settings_(settings),
-      publisher_(roster.self, roster.servers(), Acks::all, settings.linger) {}
+      publisher_(roster.self, roster.servers(), Acks::all, settings.linger),
+      history_(roster.self) {
+  publisher_.record_history(settings.history);
+}
 
 void QueueLibrary::start(Step& step) {
   number_ = step.numbers->take() << 32;  // Its requests replace those from before a crash.
@@ -17,14 +20,15 @@ void QueueLibrary::start(Step& step) {
 
 void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscribe& m) {
   topic_ = m.topic;
+  group_ = m.group;
   wants_more_ = true;
   take_jobs(step);
 }
 
 void QueueLibrary::take_jobs(Step& step) {
-  if (!wants_more_ || is_taking_ || attempts_.size() >= settings_.concurrency) return;
+  if (!wants_more_ || is_taking_ || jobs_.size() >= settings_.concurrency) return;
   is_taking_ = true;
-  const auto room = static_cast<std::uint32_t>(settings_.concurrency - attempts_.size());
+  const auto room = static_cast<std::uint32_t>(settings_.concurrency - jobs_.size());
   step.send(queue_, TakeJob{.number = ++number_, .most = room});
   step.set_timer(TimerKind::take, std::chrono::milliseconds(500));
 }
@@ -38,32 +42,48 @@ void QueueLibrary::on_timer(Step& step, core::Timer<TimerKind>) {
 // attempt for nothing.
 void QueueLibrary::on_message(Step& step, core::NodeId, const Job& m) {
   if (topic_.empty()) return;
-  if (const auto running = attempts_.find(m.job); running != attempts_.end()) {
-    running->second = std::max(running->second, m.attempt);  // It has outlasted its timeout.
-  } else if (attempts_.size() < 2 * std::size_t{settings_.concurrency}) {
-    attempts_[m.job] = m.attempt;
-    step.send(id_, interfaces::Delivery{.id = m.job,
-                                        .trace = m.message.trace,
-                                        .topic = topic_,
-                                        .key = m.message.key,
-                                        .value = m.message.value});
+  if (const auto running = jobs_.find(m.job); running != jobs_.end()) {
+    // It has outlasted its timeout.
+    running->second.attempt = std::max(running->second.attempt, m.attempt);
+  } else if (jobs_.size() < 2 * std::size_t{settings_.concurrency}) {
+    start_job(step, m);
   }
   if (m.number == number_ && !m.more) is_taking_ = false;
   take_jobs(step);
 }
 
+void QueueLibrary::start_job(Step& step, const Job& m) {
+  OpenJob& job = jobs_[m.job] = {.attempt = m.attempt};
+  if (settings_.history) {
+    job.operation = history_.next_id(step);
+    job.value = m.message.value;
+    // Jobs finish in any order, so each is a process of its own.
+    step.invoke({job.operation, job.operation, core::Function::poll, "p1", group_, "unordered"});
+  }
+  step.send(id_, interfaces::Delivery{.id = m.job,
+                                      .trace = m.message.trace,
+                                      .topic = topic_,
+                                      .key = m.message.key,
+                                      .value = m.message.value});
+}
+
 void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Acknowledge& m) {
-  const auto job = attempts_.extract(m.id);
+  const auto job = jobs_.extract(m.id);
   if (!job) return;
-  FinishJob finish{.job = job.key(), .attempt = job.mapped(), .failed = !m.processed};
+  const OpenJob& open = job.mapped();
+  if (open.operation != 0 && m.processed)
+    step.complete({open.operation, core::Outcome::ok, std::to_string(m.id) + "=" + open.value});
+  else if (open.operation != 0) step.complete({open.operation, core::Outcome::failed});
+  FinishJob finish{.job = job.key(), .attempt = open.attempt, .failed = !m.processed};
   // The pause doubles, so that a short outage does not turn jobs into dead letters.
-  if (finish.failed) finish.pause = kRedeliveryPause * (1 << std::min(finish.attempt - 1, 5u));
+  if (finish.failed) finish.pause = settings_.retry_pause * (1 << std::min(finish.attempt - 1, 5u));
   step.send(queue_, finish);
   take_jobs(step);
 }
 
 void QueueLibrary::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
+  publisher_.record_history(settings.history);
   publisher_.configure(step, Acks::all, settings.linger);
   take_jobs(step);
 }

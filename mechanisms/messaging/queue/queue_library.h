@@ -4,6 +4,7 @@
 #pragma once
 #include "mechanisms/messaging/clients/call_publisher.h"
 #include "mechanisms/messaging/clients/inbox.h"
+#include "mechanisms/messaging/clients/message_history.h"
 #include "mechanisms/messaging/queue/messages.h"
 
 namespace messaging {
@@ -13,10 +14,16 @@ class QueueLibrary {
   struct Settings {
     core::Duration linger{};
     std::uint32_t concurrency = kDefaultConcurrency;
-    FIELDS(Settings, linger, concurrency)
+    core::Duration retry_pause = kRedeliveryPause;
+    bool history = false;
+    FIELDS(Settings, linger, concurrency, retry_pause, history)
     static constexpr std::array kDeclared{
-        kLingerSetting, core::Setting{"concurrency", "1", "1000", "jobs",
-                                      "How many jobs a subscribing node handles at once."}};
+        kLingerSetting,
+        core::Setting{"concurrency", "1", "1000", "jobs",
+                      "How many jobs a subscribing node handles at once."},
+        core::Setting{"retry_pause", "0", "1h", "",
+                      "How long a job that has failed is held back. It doubles with each attempt."},
+        kHistorySetting};
   };
   struct Insides {
     std::map<Partition, std::uint32_t> unacknowledged;
@@ -53,21 +60,31 @@ class QueueLibrary {
   void on_timer(Step& step, core::Timer<PublishTimer> timer) { publisher_.on_timer(step, timer); }
   void on_timer(Step& step, core::Timer<TimerKind>);
   void on_settings(Step& step, const Settings& settings);
-  Insides insides() const { return {publisher_.unacknowledged(), attempts_.size()}; }
+  Insides insides() const { return {publisher_.unacknowledged(), jobs_.size()}; }
   core::RoleInfo role_info() const { return {"client", 0}; }
   friend bool operator==(const QueueLibrary&, const QueueLibrary&) = default;
 
  private:
+  struct OpenJob {
+    std::uint32_t attempt = 0;
+    std::uint64_t operation = 0;  // Its `poll` in the history; 0: none.
+    std::string value{};          // For that.
+    friend bool operator==(const OpenJob&, const OpenJob&) = default;
+  };
+
   void take_jobs(Step& step);
+  void start_job(Step& step, const Job& m);
 
   core::NodeId id_, queue_;
   Settings settings_;
   CallPublisher publisher_;
   std::string topic_;  // What the subscriber calls the queue; empty: it has none.
+  std::string group_;
+  MessageHistory history_;
   bool wants_more_ = false;
-  std::uint64_t number_ = 0;                 // Of the last Take,
-  bool is_taking_ = false;                   // which is still open.
-  std::map<JobId, std::uint32_t> attempts_;  // Of the jobs that the caller has.
+  std::uint64_t number_ = 0;       // Of the last Take,
+  bool is_taking_ = false;         // which is still open.
+  std::map<JobId, OpenJob> jobs_;  // Those that the caller has.
 };
 
 }  // namespace messaging

@@ -64,8 +64,8 @@ struct ClientSession {
   core::NodeId coordinator = core::kNobody;  // The node that answered this call's read.
 };
 
-class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
-  using Base = clients::LibraryProtocolBase<ClientSession>;
+class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
+  using Base = clients::LibraryProtocol<ClientSession>;
 
  public:
   using Options = LibrarySettings;
@@ -75,7 +75,7 @@ class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
                                        &kReadLatency,      &kWriteLatency, &kStaleShare};
 
   explicit LibraryProtocol(const core::Roster& roster)
-      : Base(roster), id_(roster.self), servers_(roster.servers()) {}
+      : id_(roster.self), servers_(roster.servers()) {}
   void configure(const Options& options) { settings_ = options; }
   void start_call(Session& session);
   void begin(core::Step& step, Session& session) const;

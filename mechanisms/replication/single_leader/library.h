@@ -55,7 +55,7 @@ struct ClientSession {
   UserState user{};                      // When that began.
 };
 
-class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
+class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
  public:
   using Options = LibrarySettings;
   using Reply = single_leader::Reply;
@@ -64,9 +64,7 @@ class LibraryProtocol : public clients::LibraryProtocolBase<ClientSession> {
                                        &kBackwards,        &kOldShare,     &kBackwardsShare};
 
   explicit LibraryProtocol(const core::Roster& roster)
-      : clients::LibraryProtocolBase<ClientSession>(roster),
-        id_(roster.self),
-        nodes_(roster.servers()) {}
+      : id_(roster.self), nodes_(roster.servers()) {}
   void configure(const Options& options) { settings_ = options; }
   void begin(core::Step& step, Session& session);
   core::NodeId target(core::Step& step, const Session& session) const;

@@ -79,7 +79,7 @@ Request HandlerRun::request_for(const PlannedCall& call, const std::string& item
   request.key = handlers::substitute(call.key, bindings);
   if (call.function == Function::acquire) {
     request.value = holder_;
-  } else if (call.function == Function::txn) {
+  } else if (call.function == Function::txn || call.function == Function::statements) {
     for (const std::string& word : clients::parse_words(call.value))
       request.value += (request.value.empty() ? "" : " ") +
                        clients::quote_word(handlers::substitute(word, bindings));

@@ -38,13 +38,17 @@ class HandlerRun {
   // Whether the current step or a later one has work to do.
   bool needs_worker() const { return next_step_ <= plan_->working_steps; }
   const std::vector<Task>& begin_next_step();
+  std::size_t task_count() const { return tasks_.size(); }
   const Task& task(std::size_t index) const { return tasks_[index]; }
   // Without an operation number, unless it is the forwarded request.
   Request request_for(const PlannedCall& call, const std::string& item = "") const;
   // The actions of the next step that publish through the outbox.
   std::vector<const PlannedAction*> next_outbox_actions() const;
   const std::string& fencing_token() const;
+  const std::string& holder() const { return holder_; }
   void on_reply(std::size_t task, Reply reply);
+  // It fails with this reply once the current step has ended.
+  void stop(Reply reply) { stopped_ = std::move(reply); }
 
   // Once it neither waits nor has a next step:
   Reply final_reply() const;

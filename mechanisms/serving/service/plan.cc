@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/serving/routing.h"
 
@@ -70,6 +71,11 @@ class Planner {
     if (std::string error = choose_function(source, call); !error.empty()) return error;
     std::span<const std::string> arguments(source.arguments);
     if (call.function == Function::txn) return plan_transaction(arguments, call);
+    if (call.function == Function::find) {
+      call.key.clear();
+      if (!arguments.empty()) call.value = arguments[0];
+      return arguments.size() > 1 ? "`find` takes one value" : "";
+    }
     if (call.function == Function::send) {
       if (arguments.empty() || !handlers::parse_trigger(source.group + "." + arguments[0]) ||
           arguments[0].find('.') != std::string::npos)
@@ -79,7 +85,10 @@ class Planner {
     }
     const bool has_value = call.function != Function::get && call.function != Function::del &&
                            call.function != Function::acquire;
-    if (arguments.size() > (call.forwards ? 0u : has_value ? 2u : 1u)) return "too many arguments";
+    if (call.forwards && !arguments.empty()) return "`forward` takes no key and no value";
+    if (arguments.size() > (has_value ? 2u : 1u))
+      return in_ticks(source.operation) + " takes a key" + (has_value ? " and a value" : "") +
+             ", and nothing more; put quotes around words that belong together";
     if (call.function == Function::add) call.value = "1";
     if (!arguments.empty()) call.key = arguments[0];
     if (arguments.size() > 1) call.value = arguments[1];
@@ -106,13 +115,20 @@ class Planner {
       return operation == handlers::kPublish ||
              (core::parse(operation, call.function) && kNamedOperations.contains(call.function));
     };
-    if (find_function() && offer.operations.contains(call.function)) return "";
+    if (find_function() && named_operations(offer).contains(call.function)) return "";
     return in_ticks(source.group) + " has no " + in_ticks(operation) + "; it has " +
            list_operations(offer);
   }
 
+  // A handler writes statements as a `txn`.
+  static core::Operations named_operations(const core::Offer& offer) {
+    core::Operations operations = offer.operations;
+    if (operations.contains(Function::statements)) operations.insert(Function::txn);
+    return operations;
+  }
+
   static std::string list_operations(const core::Offer& offer) {
-    std::string list = (offer.operations & kNamedOperations).to_text();
+    std::string list = (named_operations(offer) & kNamedOperations).to_text();
     const auto add = [&](std::string_view name) {
       list.append(list.empty() ? "" : ", ").append(name);
     };
@@ -121,15 +137,25 @@ class Planner {
     return list.empty() ? "nothing to call" : list;
   }
 
-  static std::string plan_transaction(std::span<const std::string> arguments, PlannedCall& call) {
+  // Gets and puts work on more stores, and through caches, so statements come second.
+  std::string plan_transaction(std::span<const std::string> arguments, PlannedCall& call) const {
     call.value.clear();
     for (const std::string& argument : arguments)
       call.value += (call.value.empty() ? "" : " ") + clients::quote_word(argument);
+    const core::Operations offered = offer_of(call).operations;
     const auto accesses = clients::parse_accesses(call.value);
-    if (accesses.empty())
+    if (!accesses.empty() && offered.contains(Function::txn)) {
+      call.key = accesses[0].key;
+      return "";
+    }
+    if (!offered.contains(Function::statements))
       return "a transaction is a list of `get KEY`, `put KEY VALUE` and `expect KEY VALUE`";
-    call.key = accesses[0].key;
-    return "";
+    call.function = Function::statements;
+    handlers::Bindings examples;
+    examples.fill("1");
+    return transactions::parse_accesses(handlers::substitute(call.value, examples)).empty()
+               ? "a transaction is a list of statements, such as `get a1 add a1 -5 put k v`"
+               : "";
   }
 
   std::string plan_undo(const handlers::Invocation& source, PlannedCall& undo) const {
@@ -192,7 +218,7 @@ class Planner {
   // Those that a handler calls by their own names.
   static constexpr core::Operations kNamedOperations{
       Function::get, Function::put,    Function::del, Function::append, Function::create,
-      Function::add, Function::insert, Function::txn, Function::acquire};
+      Function::add, Function::insert, Function::txn, Function::find,   Function::acquire};
 
   const core::Offer memory_{.operations = core::kStoreOperations};
   std::span<const core::Connection> connections_;

@@ -38,6 +38,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
                        .connection = *action.call.connection,
                        .cache = action.cache,
                        .until = queue_.find(ticket)->until};
+  if (action.call.function == Function::acquire) set_lock_state(open, LockState::waiting);
   if (action.source.fenced) core::parse(open.run.fencing_token(), job.fencing_token.emplace());
   calls_.begin(call_context(step), std::move(job));
 }
@@ -65,10 +66,33 @@ void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply re
     outbox_.on_row_written(step, id, reply.status);
   if (!is_answered(reply.status) && open.run.task(index).action->source.fallback)
     step.count(kFallbacks);
-  if (open.run.task(index).action->call.function == Function::acquire &&
-      reply.status == Status::ok && !std::exchange(open.holds_lock, true))
-    ++held_locks_;
+  if (open.run.task(index).action->call.function == Function::acquire)
+    set_lock_state(open, reply.status == Status::ok ? LockState::holding : LockState::none);
   open.run.on_reply(index, std::move(reply));
+}
+
+void Service::set_lock_state(OpenRun& open, LockState state) {
+  lock_waiters_ += (state == LockState::waiting) - (open.lock == LockState::waiting);
+  lock_holders_ += (state == LockState::holding) - (open.lock == LockState::holding);
+  open.lock = state;
+}
+
+// The handler stops working at once. Calls that have left cannot be taken back.
+void Service::on_message(Step& step, core::NodeId, const interfaces::LockLost& m) {
+  const auto entry = std::ranges::find_if(
+      runs_, [&](const auto& candidate) { return candidate.second.run.holder() == m.holder; });
+  if (entry == runs_.end()) return;
+  const Ticket ticket = entry->first;
+  HandlerRun& run = entry->second.run;
+  set_lock_state(entry->second, LockState::none);
+  run.stop(make_reply(Status::failed, "`" + group_ + "` has lost the lock " + m.key));
+  for (std::size_t i = 0; i < run.task_count(); ++i) {
+    if (!run.task(i).action->source.is_work() || run.task(i).reply) continue;
+    step.cancel_timer(TimerKind::work, ticket * HandlerRun::kMaxItems + i);
+    finish_task(step, ticket, i, {});
+  }
+  advance(step, ticket);
+  drain_results(step);
 }
 
 void Service::finish_handler(Step& step, Ticket ticket) {
@@ -87,7 +111,7 @@ void Service::finish_handler(Step& step, Ticket ticket) {
   for (const HandlerRun::FollowUp& release : run.lock_releases())
     calls_.begin(call_context(step),
                  {.request = release.request, .connection = release.connection});
-  held_locks_ -= entry.mapped().holds_lock;
+  set_lock_state(entry.mapped(), LockState::none);
   const Reply reply = run.final_reply();
   report_span(step, *queue_.find(ticket));
   announce_changes(step, *queue_.find(ticket), reply);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "mechanisms/core/fingerprint.h"
 #include "mechanisms/serving/operations.h"
 
 namespace serving {
@@ -12,6 +13,11 @@ static void schedule_period(Step& step, core::Duration period) {
   const core::Duration elapsed = (step.now.time_since_epoch() % period + period) % period;
   step.set_timer(Service::TimerKind::period, static_cast<std::uint64_t>(period.count()),
                  period - elapsed);
+}
+
+static bool is_poison(const Request& request, double share) {
+  return share > 0 &&
+         static_cast<double>(core::fingerprint(0, request.value) >> 11) * 0x1p-53 < share;
 }
 
 Service::Service(const core::Roster& roster, const Settings& settings, Durable durable)
@@ -109,15 +115,18 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
   drain_results(step);
 }
 
+// A handler that is still running skips its turn.
 void Service::start_periodic_handlers(Step& step, core::Duration period) {
   schedule_period(step, period);
   for (const auto& [name, plan] : plans_) {
-    if (plan->trigger.period != period || !scaler_.is_serving()) continue;
+    if (plan->trigger.period != period || !scaler_.is_serving() || timer_runs_.contains(name))
+      continue;
     Request request;
     request.id = request.operation = new_operation(step);
     request.function = Function::call;
     request.endpoint = request.key = name;
     request.value = std::to_string(id_);
+    timer_runs_[name] = request.id;
     queue_.on_request(step, core::kNobody, request);
   }
 }
@@ -127,7 +136,7 @@ void Service::begin_handler(Step& step, Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
   const RequestQueue::OpenRequest& open = *queue_.find(ticket);
   const Request& request = open.request;
-  if (step.rng->chance(settings_.errors))
+  if (step.rng->chance(settings_.errors) || is_poison(request, settings_.poison))
     return queue_.answer(step, ticket, make_reply(Status::failed));
   const bool is_own = open.from == core::kNobody;
   const bool is_named = is_own || request.function == Function::call;
@@ -150,6 +159,7 @@ void Service::begin_handler(Step& step, Ticket ticket) {
 void Service::on_own_reply(Step& step, const Reply& reply) {
   const auto delivery = deliveries_.extract(reply.id);
   if (!delivery) {
+    std::erase_if(timer_runs_, [&](const auto& run) { return run.second == reply.id; });
     if (reply.status == Status::ok) step.count(kTimerRuns);
     return;
   }
@@ -225,7 +235,8 @@ void Service::on_message(Step& step, core::NodeId from, const Probe& m) {
 }
 
 core::RoleInfo Service::role_info() const {
-  if (held_locks_ > 0) return {"holder", 0};
+  if (lock_holders_ > 0) return {"holder", 0};
+  if (lock_waiters_ > 0) return {"waiting", 0};
   if (scaler_.is_serving()) return {"service", 0};
   return {scaler_.phase() == Scaler::Phase::starting ? "starting" : "standby", 0};
 }

@@ -83,8 +83,9 @@ class Service {
     membership::SwimAgent::DurableMembers swim;
     static constexpr std::tuple kParts{&Durable::swim};
   };
-  using Messages = WithUpstreamMessages<Request, Probe, Invalidate, interfaces::Delivery,
-                                        membership::JoinSwim, LoadReport, WantedNodes>;
+  using Messages =
+      WithUpstreamMessages<Request, Probe, Invalidate, interfaces::Delivery, interfaces::LockLost,
+                           membership::JoinSwim, LoadReport, WantedNodes>;
   using Requests = core::Types<Request>;
   static constexpr bool kUpstreamIsOptional = true;  // Without a store, it keeps the data itself.
   using Timers = core::Types<QueueTimer, UpstreamTimer, TimerKind, OutboxTimer, ScalerTimer>;
@@ -103,6 +104,7 @@ class Service {
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const Request& m);
   void on_message(Step& step, core::NodeId from, const interfaces::Delivery& m);
+  void on_message(Step& step, core::NodeId, const interfaces::LockLost& m);
   void on_message(Step& step, core::NodeId from, const Probe& m);
   void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
     upstreams_.on_message(step, from, m);
@@ -144,11 +146,12 @@ class Service {
   friend bool operator==(const Service&, const Service&) = default;
 
  private:
+  enum class LockState : std::uint8_t { none, waiting, holding };
   struct OpenRun {
     HandlerRun run;
     std::vector<std::uint64_t>
         held_messages{};  // In the outbox, until the current step's put ends.
-    bool holds_lock = false;
+    LockState lock = LockState::none;
     friend bool operator==(const OpenRun&, const OpenRun&) = default;
   };
   // A message that is being processed.
@@ -174,6 +177,7 @@ class Service {
   void begin_task(Step& step, Ticket ticket, std::size_t index, const HandlerRun::Task& task);
   bool hold_messages(Step& step, OpenRun& open, const PlannedCall& write);
   void finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply);
+  void set_lock_state(OpenRun& open, LockState state);
   void finish_handler(Step& step, Ticket ticket);
   void report_span(Step& step, const RequestQueue::OpenRequest& open) const;
   void announce_changes(Step& step, const RequestQueue::OpenRequest& open, const Reply& reply);
@@ -196,7 +200,8 @@ class Service {
   InvalidationPublisher invalidations_;
   Scaler scaler_;
   bool is_subscribed_ = false;
-  std::size_t held_locks_ = 0;  // Runs that have acquired one.
+  std::size_t lock_waiters_ = 0, lock_holders_ = 0;  // Among its runs.
+  std::map<std::string, std::uint64_t> timer_runs_;  // By handler: the ID of its open request.
   Insides shown_;
 };
 

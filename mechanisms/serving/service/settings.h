@@ -20,19 +20,22 @@ struct ServiceSettings {
   RequestQueue::Settings requests;
   bool hold_workers = false;
   double errors = 0;
+  double poison = 0;
   CacheWritePolicy on_write = CacheWritePolicy::invalidate;
   bool idempotent = true;
   WriteDeduplicator::Settings remember;
   InvalidationPublisher::Settings track;
   ScalingSettings scaling;
   ConnectionFlaws flaws;
-  FIELDS(ServiceSettings, on, requests, hold_workers, errors, on_write, idempotent, remember, track,
-         scaling, flaws)
+  FIELDS(ServiceSettings, on, requests, hold_workers, errors, poison, on_write, idempotent,
+         remember, track, scaling, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"on", "", "", "", "The steps of this handler, such as `work 3ms; db.get`."},
       core::Setting{"hold_workers", "", "", "",
                     "A worker blocks during upstream calls instead of taking another request."},
       core::Setting{"errors", "0", "1", "", "Share of requests that fail, simulating a bug."},
+      core::Setting{"poison", "0", "1", "",
+                    "Share of values that it cannot process, on any node and at any attempt."},
       core::Setting{"on_write", "", "", "",
                     "What a write does to the cache: invalidate the entry, update it, or nothing."},
       core::Setting{"idempotent", "", "", "",

@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kBoard{
     .purpose = core::NodeCategory::time,
     .nodes = 3,
     .guarantees = {"Every post reaches every board"},
+    .stands_alone = true,
 };
 
 }  // namespace descriptors

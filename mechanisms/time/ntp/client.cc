@@ -47,6 +47,7 @@ void Client::on_message(Step& step, core::NodeId from, const Reply& m) {
   if (!sample) return step.count(kBogus);
   server->asked.reset();
   server->reach |= 1;
+  server->is_primary = m.is_primary;
   if (settings_.flaws.ignore_delay) sample->offset = m.transmit - step.now;
   server->filter.add(*sample, settings_.filter);
   // The clock filter may keep choosing a sample that was already used, which adds no information

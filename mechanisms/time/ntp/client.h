@@ -83,6 +83,7 @@ class Client {
     std::optional<core::Time> asked;  // T1 of the outstanding request.
     // One bit for each of the last 8 polls, newest lowest: set if answered (section 13).
     std::uint8_t reach = 0;
+    bool is_primary = true;
     ClockFilter filter;
     core::Time used{};  // When the last used sample was taken; no sample is used twice.
     friend bool operator==(const ServerState&, const ServerState&) = default;

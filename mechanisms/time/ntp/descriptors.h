@@ -4,24 +4,16 @@
 
 namespace descriptors {
 
-inline constexpr core::Descriptor kNtpServer{
-    .name = "ntp-server",
-    .title = "NTP server",
-    .summary = "An NTP server. Its local clock is the time reference.",
+inline constexpr core::Descriptor kNtp{
+    .name = "ntp",
+    .title = "NTP",
+    .summary = "Serves the time: of its own clock, or of the servers that it synchronizes with.",
     .products = "ntpd, chrony",
     .purpose = core::NodeCategory::time,
     .nodes = 3,
-    .provides = {core::Interface::clock},
-};
-
-inline constexpr core::Descriptor kNtpClient{
-    .name = "ntp-client",
-    .title = "NTP client",
-    .summary = "Synchronizes its clock with NTP servers.",
-    .products = "ntpd, chrony",
-    .purpose = core::NodeCategory::time,
     .guarantees = {"The clock stays within its reported error bound",
                    "The clock never runs backwards"},
+    .provides = {core::Interface::clock},
     .uses = {core::Interface::clock},
 };
 

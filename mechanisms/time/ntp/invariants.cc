@@ -120,8 +120,9 @@ void AssumptionTracker::observe_server(const Client::ServerState& server,
     const core::Duration reported = server_dispersion(sample, max_drift_ppb_);
     // A request that was not observed being sent was sent since the client's last check.
     const ClockSample& before = line.asked ? line.before : line.last;
-    const bool exact =
-        before.times_set == now.times_set && before.off <= reported && now.off <= reported;
+    // The world knows only local clocks, so it cannot vouch for a server of a higher stratum.
+    const bool exact = server.is_primary && before.times_set == now.times_set &&
+                       before.off <= reported && now.off <= reported;
     line.samples[sample.taken] = {exact, line.asked ? line.before_epoch : line.last_epoch};
     const core::Time oldest = server.filter.samples().front().taken;
     std::erase_if(line.samples, [&](const auto& entry) { return entry.first < oldest; });

@@ -17,7 +17,8 @@ struct Reply {
   core::Time receive{};              // T2: when the request arrived, by the server's clock.
   core::Time transmit{};             // T3: when the reply left, by the server's clock.
   core::Duration root_dispersion{};  // The server's claimed maximum distance from the true time.
+  bool is_primary = true;            // Stratum 1: these are readings of its local clock.
   static constexpr bool kReply = true;
-  FIELDS(Reply, origin, receive, transmit, root_dispersion)
+  FIELDS(Reply, origin, receive, transmit, root_dispersion, is_primary)
 };
 }  // namespace ntp

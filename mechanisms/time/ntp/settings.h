@@ -25,6 +25,7 @@ struct Flaws {
 };
 
 struct ClientSettings {
+  static constexpr bool kFlattenSettings = true;
   core::Duration poll = std::chrono::seconds(1);
   std::uint32_t filter = 8;
   core::Duration step_threshold = std::chrono::milliseconds(128);
@@ -60,9 +61,10 @@ struct ClientSettings {
   }
 };
 
-struct ServerSettings {
+struct DaemonSettings {
+  ClientSettings client;
   core::Duration dispersion = std::chrono::microseconds(100);
-  FIELDS(ServerSettings, dispersion)
+  FIELDS(DaemonSettings, client, dispersion)
   static constexpr auto kDeclared =
       std::array{core::Setting{"dispersion", "0", "16s", "",
                                "The maximum error that the server reports for its own clock."}};

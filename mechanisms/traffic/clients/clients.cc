@@ -38,32 +38,11 @@ core::Duration next_arrival_delay(core::Rng& rng, double rate) {
   return rng.exponential(core::Duration(static_cast<core::Duration::rep>(1e9 / rate)));
 }
 
-core::Duration next_arrival_delay(core::Step& step, const LoadSettings& load, core::Time began) {
-  // Arrivals would draw a second random number here, and recorded runs would no longer replay.
-  if (load.arrive == workload::ArrivalSettings{}) return next_arrival_delay(*step.rng, load.rate);
-  return workload::Arrivals(load.arrive, load.rate, began).next_delay(*step.rng, step.now);
-}
-
-workload::KeyGenerator& OperationGenerator::key_generator_for(const LoadSettings& load) {
-  if (const auto wanted = load.key_settings(); !keys_ || keys_->settings() != wanted)
-    keys_.emplace(wanted, false);
-  return *keys_;
-}
-
-std::string OperationGenerator::draw_key(core::Rng& rng, const LoadSettings& load) {
-  return key_generator_for(load).pick(rng);
-}
-
-std::string OperationGenerator::make_unique_value(std::uint64_t life, std::uint64_t number,
-                                                  std::uint32_t bytes) const {
+std::string OperationGenerator::value(std::uint64_t life, std::uint32_t bytes) {
   std::string value =
-      std::to_string(id_) + "." + std::to_string(life) + "." + std::to_string(number);
+      std::to_string(id_) + "." + std::to_string(life) + "." + std::to_string(++values_);
   if (value.size() < bytes) value.resize(bytes, '-');
   return value;
-}
-
-std::string OperationGenerator::value(std::uint64_t life, std::uint32_t bytes) {
-  return make_unique_value(life, ++values_, bytes);
 }
 
 KvOperation OperationGenerator::draw_transaction(core::Rng& rng, workload::KeyGenerator& keys,
@@ -91,31 +70,7 @@ KvOperation OperationGenerator::make_operation(core::Rng& rng, Function function
   kv_operation.value =
       function == Function::add ? std::to_string(1 + rng.below(9)) : value(life, bytes);
   if (function == Function::append) kv_operation.value += ";";
-  // Expect one of its own recent values, so that the cas sometimes succeeds.
-  if (function == Function::cas)
-    kv_operation.expected =
-        make_unique_value(life, values_ > 4 ? values_ - 1 - rng.below(4) : 1, bytes);
   return kv_operation;
-}
-
-KvOperation OperationGenerator::draw(core::Rng& rng, const LoadSettings& load,
-                                     const OperationMix& changes, std::uint64_t life) {
-  if (rng.chance(changes.transactions))
-    return draw_transaction(rng, key_generator_for(load), load.reads, life, load.value_bytes);
-  std::string name = draw_key(rng, load);
-  Function function = draw_data_type(rng, changes.counters, changes.sets, name);
-  if (rng.chance(load.reads)) function = Function::get;
-  const double kind =
-      function == Function::put || function == Function::insert ? rng.uniform01() : 0;
-  if (function == Function::put) {
-    if (kind < changes.appends) function = Function::append;
-    else if (kind < changes.appends + changes.cas) function = Function::cas;
-    else if (kind < changes.appends + changes.cas + load.deletes) {
-      function = Function::del;
-      ++values_;
-    }
-  }
-  return make_operation(rng, function, std::move(name), life, load.value_bytes);
 }
 
 }  // namespace clients

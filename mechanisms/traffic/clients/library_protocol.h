@@ -1,21 +1,37 @@
-// What a store's client library (library.h) adds to the store's protocol (protocol.h): how a call
-// becomes one or more operations, and what their replies mean to the caller. It derives from
-// LibraryProtocol below, and has
+// Stores differ in how their client libraries (library.h) talk to them. That is a library's Protocol:
+// how a call becomes one or more operations, and what their replies mean to the caller. It derives
+// from LibraryProtocol below, hides the defaults that do not fit, and has
 //
+//   using Reply;
 //   static constexpr core::Operations kOperations;
+//   Protocol(const core::Roster&);
+//   void begin(Step&, Session&);
+//       numbers the operation in `session.wants`
+//   bool matches_reply(const Reply&, const Session&);
+//   ReplyAction on_receive(Step&, core::NodeId from, const Reply&, Session&);
 //   std::optional<CallResult> end_operation(Step&, Session&, const Reply&, const Completion&);
 //       the call's result; or nothing, after it has put the next operation into `session.wants`.
 //       If each call is one operation, it may return a plain CallResult.
 //
-// It hides the defaults that do not fit.
+// If an operation is one request and its reply, the library sends it, retries it and follows
+// redirects, with
+//   core::NodeId target(Step&, const Session&);
+//       the server to try; `session.target`, if set, has not replied
+//   Request request(const Session&);
+//
+// A protocol with connections and retries of its own has instead
+//   void send(Step&, Session&);
 #pragma once
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <string>
-#include <variant>
+#include <vector>
 
 #include "mechanisms/interfaces/call.h"
-#include "mechanisms/traffic/clients/protocol.h"
+#include "mechanisms/interfaces/store/transaction.h"
+#include "mechanisms/traffic/clients/clients.h"
+#include "mechanisms/traffic/clients/metrics.h"
 
 namespace clients {
 
@@ -63,16 +79,50 @@ CallResult to_call_result(core::Function function, const Result& result) {
   return expired_session_result();
 }
 
-template <class Protocol>
-class LibraryProtocol : public Protocol {
+// What a reply means for the operation.
+struct ReplyAction {
+  enum class Next : std::uint8_t {
+    wait,       // No effect: the library keeps waiting.
+    elsewhere,  // Try another server: `ask`, if the reply names one.
+    end,        // The operation is complete, with `result`.
+  };
+  Next next = Next::wait;
+  core::NodeId ask = core::kNobody;
+  core::Completion result{};
+
+  // A failure has a value only if the store refused the operation: the reason.
+  static ReplyAction end(core::Outcome outcome, std::optional<std::string> value = {}) {
+    return {.next = Next::end, .result = {.outcome = outcome, .value = std::move(value)}};
+  }
+};
+
+// The server after this one; any server if this one is not in the list.
+inline core::NodeId next_server(const std::vector<core::NodeId>& servers, core::NodeId after,
+                                core::Rng& rng) {
+  const auto at = std::find(servers.begin(), servers.end(), after);
+  if (at == servers.end()) return servers[rng.below(servers.size())];
+  return at + 1 == servers.end() ? servers.front() : *(at + 1);
+}
+
+template <class SessionState>
+class LibraryProtocol {
  public:
   using Options = PlainLibrarySettings;  // The library's settings; they include `library`.
-  struct Session : clients::Session<typename Protocol::SessionState> {
-    interfaces::Call call{};  // The one that it serves while it is `open`.
+  // It serves one call at a time.
+  struct Session {
+    std::size_t slot = 0;         // Its place in the library, and the key of its timers.
+    std::uint64_t process = 0;    // Its id, unique within the run. 0: no operation yet.
+    std::uint64_t operation = 0;  // The unique number of the last operation.
+    interfaces::Call call{};      // The one that it serves while it is `open`.
+    KvOperation wants{};          // The outstanding operation of that call.
+    bool open = false;
+    core::NodeId target = core::kNobody;  // The server it tried last.
+    std::uint32_t hops = 0;               // Redirects since it last waited.
+    core::Time began{};
+    SessionState own{};
   };
   static constexpr std::array kMetrics{&kRetries};
 
-  explicit LibraryProtocol(const core::Roster& roster) : Protocol(roster, {}) {}
   static void configure(const Options&) {}
   // Why the store can never serve this call, as in CallResult::reason; empty if it can.
   static std::string refusal(const interfaces::Call&) { return ""; }
@@ -92,15 +142,14 @@ class LibraryProtocol : public Protocol {
   static bool may_write(const Session& session) {
     return session.wants.function != core::Function::get;
   }
+  // Called after a timeout. False: a retry could apply the operation twice.
+  static bool can_retry(const Session&) { return true; }
+  // Servers to ask in addition to the target, when no single server can be trusted.
+  static std::vector<core::NodeId> extra_targets(const Session&, core::NodeId /*target*/) {
+    return {};
+  }
+  // Called before a session whose last outcome is unknown is discarded.
+  static void abandon(core::Step&, Session&) {}
 };
-
-template <class State>
-struct ProtocolWithState : ProtocolBase {
-  using SessionState = State;
-  ProtocolWithState(const core::Roster&, std::monostate) {}
-};
-// For a store whose protocol is written for its library alone.
-template <class SessionState>
-using LibraryProtocolBase = LibraryProtocol<ProtocolWithState<SessionState>>;
 
 }  // namespace clients

@@ -28,13 +28,30 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
                                             .seen = {},
                                             .why = "",
                                             .life = life_});
+  const std::optional<core::Duration> busy_for = reserve_worker(step);
+  if (!busy_for) return;  // As with a full listen queue, the client tries again.
   sessions_.record_reply(m.session, m.serial, std::nullopt);
   ActiveTransaction transaction;
   transaction.client = from;
   transaction.session = m.session;
   transaction.serial = m.serial;
+  transaction.writer = m.writer;
   transaction.accesses = m.accesses;
-  begin_transaction(step, std::move(transaction), core::Duration(0));
+  transaction.needs_worker = *busy_for > core::Duration{};
+  begin_transaction(step, std::move(transaction), *busy_for);
+}
+
+// First come, first served, by the worker that is free soonest.
+std::optional<core::Duration> Database::reserve_worker(Step& step) {
+  constexpr core::Duration kMaxWait = std::chrono::seconds(5);
+  if (settings_.time == core::Duration{}) return core::Duration{};
+  free_at_.resize(settings_.workers, step.now);
+  core::Time& free_at = *std::ranges::min_element(free_at_);
+  const core::Duration wait = std::max(free_at - step.now, core::Duration{});
+  if (wait > kMaxWait) return std::nullopt;
+  step.timing(metrics::kQueueWait, core::to_ms(wait));
+  free_at = step.now + wait + settings_.time;
+  return free_at - step.now;
 }
 
 void Database::begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after) {
@@ -51,6 +68,7 @@ void Database::run_next_access(Step& step, TransactionId id) {
   const auto it = running_.find(id);
   if (it == running_.end()) return;
   ActiveTransaction& t = it->second;
+  t.needs_worker = false;
   while (t.seen.size() < t.accesses.size() && t.accesses[t.seen.size()].is_application_step())
     if (!run_application_step(step, id)) return;
   if (t.seen.size() == t.accesses.size()) return begin_commit(step, id);
@@ -58,12 +76,10 @@ void Database::run_next_access(Step& step, TransactionId id) {
   if (next.does == Op::scan && roster_.peers.size() > 1)
     return abort_transaction(step, id, "a scan needs all keys in one database", false);
   const core::NodeId place = database_for_key(next.key, roster_.peers);
-  send_to(step, place,
-          AccessRequest{.id = id,
-                        .age = t.age,
-                        .writer = t.operation_id(),
-                        .place = t.places[place]++,
-                        .access = next});
+  send_to(
+      step, place,
+      AccessRequest{
+          .id = id, .age = t.age, .writer = t.writer, .place = t.places[place]++, .access = next});
 }
 
 // Runs an application step. False if the transaction continues later, or not at all.
@@ -165,12 +181,12 @@ void Database::commit_locally(Step& step, TransactionId id) {
   if (!writes.empty() && !settings_.flaws.unlogged_commits)
     append_to_wal(step, SaveLocalCommit{.at = data_.last_commit_timestamp() + 1,
                                         .writes = writes,
-                                        .writer = t.operation_id(),
+                                        .writer = t.writer,
                                         .change = change,
                                         .answered = {t.session, t.serial, t.seen}});
   // Under locks other transactions cannot have changed these keys, and under versions conflict()
   // has said that none has.
-  data_.commit(id, t.operation_id());
+  data_.commit(id, t.writer);
   install_writes({}, 0, change);
   for (const auto& [key, value] : writes) step.report_stored(key, value);
   drop_branch(step, id);

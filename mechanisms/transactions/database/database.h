@@ -79,8 +79,9 @@ class Database {
   using Invariants = DatabaseInvariants;
   using Step = core::Step;
   static constexpr std::array kMetrics{
-      &metrics::kCommits, &metrics::kAborts,   &metrics::kDeadlocks, &metrics::kWaiting,
-      &metrics::kInDoubt, &metrics::kVersions, &metrics::kLogWrites, &metrics::kAccounts};
+      &metrics::kCommits,   &metrics::kQueueWait, &metrics::kAborts,
+      &metrics::kDeadlocks, &metrics::kWaiting,   &metrics::kInDoubt,
+      &metrics::kVersions,  &metrics::kLogWrites, &metrics::kAccounts};
 
   Database(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -129,18 +130,18 @@ class Database {
   // A transaction that this database coordinates.
   struct ActiveTransaction {
     core::NodeId client = core::kNobody;
-    std::uint64_t session = 0, serial = 0;
+    std::uint64_t session = 0, serial = 0, writer = 0;
     std::vector<Access> accesses;
     std::vector<AccessResult> seen;                // The results of completed accesses.
     std::map<core::NodeId, std::uint32_t> places;  // The number of accesses on each database.
     TransactionId age = 0;
     std::uint32_t attempts = 1;
-    core::Time began{};  // The start of this attempt.
+    core::Time began{};         // The start of this attempt.
+    bool needs_worker = false;  // It waits for one, or has one.
     bool voting = false;
     std::set<core::NodeId> awaited;  // Participants that have not voted yet.
     bool proposed = false;           // The commit was proposed, so it can no longer decide alone.
     std::uint32_t promises = 0;      // How often the pre-commit was sent.
-    std::uint64_t operation_id() const { return clients::make_operation_id(session, serial); }
     std::map<TransactionId, core::Time> probed;  // The last probe forwarded, by initiator.
     friend bool operator==(const ActiveTransaction&, const ActiveTransaction&) = default;
   };
@@ -185,6 +186,8 @@ class Database {
   void reserve_ids(Step& step, TransactionId beyond);
 
   // coordinator.cc
+  // How long until a worker has done the work of a new transaction. Nullopt: too many are waiting.
+  std::optional<core::Duration> reserve_worker(Step& step);
   void begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after);
   void run_next_access(Step& step, TransactionId id);
   Access next_access(const ActiveTransaction& transaction) const;
@@ -248,6 +251,7 @@ class Database {
   void ask_for_outcome(Step& step, TransactionId id);
   bool is_account(const std::string& key) const;
   static std::string name_of(TransactionId id) { return LockTable::name_of(id); }
+  core::WorkerStats worker_stats() const;
   TransactionInsides make_insides(TransactionId id, const ActiveTransaction& transaction) const;
 
   core::Roster roster_;
@@ -257,6 +261,7 @@ class Database {
   TransactionId last_id_ = 0, reserved_ = 0;
   std::uint64_t life_ = 0;
   std::map<TransactionId, ActiveTransaction> running_;
+  std::vector<core::Time> free_at_;  // For each worker.
   std::map<TransactionId, Branch> branches_;
   std::map<TransactionId, SaveVotingStart> collecting_;  // Votes were requested before a restart.
   // Three-phase commit: it was about to commit these when it crashed.

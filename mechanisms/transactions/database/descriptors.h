@@ -13,17 +13,10 @@ inline constexpr core::Descriptor kDatabase{
     .guarantees = {"Committed transactions survive a crash", "Aborted transactions change nothing",
                    "Serializable, unless set otherwise"},
     .usual_role = "follower",
+    .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
-    .operations = core::kAtomicOperations,
+    .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},
-};
-
-inline constexpr core::Descriptor kTransactionClient{
-    .name = "transaction-client",
-    .title = "Transaction clients",
-    .summary = "Clients that run transactions: transfers between accounts, audits, lists.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

@@ -64,6 +64,8 @@ Statements first_statements(const Call& call) {
               {.does = Op::get, .key = call.key, .value = ""}};
     case Function::txn:
       return txn_statements(call);
+    case Function::statements:
+      return parse_accesses(call.value);
     default:
       return read_statements(call);
   }
@@ -97,14 +99,11 @@ struct PerformResult {
   std::optional<std::string> value;
 };
 
-void set_statements(LibraryProtocol::Session& session, const Statements& statements) {
-  session.wants = {
-      .function = Function::txn, .key = "", .value = format_accesses(statements), .expected = ""};
-}
-
 }  // namespace
 
 std::string LibraryProtocol::refusal(const Call& call) {
+  if (call.function == Function::statements)
+    return parse_accesses(call.value).empty() ? "does not understand the statements" : "";
   const bool is_txn = call.function == Function::txn;
   const std::vector<std::string> keys =
       is_txn ? clients::keys_of(clients::parse_accesses(call.value)) : std::vector{call.key};
@@ -117,7 +116,7 @@ std::string LibraryProtocol::refusal(const Call& call) {
 }
 
 void LibraryProtocol::start_call(Session& session) {
-  set_statements(session, first_statements(session.call));
+  session.own.accesses = first_statements(session.call);
 }
 
 bool LibraryProtocol::may_write(const Session& session) {
@@ -130,11 +129,12 @@ std::optional<CallResult> LibraryProtocol::end_operation(core::Step&, Session& s
   const Call& call = session.call;
   if (m.ending == TransactionStatus::expired) return clients::expired_session_result();
   if (m.ending == TransactionStatus::aborted) {
-    if (call.function == Function::txn)
+    if (call.function == Function::txn || call.function == Function::statements)
       return CallResult{.status = CallStatus::aborted, .reason = "aborts a transaction: " + m.why};
-    if (call.function != Function::put) set_statements(session, read_statements(call));
+    if (call.function != Function::put) session.own.accesses = read_statements(call);
     return std::nullopt;
   }
+  if (call.function == Function::statements) return CallResult{.value = to_edn(m.seen, call.trace)};
   if (!m.seen.empty() && m.seen.front().access.does == Op::add)
     return CallResult{.value = m.seen.back().value};
 
@@ -147,7 +147,7 @@ std::optional<CallResult> LibraryProtocol::end_operation(core::Step&, Session& s
   for (const AccessResult& read : m.seen)
     statements.push_back({.does = Op::expect, .key = read.access.key, .value = read.value});
   statements.insert(statements.end(), data.writes.begin(), data.writes.end());
-  set_statements(session, statements);
+  session.own.accesses = statements;
   return std::nullopt;
 }
 

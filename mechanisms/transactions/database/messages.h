@@ -24,7 +24,8 @@ struct TransactionRequest {
   // delayed message could start a transaction that its client has given up on.
   std::uint64_t life{};
   std::vector<Access> accesses;
-  FIELDS(TransactionRequest, session, serial, life, accesses)
+  std::uint64_t writer{};  // Labels the versions that it writes: the user's operation.
+  FIELDS(TransactionRequest, session, serial, life, accesses, writer)
   core::CallIds call() const {
     const std::uint64_t operation = clients::make_operation_id(session, serial);
     return {operation, operation, false};

@@ -28,5 +28,8 @@ inline constexpr core::Metric kLogWrites{"database_log_writes_total", Kind::coun
                                          BetterDirection::lower};
 inline constexpr core::Metric kAccounts{"database_accounts_sum", Kind::gauge, "coins",
                                         "The total balance of all accounts here."};
+inline constexpr core::Metric kQueueWait{"database_queue_wait_ms", core::Metric::Kind::timing, "ms",
+                                         "How long a query waited for a worker.",
+                                         core::BetterDirection::lower};
 
 }  // namespace transactions::metrics

@@ -14,16 +14,8 @@ inline constexpr core::Descriptor kTable{
     .guarantees = {"Linearizable for each key",
                    "The index agrees with the rows, unless it is asynchronous"},
     .provides = {core::Interface::store},
-    .operations = {core::Function::get, core::Function::put},
+    .operations = {core::Function::get, core::Function::put, core::Function::find},
     .properties = {core::Property::linearizable, core::Property::durable},
-};
-
-inline constexpr core::Descriptor kTableClient{
-    .name = "table-client",
-    .title = "Table clients",
-    .summary = "Clients that write rows of a table and find them by value.",
-    .purpose = core::NodeCategory::traffic,
-    .load = {.active = "active", .rate = "rate"},
 };
 
 }  // namespace descriptors

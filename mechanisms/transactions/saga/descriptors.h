@@ -14,6 +14,9 @@ inline constexpr core::Descriptor kSaga{
     .nodes = 3,
     .guarantees = {"A saga that fails is undone step by step, exactly once",
                    "Others can see it half done"},
+    .provides = {core::Interface::store},
+    .operations = {core::Function::statements},
+    .properties = {core::Property::durable},
 };
 
 }  // namespace descriptors

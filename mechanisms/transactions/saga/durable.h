@@ -12,12 +12,19 @@
 namespace saga {
 
 // A local transaction: the account and the record of the step change together.
+// Who has changed an account; 0: nobody.
+struct Author {
+  SagaId saga{};
+  std::uint64_t writer{};  // Its name in the history.
+  FIELDS(Author, saga, writer)
+};
+
 struct SaveStepDone {
   SagaId id{};
   std::uint32_t place{};
   AccessResult seen;
   std::int64_t change{};
-  SagaId before{};  // The previous saga to change the account; 0: none.
+  Author before{};  // The previous saga to change the account.
   FIELDS(SaveStepDone, id, place, seen, change, before)
 };
 struct SaveStepUndone {
@@ -72,7 +79,7 @@ struct SaveStartCount {
 struct StoredAccount {
   std::string key;
   std::int64_t change{};  // The change to its balance since the service was created.
-  SagaId by{};            // The last saga to change it.
+  Author by{};            // The last saga to change it.
   FIELDS(StoredAccount, key, change, by)
 };
 
@@ -80,7 +87,7 @@ struct StoredAccount {
 struct StepState {
   AccessResult seen;
   std::int64_t change{};
-  SagaId before{};
+  Author before{};
   bool undone{};  // Possibly before it was done, in which case it must never run.
   FIELDS(StepState, seen, change, before, undone)
 };
@@ -104,14 +111,15 @@ struct Durable {
                              DeleteSaga, StoredReply, SaveSessions, SaveStartCount, StoredAccount>;
   void apply(const SaveStepDone& w) {
     steps[w.id][w.place] = {w.seen, w.change, w.before, false};
-    if (w.change != 0) change_balance(w.seen.access.key, w.change, w.id);
+    if (w.change != 0) change_balance(w.seen.access.key, w.change, {w.id, w.seen.writer});
   }
   void apply(const SaveStepUndone& w) {
     StepState& step = steps[w.id][w.place];
     const std::string& key = step.seen.access.key;
     // Unless another saga has changed it since, restore the previous writer.
     if (step.change != 0 && !step.undone)
-      change_balance(key, -step.change, accounts[key].by == w.id ? step.before : accounts[key].by);
+      change_balance(key, -step.change,
+                     accounts[key].by.saga == w.id ? step.before : accounts[key].by);
     step.undone = true;
   }
   void apply(const CoordinatedSaga& w) { led[w.progress.id] = w; }
@@ -154,7 +162,7 @@ struct Durable {
   }
 
  private:
-  void change_balance(const std::string& key, std::int64_t by, SagaId whose) {
+  void change_balance(const std::string& key, std::int64_t by, Author whose) {
     StoredAccount& account = accounts[key];
     account.key = key;
     account.by = whose;

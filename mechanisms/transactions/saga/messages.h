@@ -37,7 +37,9 @@ struct SagaProgress {
   std::string why;                 // The reason for compensating.
   std::uint32_t handovers{};       // How often it has passed from one service to the next.
   LaneTicket ticket;
-  FIELDS(SagaProgress, id, client, first, accesses, seen, back, tried, left, why, handovers, ticket)
+  std::uint64_t writer{};  // As in the client's request.
+  FIELDS(SagaProgress, id, client, first, accesses, seen, back, tried, left, why, handovers, ticket,
+         writer)
 };
 
 struct DoStep {
@@ -45,7 +47,8 @@ struct DoStep {
   std::uint32_t place{};  // The step's position in the saga, from 0.
   Access access;
   LaneTicket ticket{};
-  FIELDS(DoStep, id, place, access, ticket)
+  std::uint64_t writer{};
+  FIELDS(DoStep, id, place, access, ticket, writer)
 };
 enum class StepStatus : std::uint8_t {
   done,

@@ -20,7 +20,7 @@ Service::Service(const core::Roster& roster, const Settings& settings, Durable d
   for (const auto& [id, steps] : state_.steps)
     for (const auto& [place, entry] : steps)
       if (!settings.flaws.early_unlock && entry.change != 0 && !entry.undone &&
-          state_.accounts[entry.seen.access.key].by != id)
+          state_.accounts[entry.seen.access.key].by.saga != id)
         always_locked_ = false;
 }
 
@@ -154,6 +154,7 @@ void Service::handle(Step& step, core::NodeId from, const transactions::Transact
   progress.client = from;
   progress.first = roster_.self;
   progress.accesses = m.accesses;
+  progress.writer = m.writer;
   progress.ticket = new_ticket(step.now);
   save(step, CoordinatedSaga{.progress = progress, .stage = CoordinationStage::leading});
   step.set_timer(TimerKind::patience, id, settings_.step_timeout);
@@ -215,7 +216,8 @@ void Service::run_next_step(Step& step, CoordinatedSaga& saga) {
           DoStep{.id = p.id,
                  .place = static_cast<std::uint32_t>(p.seen.size()),
                  .access = p.accesses[p.seen.size()],
-                 .ticket = p.ticket});
+                 .ticket = p.ticket,
+                 .writer = p.writer});
 }
 
 bool Service::meets_requirement(const SagaProgress& p, const Access& requirement) const {

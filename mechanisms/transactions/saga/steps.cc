@@ -92,7 +92,7 @@ StepReply Service::do_step(Step& step, const DoStep& m) {
   StepReply reply{.id = m.id,
                   .place = m.place,
                   .answer = StepStatus::done,
-                  .seen = {m.access, false, "", 0, {}},
+                  .seen = {m.access, false, "", m.writer, {}},
                   .why = ""};
   if (locked_by(key, m.id) != 0) {
     reply.answer = StepStatus::locked;
@@ -109,12 +109,12 @@ StepReply Service::do_step(Step& step, const DoStep& m) {
     return reply;
   }
   const auto account = state_.accounts.find(key);
-  const SagaId before = account == state_.accounts.end() ? 0 : account->second.by;
+  const Author before = account == state_.accounts.end() ? Author{} : account->second.by;
   if (m.access.does == Op::get)
     reply.seen = {m.access,
                   is_account(key) || account != state_.accounts.end(),
                   std::to_string(now),
-                  before,
+                  before.writer,
                   {}};
   const SaveStepDone done{
       .id = m.id, .place = m.place, .seen = reply.seen, .change = change, .before = before};

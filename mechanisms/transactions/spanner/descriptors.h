@@ -18,10 +18,10 @@ inline constexpr core::Descriptor kSpanner{
     .usual_role = "follower",
     .provides = {core::Interface::store},
     .uses = {core::Interface::clock},
-    .operations = core::kAtomicOperations,
+    .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
-    .companion = {.kind = "ntp-server", .is_called = true},
+    .companion = {.kind = "ntp", .is_called = true},
 };
 
 }  // namespace descriptors

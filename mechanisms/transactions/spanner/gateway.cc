@@ -125,7 +125,7 @@ bool Spanner::apply_lock_result(ActiveTransaction& t, const Locked& m) {
   const Access& access = t.request.accesses[t.seen.size()];
   Writes& writes =
       t.branches.try_emplace(m.branch, BranchWrites{access.key, {}}).first->second.writes;
-  const std::uint64_t writer = clients::make_operation_id(t.request.session, t.request.serial);
+  const std::uint64_t writer = t.request.writer;
   const auto own_write = writes.find(access.key);
   const ReadResult now =
       own_write == writes.end() ? m.found : ReadResult{true, own_write->second, writer};
@@ -156,9 +156,7 @@ void Spanner::start_prepare_phase(Step& step, TransactionId id) {
       *std::find_if(t.branches.begin(), t.branches.end(),
                     [&](const auto& entry) { return entry.second.writes.contains(anchor); });
   const TransactionRequest& m = t.request;
-  t.commit.decide = {id,         {true, 0},
-                     its.writes, clients::make_operation_id(m.session, m.serial),
-                     m.session,  {m.serial, true, t.seen}};
+  t.commit.decide = {id, {true, 0}, its.writes, m.writer, m.session, {m.serial, true, t.seen}};
   t.commit.anchor = anchor;
   t.commit.branch = coordinator;
   t.commit.until = ~Timestamp{0};

@@ -36,6 +36,12 @@ struct Flaws {
                     "Splits or merges a range without waiting for its prepared transactions."}};
 };
 
+struct NtpSettings {
+  ntp::ClientSettings client;
+  FIELDS(NtpSettings, client)
+  static constexpr std::array<core::Setting, 0> kDeclared{};
+};
+
 struct Settings {
   std::uint32_t ranges = 4;
   std::uint32_t copies = 0;
@@ -52,7 +58,7 @@ struct Settings {
   std::uint32_t attempts = 10;
   Flaws flaws;
   consensus::AnySettings log;
-  ntp::ClientSettings ntp;
+  NtpSettings ntp;
   FIELDS(Settings, ranges, copies, split_load, split_keys, merge_load, clocks, clock_error, read_at,
          staleness, retention, lease, close_interval, pause, attempt_timeout, attempts, flaws, log,
          ntp)

@@ -13,7 +13,7 @@ Spanner::Spanner(const core::Roster& roster, const Settings& settings, Durable d
   ranges_.add_recovered(
       0, Ranges(roster, settings.range_settings(), settings.log, durable.ranges.take(0)));
   if (!roster.servers().empty())
-    clock_.add_recovered(0, ntp::Client(roster, settings.ntp, durable.clock.take(0)));
+    clock_.add_recovered(0, ntp::Client(roster, settings.ntp.client, durable.clock.take(0)));
 }
 
 void Spanner::start(Step& step) {
@@ -31,7 +31,7 @@ void Spanner::on_settings(Step& step, const Settings& settings) {
   });
   if (clock_.find(0) != nullptr)
     clock_.with_part(step, 0,
-                     [&](ntp::Client& client) { client.on_settings(step, settings_.ntp); });
+                     [&](ntp::Client& client) { client.on_settings(step, settings_.ntp.client); });
   drain_local_work(step);
 }
 

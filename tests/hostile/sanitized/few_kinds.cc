@@ -24,6 +24,8 @@ const std::vector<const world::Kind*>& kinds() {
   return both;
 }
 
+const std::vector<const world::Kind*>& kinds_and_forms() { return kinds(); }
+
 const world::Kind* find_kind(std::string_view name) {
   for (const world::Kind* kind : kinds())
     if (kind->name == name) return kind;

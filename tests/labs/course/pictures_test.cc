@@ -58,9 +58,7 @@ struct Undrawn : record::Listener {
 
 TEST(KindPictures, EveryKindDrawsItsInsides) {
   Undrawn undrawn;
-  for (const auto* kind : catalog::kinds()) undrawn.kinds.insert(kind->name);
-  // It only passes messages on, and keeps nothing to draw.
-  undrawn.kinds.erase("log-relay");
+  for (const auto* kind : catalog::kinds_and_forms()) undrawn.kinds.insert(kind->name);
   for (const auto& file : catalog::lab_files())
     undrawn.play(catalog::load_lab(std::string(file.name)).system);
   // Kinds that no lab uses.

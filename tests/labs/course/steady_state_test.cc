@@ -213,7 +213,7 @@ TEST(SteadyStateTrials, CoverEveryKind) {
   for (const Trial& trial : kTrials)
     for (const world::Group& group : system_of(trial).groups)
       covered.insert(&group.kind->unconnected());
-  for (const world::Kind* kind : catalog::kinds())
+  for (const world::Kind* kind : catalog::kinds_and_forms())
     EXPECT_TRUE(covered.contains(kind)) << "add a trial for " << kind->name;
 }
 

@@ -42,7 +42,8 @@ TEST(TryTheBug, SmallQuorumsLetOneLiarBreakPbft) {
 }
 
 TEST(TryTheBug, TrustingTheServicesClockGivesTwoLeaders) {
-  expect_bug_breaks_step("lease-and-slow-clock", 2, "set workers.flaw.trust_service_clock=on");
+  expect_bug_breaks_step("lease-and-slow-clock", 2,
+                         "set workers.to.locks.flaw.trust_service_clock=on");
 }
 
 TEST(TryTheBug, AWitnessThatVotesForAnyCandidateLosesWrites) {

@@ -9,12 +9,9 @@ namespace any_store {
 namespace {
 
 std::vector<std::string> store_kinds() {
-  std::vector<std::string> names = catalog::kind_resolver().names();
-  std::erase_if(names, [](const std::string& name) {
-    const world::Kind* const kind = catalog::find_kind(name);
-    return kind == nullptr || !kind->descriptor.provides.contains(core::Interface::store) ||
-           kind->descriptor.provides.contains(core::Interface::endpoint);
-  });
+  std::vector<std::string> names;
+  for (const world::Kind* kind : catalog::kinds_and_forms())
+    if (kind->descriptor.operations.contains(core::Function::get)) names.push_back(kind->name);
   return names;
 }
 

@@ -31,7 +31,7 @@ TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
   system.groups = {
       {"brokers", catalog::find_kind("broker"), 3, {}, {}},
       {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
-      {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
+      {"gateway", catalog::find_kind("users"), 1, {"brokers"}, {{"active", "off"}}}};
   system.disk.files = false;
   EventCount polls(record::EventKind::send, "Poll");
   visits::Town town(system, 1ms);

@@ -44,11 +44,13 @@ TEST(LoopbackOnly, ARunWithAllItsGatewaysListensAt127001AndNowhereElse) {
   world::System system = visits::raft_of_three();  // Plus backends for the other gateways.
   system.groups.push_back({"locks", catalog::find_kind("coordination"), 1, {}, {}});
   system.groups.push_back({"brokers", catalog::find_kind("broker"), 1, {}, {}});
-  system.groups.push_back({"via", catalog::find_kind("log-relay"), 1, {"brokers"}, {}});
-  system.groups.push_back({"topics", catalog::find_kind("topic-broker"), 1, {}, {}});
-  system.groups.push_back({"publishers", catalog::find_kind("topic-client"), 1, {"topics"}, {}});
   system.groups.push_back(
-      {"guests", catalog::find_kind("coordination-client"), 1, {"locks"}, {{"active", "false"}}});
+      {"via", catalog::find_kind("users"), 1, {"brokers"}, {{"active", "off"}}});
+  system.groups.push_back({"topics", catalog::find_kind("topic-broker"), 1, {}, {}});
+  system.groups.push_back(
+      {"publishers", catalog::find_kind("users"), 1, {"topics"}, {{"active", "off"}}});
+  system.groups.push_back(
+      {"guests", catalog::find_kind("users"), 1, {"locks"}, {{"active", "false"}}});
   system.groups.push_back({"registry", catalog::find_kind("registry"), 1, {}, {}});
   visits::Town town{system};
   std::set<std::uint16_t> gateways;

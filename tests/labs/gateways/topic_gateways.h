@@ -10,11 +10,7 @@ class TopicGateways : public testing::Test {
   static world::System one_broker() {
     world::System system;
     system.groups = {{"broker", catalog::find_kind("topic-broker"), 1, {}, {{"expiry", "1h"}}},
-                     {"gateway",
-                      catalog::find_kind("topic-client"),
-                      1,
-                      {"broker"},
-                      {{"rate", "0"}, {"subscribe", "off"}}}};
+                     {"gateway", catalog::find_kind("users"), 1, {"broker"}, {{"active", "off"}}}};
     system.disk.files = false;
     return system;
   }

@@ -132,10 +132,10 @@ inline world::System coordination_of_three() {
   system.groups.push_back(
       {"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
   system.groups.push_back({"clients",
-                           catalog::find_kind("coordination-client"),
+                           catalog::find_kind("users"),
                            1,
                            {"servers"},
-                           {{"active", "false"}}});
+                           {{"active", "false"}, {"deadline", "5s"}}});
   system.disk.files = false;
   return system;
 }

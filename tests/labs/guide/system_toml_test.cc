@@ -248,12 +248,16 @@ TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
   const std::pair<std::string, std::string> cases[] = {
       {"{kind = 'stream-source'}, {kind = 'stream-worker', to = ['stream-source']}",
        "kinds to it: stream-job"},
-      {"{kind = 'learner'}, {kind = 'acceptor'}", "kinds to it: acceptor"},
-      {"{kind = 'table'}, {kind = 'table-client'}",
-       "`table-client` is connected to nothing. Set its `to` to a group of one of these kinds: "
-       "table"},
+      {"{kind = 'table'}, {kind = 'users'}",
+       "`users` is connected to nothing. Set its `to` to a group of one of these kinds: "},
+      {"{kind = 'raft'}, {kind = 'users', to = ['raft'], settings = {txn.audits = 1}}",
+       "need a database"},
+      {"{kind = 'raft'}, {kind = 'users', to = ['raft'], settings = {find_back = true}}",
+       "needs find"},
+      {"{kind = 'table', shards = 2}, {kind = 'service', on.search = ['table.find']}",
+       "`table` has no `find`"},
       {"{kind = 'dynamo', count = 1}", "R = 2 and W = 2 need at least 2 nodes"},
-      {"{kind = 'raft'}, {kind = 'lock-client', to = ['raft']}", "these do: coordination"},
+      {"{kind = 'raft'}, {kind = 'consumer', to = ['raft']}", "these do: broker"},
       {"{kind = 'stream-job'}", "it has no input"},
       {"{kind = 'service', preload = 5}", "cannot have `preload`"},
       {"{kind = 'controller'}", "one of these kinds: broker"},
@@ -264,7 +268,7 @@ TEST(SystemToml, ASystemThatWouldStartButNeverWorkIsRejectedWithAlternatives) {
     const std::string why = why_refused("group = [" + groups + "]");
     EXPECT_NE(why.find(expected), std::string::npos) << groups << ": " << why;
   }
-  for (const std::string alone : {"service", "cache", "spanner", "acceptor", "raft"})
+  for (const std::string alone : {"service", "cache", "spanner", "synod", "raft"})
     EXPECT_EQ(why_refused("group = [{kind = '" + alone + "'}]"), "");
 }
 

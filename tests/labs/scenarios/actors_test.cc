@@ -53,4 +53,17 @@ TEST(Actors, AMoveSurvivesACrashWithStateMailboxAndLettersSentMeanwhile) {
   EXPECT_EQ(actor_counts(system, "H2"), "a1=3");
 }
 
+TEST(Actors, AnswerCallersThroughAnyHostAlsoAfterAMove) {
+  Scenario s({"hosts actor-host 3 rate=0 actors=1", "clients users 1 >hosts active=off"});
+  LastCompletion last;
+  s.world.add_listener(&last);
+  const auto count = [&] {
+    s.run("send C1 call ask k; wait 100ms");
+    return last.result.value;
+  };
+  EXPECT_EQ(count(), "1");
+  s.run("send H1 move a1 H2; wait 100ms");
+  for (const char* expected : {"2", "3", "4"}) EXPECT_EQ(count(), expected);
+}
+
 }  // namespace

@@ -5,9 +5,7 @@
 namespace {
 
 struct Synod : testing::Test, Scenario {
-  Synod()
-      : Scenario({"acceptors acceptor 3 >learners", "proposers proposer 2 >acceptors",
-                  "learners learner 2"}) {}
+  Synod() : Scenario({"acceptors synod 3", "proposers synod 2 >acceptors"}) {}
 };
 
 TEST_F(Synod, Section22AMajorityChoosesAndAMinorityDoesNot) {
@@ -22,9 +20,9 @@ TEST_F(Synod, Section22AValueThatOneAcceptorReportsIsAdoptedEvenIfItWasNotChosen
   EXPECT_TRUE(run("send P2 propose 1 blue; wait 1s").shows("heard /decree 1 is red/"));
 }
 
-TEST_F(Synod, Section23LearningTakesAcceptorsTimesLearnersMessages) {
+TEST_F(Synod, Section23ADistinguishedLearnerNeedsOneMessageFromEachAcceptor) {
   run("send P1 propose 1 red; wait 1s");
-  EXPECT_EQ(value("sent(Accepted)"), 3 * 2 + 3) << "and three for the proposer";
+  EXPECT_EQ(value("sent(Accepted)"), 3);
 }
 
 TEST_F(Synod, Section24TwoProposersCanDuelForEverAndRandomTimeoutsEndIt) {
@@ -32,13 +30,19 @@ TEST_F(Synod, Section24TwoProposersCanDuelForEverAndRandomTimeoutsEndIt) {
       "1s");
   EXPECT_TRUE(shows("sent(Accept) > 1000; sent(Accepted) == 0"));
   EXPECT_TRUE(run("set proposers.retry=3ms..20ms; wait 1s")
-                  .shows("gained(synod_learned_total) == 2; no violation"));
+                  .shows("count(proposer) == 2; gained(synod_learned_total) == 2; no violation"));
 }
 
 TEST_F(Synod, Section25AChosenValueSurvivesTheRestartOfEveryNode) {
   run("send P1 propose 1 red; wait 10ms; crash all; restart all");
   EXPECT_TRUE(
       run("send P1 propose 1 blue; wait 1s").shows("heard /decree 1 is red/; no violation"));
+}
+
+TEST(SynodAlone, Section25EachProcessCanPlayEveryRole) {
+  EXPECT_TRUE(Scenario({"nodes synod 3"})
+                  .run("send N1 propose 1 red; wait 1s; crash N1; send N2 propose 1 blue; wait 1s")
+                  .shows("gained(synod_learned_total) == 2; no violation"));
 }
 
 // Howard, Malkhi and Spiegelman, Flexible Paxos (2016), section 4.2: the two quorum sizes need only
@@ -83,7 +87,9 @@ TEST(OneWordChoosesTheAgreement, OfTheDecisionsOfTwoPhaseCommit) {
         {"databases database 3 control=locking accounts=6 decisions=replicated snapshot_after=10 "
          "agreement=" +
              agreement,
-         "clients transaction-client 1 >databases timeout=200ms"});
+         "clients users 1 >databases rate=0 sessions=1 keys.count=10 mix.reads=0.5 "
+         "txn.transfers=0.5 txn.audits=0.05 txn.lists=0.45 txn.update=change deadline=5s "
+         "to.databases.attempt_timeout=200ms"});
     for (const std::string node : {"D1", "D2", "D3", "databases"})
       EXPECT_TRUE(
           bank.run("crash " + node + "; wait 500ms; restart all; wait 2s").shows("ops ok > 5"))

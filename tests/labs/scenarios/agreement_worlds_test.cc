@@ -27,8 +27,8 @@ void expect_in_both_worlds(std::initializer_list<std::string> groups,
 
 TEST(InBothWorlds, ASynodKeepsItsDecreeThroughARestartOfEveryNode) {
   expect_in_both_worlds(
-      {"acceptors acceptor 3 >learners", "proposers proposer 2 >acceptors", "learners learner 2"},
-      {{"send P1 propose 1 red", "gained(synod_learned_total) == 2"},
+      {"acceptors synod 3", "proposers synod 2 >acceptors"},
+      {{"send P1 propose 1 red", "gained(synod_learned_total) == 1"},
        {"crash all; restart all; crash A1; send P2 propose 1 blue", "heard /decree 1 is red/"}});
 }
 
@@ -94,7 +94,8 @@ TEST(InBothWorlds, ALockOutlivesItsServersLeaderAndItsHolder) {
   for (const std::string agreement : {"raft", "paxos"})
     expect_in_both_worlds(
         {"servers coordination 3 agreement=" + agreement,
-         "workers lock-client 3 >servers hold=1h session_timeout=600ms"},
+         "workers service 3 >servers on.every-100ms='servers.acquire a; work 1h' "
+         "to.servers.timeout=1h to.servers.session_timeout=600ms to.servers.check_lease=on"},
         {{"", "count(holder) == 1; count(leader) == 1"},
          {"crash leader; crash holder", "gained(lock_acquired_total) >= 1; count(holder) == 1"}});
 }

@@ -51,8 +51,7 @@ TEST(LoadShapes, SkewAndHotKeysChooseTheAccountsAndListsOfTransactions) {
   // The share of transactions whose first step is on this key.
   const auto share = [](const std::string& settings, const std::string& key) {
     Scenario system(
-        {"servers database 1",
-         "clients transaction-client 1 >servers sessions=200 rate=200 audits=0 " + settings});
+        {"servers database 1", "clients users 1 >servers rate=200 keys.count=10 " + settings});
     const auto& all = system.run("wait 500ms").facts.history().operations();
     const auto first = [&](const check::Operation& o) {
       return o.value.find('"' + key + '"') == o.value.find('"');
@@ -60,12 +59,12 @@ TEST(LoadShapes, SkewAndHotKeysChooseTheAccountsAndListsOfTransactions) {
     return static_cast<double>(std::count_if(all.begin(), all.end(), first)) /
            static_cast<double>(all.size());
   };
-  EXPECT_LT(share("transfers=1", "a1"), 0.2);
-  EXPECT_GT(share("transfers=1 key_skew=2", "a1"), 0.5);
-  EXPECT_GT(share("transfers=1 hot_keys=k4 hot_share=0.8", "a5"), 0.7);
-  EXPECT_GT(share("transfers=0 key_skew=3", "l1"), 0.35)
+  EXPECT_LT(share("txn.transfers=1", "a1"), 0.2);
+  EXPECT_GT(share("txn.transfers=1 keys.skew=2", "a1"), 0.5);
+  EXPECT_GT(share("txn.transfers=1 keys.hot=k4 keys.hot_share=0.8", "a5"), 0.7);
+  EXPECT_GT(share("txn.lists=1 keys.skew=3", "l1"), 0.35)
       << "sessions move on to other lists after a while";
-  EXPECT_LT(share("transfers=0", "l1"), 0.15);
+  EXPECT_LT(share("txn.lists=1", "l1"), 0.15);
 }
 
 const std::string kClosedLoop =

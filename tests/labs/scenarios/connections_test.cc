@@ -20,7 +20,7 @@ world::Group group_of(std::string name, const world::Kind* kind) {
                                               : 1u,
                      {},
                      {}};
-  if (kind->name == "proposer") group.settings = {{"decree_every", "100ms"}};
+  if (kind->name == "synod") group.settings = {{"decree_every", "100ms"}};
   return group;
 }
 
@@ -33,8 +33,9 @@ world::Group& helper_of(world::System& system, const world::Kind* kind) {
 
 template <class Fits>
 const world::Kind* first_kind(const Fits& fits) {
-  const auto it = std::find_if(catalog::kinds().begin(), catalog::kinds().end(), fits);
-  return it == catalog::kinds().end() ? nullptr : *it;
+  const auto it =
+      std::find_if(catalog::kinds_and_forms().begin(), catalog::kinds_and_forms().end(), fits);
+  return it == catalog::kinds_and_forms().end() ? nullptr : *it;
 }
 
 bool sends(const world::Kind* kind, const world::Kind::Request& what) {
@@ -81,15 +82,19 @@ struct Deliveries : record::Listener {
 
 TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
   int tried = 0;
-  for (const world::Kind* from : catalog::kinds())
-    for (const world::Kind* to : catalog::kinds()) {
-      // A relay sends only what a gateway gives it.
-      if (!can_connect(from, to) || from->name == "log-relay") continue;
+  for (const world::Kind* from : catalog::kinds_and_forms())
+    for (const world::Kind* to : catalog::kinds_and_forms()) {
+      if (!can_connect(from, to)) continue;
       // A job needs a publisher of its topic as well: tests/labs/systems/stream_jobs_test.cc.
       if (from->name == "stream-job" || to->name == "stream-job") continue;
+      // Sagas have no get and put, so only users call them by default.
+      const core::Operations offered = to->descriptor.operations;
+      if (offered == core::Operations{core::Function::statements} && !from->takes_operations)
+        continue;
+      if (offered == core::Operations{core::Function::call} && from->name == "cache") continue;
       SCOPED_TRACE(from->name + " -> " + to->name);
       const world::System system = around_connection(from, to);
-      ASSERT_EQ(world::connection_error(system, catalog::kinds()), "");
+      ASSERT_EQ(world::connection_error(system, catalog::kinds_and_forms()), "");
       world::SimulatedWorld world(system, 1);
       guide::RunStats facts(world.nodes());
       Deliveries delivered;
@@ -111,6 +116,20 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       ++tried;
     }
   EXPECT_GT(tried, 60);
+}
+
+TEST(Kinds, AreFewAndMostOfThemJoinOthers) {
+  EXPECT_LE(catalog::kinds().size(), 40u);
+  int alone = 0;
+  for (const world::Kind* kind : catalog::kinds()) {
+    const auto joins = [&](const world::Kind* other) {
+      return other != kind && (can_connect(kind, other) || can_connect(other, kind));
+    };
+    EXPECT_NE(std::ranges::any_of(catalog::kinds(), joins), kind->descriptor.stands_alone)
+        << kind->name;
+    alone += kind->descriptor.stands_alone;
+  }
+  EXPECT_LE(alone, 8);
 }
 
 }  // namespace

@@ -3,7 +3,8 @@
 
 namespace {
 
-const std::string kTreeWriter = "clients coordination-client 1 >servers think=10ms";
+const std::string kTreeWriter =
+    "clients users 1 >servers rate=0 sessions=1 think=10ms keys.count=10 mix.reads=0.5 deadline=5s";
 
 // A follower learns that a release is committed only from the leader's next message, which must not
 // be a heartbeat (20/s).
@@ -11,8 +12,9 @@ TEST(LockHandover, DoesNotWaitForAHeartbeat) {
   for (const std::string agreement : {"raft", "paxos"}) {
     // They start before there is a leader, so they try several servers and leave stale connections
     // behind.
-    Scenario service({"servers coordination 3 agreement=" + agreement,
-                      "workers lock-client 8 >servers hold=0s think=0s"});
+    Scenario service(
+        {"servers coordination 3 agreement=" + agreement,
+         "workers service 8 >servers on.every-1ms=servers.acquire time=0s to.servers.timeout=1h"});
     service.run("wait 1s");
     // Up to ten hops of 1 ms each.
     EXPECT_GT(service.run("wait 1s").value("gained(lock_acquired_total)"), 100) << agreement;
@@ -62,8 +64,8 @@ TEST(ForcedRecovery, FromAnUpToDateServerLosesNothingAndTheClusterCanGrowAgain) 
     Scenario service({"servers coordination 3 agreement=" + agreement, kTreeWriter});
     service.run("wait 2s; crash S1 S3; wait 100ms");
     EXPECT_TRUE(service.run("wait 1s").shows("ops ok == 0"));
-    EXPECT_TRUE(service.run("send S2 force-new-cluster; wait 10ms; crash S2; restart S2; wait 2s")
-                    .shows("ops ok > 50"));
+    EXPECT_TRUE(service.run("send S2 force-new-cluster; wait 10ms; crash S2; restart S2")
+                    .reaches("ops ok > 50"));
     EXPECT_TRUE(service.run("restart S1 wipe; send S2 add S1; wait 1s")
                     .shows("coordination_sessions of S1 > 0; linearizable; no violation"));
   }
@@ -85,8 +87,8 @@ TEST(ForcedRecovery, FromAServerThatWasBehindLosesCommittedEntries) {
 TEST(FollowerReads, AreAsStaleAsTheFollowerLagsUnlessTheySync) {
   for (const std::string sync : {"off", "on"}) {
     Scenario service({"servers coordination 3 election_timeout=1s..2s",
-                      "clients coordination-client 1 >servers sessions=6 keys=2 reads=0.9 "
-                      "think=10ms timeout=1s sync=" +
+                      "clients users 1 >servers rate=0 sessions=6 think=10ms keys.count=2 "
+                      "mix.reads=0.9 deadline=5s to.servers.attempt_timeout=1s to.servers.sync=" +
                           sync});
     service.run("send S1 campaign; wait 2s");
     EXPECT_TRUE(service.run("wait 1s").shows("p99(coordination_read_staleness_ms) < 60"))
@@ -101,25 +103,33 @@ TEST(FollowerReads, AreAsStaleAsTheFollowerLagsUnlessTheySync) {
 
 TEST(Sessions, AnIdleClientLeavesADeadServerEvenIfItsTimeoutIsLongerThanItsKeepAliveInterval) {
   for (const std::string server : {"S1", "S2", "S3"}) {
-    Scenario service(
-        {"servers coordination 3",
-         "workers lock-client 6 >servers hold=1h session_timeout=1500ms timeout=600ms"});
+    Scenario service({"servers coordination 3",
+                      "workers service 6 >servers on.every-1s='servers.acquire a; work 1h' "
+                      "to.servers.timeout=1h to.servers.session_timeout=1500ms "
+                      "to.servers.attempt_timeout=600ms"});
     service.run("wait 3s; crash " + server + "; wait 4s");
     EXPECT_TRUE(service.shows("min(coordination_sessions) == 6; count(holder) == 1")) << server;
   }
 }
 
 TEST(NestedLocks, DeadlockUnlessCyclesAreDetectedOrLocksAreOrdered) {
-  const auto later = [](const std::string& nesting, const std::string& conditions) {
-    Scenario service(
-        {"servers coordination 3",
-         "workers lock-client 6 >servers locks=4 hold=10ms think=1ms nesting=" + nesting});
+  const auto workers = [](const std::string& first, const std::string& second, bool detect) {
+    return first + second + " service 2 >servers on.every-5ms='servers.acquire " + first +
+           "; servers.acquire " + second +
+           "; work 10ms' to.servers.timeout=1h to.servers.detect_deadlocks=" +
+           (detect ? "on" : "off");
+  };
+  const auto later = [&](bool ordered, bool detect, const std::string& conditions) {
+    Scenario service({"servers coordination 3", workers("x", "y", detect),
+                      workers("y", "z", detect),
+                      ordered ? workers("x", "z", detect) : workers("z", "x", detect)});
     return service.run("wait 4s").run("wait 1s").shows(conditions);
   };
-  EXPECT_TRUE(later("any-order", "count(waiting) == 6; gained(lock_acquired_total) == 0"));
-  EXPECT_TRUE(later(
-      "detect", "gained(lock_acquired_total) > 10; sum(lock_deadlocks_total) > 3; no violation"));
-  EXPECT_TRUE(later("ascending", "gained(lock_acquired_total) > 10; no violation"));
+  EXPECT_TRUE(later(false, false, "count(waiting) == 6; gained(lock_acquired_total) == 0"));
+  EXPECT_TRUE(
+      later(false, true,
+            "gained(service_timer_runs_total) > 10; sum(lock_deadlocks_total) > 3; no violation"));
+  EXPECT_TRUE(later(true, false, "gained(service_timer_runs_total) > 10; no violation"));
 }
 
 const std::string kInstances = "servers service 3 time=1ms",

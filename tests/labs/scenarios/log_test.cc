@@ -168,15 +168,17 @@ TEST(LogDamage, ALeaderRepairsASegmentWhoseEndItHadNotReplicatedYet) {
 // With equal timeouts, every redelivery would cross the next request too, until the job was a dead
 // letter.
 TEST(WorkQueue, AnIdleWorkerAcceptsAJobThatCrossedItsNextRequest) {
-  Scenario s({"queue queue 1 visibility_timeout=100ms", "producers producer 1 >queue active=off",
-              "workers worker 1 >queue timeout=100ms"});
-  EXPECT_TRUE(s.run("wait 999ms; send P1 send k a; wait 1s")
+  Scenario s({"queue queue 1 >workers visibility_timeout=100ms",
+              "producers producer 1 >queue active=off",
+              "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on"});
+  EXPECT_TRUE(s.run("wait 499ms; send P1 send k a; wait 1s")
                   .shows("gained(queue_done_total) == 1; sum(queue_dead_letters) == 0"));
 }
 
 TEST(WorkQueue, AClockThatJumpsIsNoViolationAndHidesNone) {
-  Scenario s({"queue queue 1 visibility_timeout=500ms", "producers producer 1 >queue",
-              "workers worker 2 >queue work=100ms"});
+  Scenario s(
+      {"queue queue 1 >workers visibility_timeout=500ms", "producers producer 1 >queue",
+       "workers service 2 shape=constant to.queue.concurrency=1 to.queue.history=on time=100ms"});
   EXPECT_TRUE(
       s.run("wait 1s; jump queue +1s; wait 1s; jump queue -3s; wait 1s; jump queue +1h; wait 1s")
           .shows("no violation"));
@@ -185,8 +187,10 @@ TEST(WorkQueue, AClockThatJumpsIsNoViolationAndHidesNone) {
 }
 
 TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
-  Scenario s({"queue queue 1", "normal producer 1 >queue",
-              "urgent producer 1 >queue urgent=1 active=off", "workers worker 1 >queue work=1ms"});
+  Scenario s(
+      {"queue queue 1 >workers", "normal producer 1 >queue",
+       "urgent producer 1 >queue urgent=1 active=off",
+       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=1ms"});
   s.run(
       "crash W1; wait 300ms; set normal active=off; set urgent active=on; wait 200ms; set urgent "
       "active=off; wait 100ms");
@@ -205,21 +209,23 @@ TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
 }
 
 TEST(WorkQueue, AFullQueuePushesTheBacklogBackToTheProducerAndLosesNothing) {
-  Scenario s({"queue queue 1 capacity=5", "producers producer 1 >queue batch=1",
-              "workers worker 1 >queue work=100ms"});
+  Scenario s(
+      {"queue queue 1 >workers capacity=5", "producers producer 1 >queue batch=1",
+       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=100ms"});
   for (int i = 0; i < 40; ++i) ASSERT_TRUE(s.run("wait 50ms").shows("sum(queue_waiting) <= 5"));
   EXPECT_TRUE(
       s.shows("sum(queue_refused_total) > 10; sum(producer_messages_total) < 30; "
               "sum(producer_buffered) > 130"));
-  s.run("set producers active=off; set workers work=0s; wait 3s; mark quiet");
+  s.run("set producers active=off; set workers time=0s; wait 3s; mark quiet");
   EXPECT_TRUE(
       s.shows("sum(queue_done_total) > 160; sum(queue_done_total) == sum(producer_messages_total); "
               "caught-up"));
 }
 
 TEST(WorkQueuePicture, ShowsWhoHasEachJobInFlight) {
-  Scenario s({"queue queue 1", "producers producer 1 >queue active=off",
-              "workers worker 1 >queue work=500ms"});
+  Scenario s(
+      {"queue queue 1 >workers", "producers producer 1 >queue active=off",
+       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=500ms"});
   const auto jobs = s.run("send P1 send k a; wait 300ms").picture("Q1").locks;
   ASSERT_EQ(jobs.size(), 1u);
   EXPECT_EQ(jobs[0].held, std::vector<std::string>{"W1 attempt 1"});

@@ -64,22 +64,24 @@ TYPED_TEST(BothWorlds, TransactionsWriteEachResultOnceWhenTheWriterCrashes) {
 }
 
 TYPED_TEST(BothWorlds, AQueueRestartsWithItsJobsAndRedeliversThoseOfACrashedWorker) {
-  ScenarioIn<TypeParam> s({"queue queue 1 visibility_timeout=300ms max_attempts=1000",
-                           "producers producer 1 >queue", "workers worker 1 >queue work=1h"});
+  ScenarioIn<TypeParam> s(
+      {"queue queue 1 >workers visibility_timeout=300ms max_attempts=1000",
+       "producers producer 1 >queue",
+       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=1h"});
   ASSERT_TRUE(s.reaches("sum(queue_waiting) > 20; sum(queue_at_workers) == 1"));
-  s.run("set producers active=off; mark quiet; crash Q1 W1; restart all; set workers work=1ms");
+  s.run("set producers active=off; mark quiet; crash Q1 W1; restart all; set workers time=1ms");
   EXPECT_TRUE(
       s.reaches("gained(queue_done_total) > 20; gained(queue_redelivered_total) > 0; caught-up; "
                 "phantom-free; no violation"));
 }
 
 TYPED_TEST(BothWorlds, ADurableSubscriptionSurvivesARestartOfTheBroker) {
-  ScenarioIn<TypeParam> s({"broker topic-broker 1",
-                           "publisher topic-client 1 >broker rate=100 subscribe=off",
-                           "archive topic-client 1 >broker rate=0 durable=on"});
+  ScenarioIn<TypeParam> s(
+      {"broker topic-broker 1 >archive", "publisher users 1 >broker rate=100 to.broker.history=on",
+       "archive service 1 to.broker.shared=off to.broker.concurrency=1 to.broker.history=on"});
   ASSERT_TRUE(s.reaches("gained(pubsub_received_total) > 5"));
   ASSERT_TRUE(s.run("crash A1").reaches("gained(pubsub_publishes_total) > 20"));
-  EXPECT_TRUE(s.run("set publisher rate=0; mark quiet").shows("not caught-up"));
+  EXPECT_TRUE(s.run("set publisher active=off; mark quiet").shows("not caught-up"));
   EXPECT_TRUE(s.run("crash B1; restart all").reaches(kNothingMissing));
 }
 

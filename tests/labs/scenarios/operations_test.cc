@@ -25,11 +25,9 @@ const DrivenStore kDrivenStores[] = {
       "clients users 1 >servers active=off deadline=2s to.servers.attempt_timeout=500ms "
       "to.servers.read_first=false"},
      kNeedsOneCopy},
-    {"coordination",
-     {"servers coordination 3", "clients coordination-client 1 >servers active=off"}},
+    {"coordination", {"servers coordination 3", "clients users 1 >servers active=off deadline=5s"}},
     {"coordination on Paxos",
-     {"servers coordination 3 agreement=paxos",
-      "clients coordination-client 1 >servers active=off"}},
+     {"servers coordination 3 agreement=paxos", "clients users 1 >servers active=off deadline=5s"}},
     {"service", {"servers service 1", "clients users 1 >servers active=off"}},
     {"users of a service", {"servers service 1", "clients users 1 >servers active=off own.on=on"}},
     {"proxy", {"servers service 1", "front proxy 1 >servers", "clients users 1 >front active=off"}},
@@ -120,7 +118,7 @@ TEST(EveryStore, AnswersEveryOperationThatItHasAndRefusesTheOthers) {
 TEST(EveryStore, ThatRunsTransactionsHasTheOperationsAsSteps) {
   for (const std::string store : {"database 1", "spanner 3"}) {
     SCOPED_TRACE(store);
-    Scenario system({"servers " + store, "clients transaction-client 1 >servers active=off"});
+    Scenario system({"servers " + store, "clients users 1 >servers active=off deadline=5s"});
     system.run("wait 3s");
     for (const char* steps :
          {"put k 1 add c 5 append s x", "expect k 1 put k 2 add c -2 append s y"})
@@ -158,9 +156,6 @@ const std::string kRetryingUsers =
     "mix.transactions=0.2 deadline=3s to.front.timeout=60ms to.front.retry.attempts=30 "
     "to.front.retry.base=5ms "
     "to.front.retry.cap=50ms ";
-const std::string kRichLoad =
-    " sessions=2 think=10ms keys=2 reads=0.3 cas=0.5 counters=0.2 sets=0.2 transactions=0.2 "
-    "timeout=50ms";
 
 TEST(RichOperations, StayLinearizableOnAServiceAndThroughCaches) {
   expect_linearizable_under(Scenario({"front service 1 time=1ms", kRetryingUsers}),
@@ -193,7 +188,9 @@ TEST(RichOperations, StayLinearizableOnRaftRangesAndOnACoordinationService) {
   expect_linearizable_under(Scenario({"front ranges 3 ranges=1 time=1ms", kRetryingUsers}),
                             "crash leader; wait 1s; restart all", kRichFunctions);
   expect_linearizable_under(
-      Scenario({"front coordination 3", "clients coordination-client 2 >front" + kRichLoad}),
+      Scenario({"front coordination 3",
+                kRetryingUsers +
+                    "to.front.timeout=3s to.front.retry.attempts=1 to.front.attempt_timeout=50ms"}),
       "crash leader; wait 1s; restart all", kRichFunctions);
 }
 

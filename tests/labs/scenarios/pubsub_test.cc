@@ -4,11 +4,15 @@
 
 namespace {
 
-Scenario two_subscribers(const std::string& broker, const std::string& archive) {
-  return Scenario({"broker topic-broker 1 expiry=500ms " + broker,
-                   "publisher topic-client 1 >broker rate=50 subscribe=off",
-                   "dashboard topic-client 1 >broker rate=0",
-                   "archive topic-client 1 >broker rate=0 prefetch=2 " + archive});
+Scenario two_subscribers(const std::string& broker, const std::string& archive,
+                         const std::string& archive_topic = "events") {
+  const std::string subscriber =
+      " service 1 shape=constant to.broker.shared=off to.broker.concurrency=1 to.broker.history=on "
+      "on.broker.";
+  return Scenario({"broker topic-broker 1 >dashboard >archive expiry=500ms " + broker,
+                   "publisher users 1 >broker rate=40 to.broker.history=on",
+                   "dashboard" + subscriber + "events='work 1ms'",
+                   "archive" + subscriber + archive_topic + "='work 1ms' " + archive});
 }
 
 TEST(PubSub, FiltersMatchAsInSection47OfMqtt) {
@@ -21,22 +25,19 @@ TEST(PubSub, FiltersMatchAsInSection47OfMqtt) {
 }
 
 TEST(PubSub, ASubscriberGetsOnlyItsTopics) {
-  auto s = two_subscribers("", "filter=weather");
+  auto s = two_subscribers("", "", "weather");
   EXPECT_TRUE(
       s.run("wait 1s").shows("pubsub_received_total of D1 > 20; sum(pubsub_received_total) == "
                              "pubsub_received_total of D1"));
-  s.run("set dashboard.filter=weather; wait 100ms");
-  EXPECT_TRUE(s.run("wait 1s").shows(
-      "gained(pubsub_received_total) == 0; gained(pubsub_publishes_total) > 20"));
 }
 
 TEST(PubSub, OnlyADurableSubscriptionSurvivesAbsenceAndRestart) {
   for (const std::string meanwhile : {"wait 1s", "wait 200ms; crash B1; restart B1"}) {
     const std::string script = "wait 1s; crash A1; " + meanwhile + "; restart A1; wait 2s";
-    EXPECT_TRUE(two_subscribers("", "durable=on")
+    EXPECT_TRUE(two_subscribers("", "to.broker.durable=on")
                     .run(script)
                     .shows("lossless; pubsub_received_total of A1 > 50"));
-    EXPECT_TRUE(two_subscribers("", "durable=off")
+    EXPECT_TRUE(two_subscribers("", "to.broker.durable=off")
                     .run(script)
                     .shows("not lossless; heard /not durable/; no violation"));
   }
@@ -47,15 +48,16 @@ TEST(PubSub, ASlowSubscriberCostsMessagesOrThroughputOrItsSubscription) {
        {std::pair{"drop_oldest", "not lossless; pubsub_received_total of D1 > 120"},
         {"block", "lossless; pubsub_received_total of D1 < 35"},
         {"disconnect", "heard /backlog is full/; pubsub_received_total of D1 > 120"}})
-    EXPECT_TRUE(two_subscribers(std::string("capacity=10 when_full=") + policy, "work=200ms")
+    EXPECT_TRUE(two_subscribers(std::string("capacity=10 when_full=") + policy, "time=200ms")
                     .run("wait 4s")
                     .shows(std::string(result) + "; max(pubsub_backlog) <= 10; no violation"))
         << policy;
 }
 
 TEST(PubSub, ASubscriberIsCaughtUpWithoutWhatWasPublishedBeforeItSubscribed) {
-  auto s = two_subscribers("", "subscribe=off");
-  EXPECT_TRUE(s.run("wait 1s; set archive.subscribe=on; wait 1s; mark quiet; wait 100ms")
+  auto s = two_subscribers("", "");
+  EXPECT_TRUE(s.run("crash A1; crash B1; restart B1 wipe; wait 1s; restart A1; wait 1s; mark "
+                    "quiet; wait 100ms")
                   .shows("caught-up"));
   EXPECT_TRUE(
       s.run("crash A1; wait 300ms; mark quiet; wait 100ms").shows("not caught-up; lossless"));

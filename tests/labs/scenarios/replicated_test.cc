@@ -7,9 +7,11 @@ namespace {
 const std::string kReplicatedBank =
     "databases replicated-database 3 control=locking accounts=6 resend=20ms attempt_timeout=200ms";
 const std::string kReplicatedTellers =
-    "clients transaction-client 2 >databases active=off timeout=100ms";
+    "clients users 2 >databases active=off deadline=5s to.databases.attempt_timeout=100ms";
 const std::string kReplicatedLoad =
-    "clients transaction-client 2 >databases accounts=6 think=20ms timeout=100ms";
+    "clients users 2 >databases rate=0 sessions=1 think=20ms keys.count=10 mix.reads=0.5 "
+    "txn.transfers=0.5 txn.audits=0.05 txn.lists=0.45 txn.accounts=6 txn.update=change deadline=5s "
+    "to.databases.attempt_timeout=100ms";
 
 // A node that is down keeps its last value, so sum() would count its shards twice.
 double sum_on(const Scenario& system, const std::string& metric,
@@ -48,8 +50,9 @@ TEST(ReplicatedDatabase, AnEarlierLeadersAbortDoesNotEndATransactionThatRunsAgai
 
 TEST(ReplicatedDatabase, ServesThroughOneNodeAfterSomeShardsHaveChangedLeaders) {
   Scenario bank({"databases replicated-database 3 control=locking rebalance_leaders=0s",
-                 "clients transaction-client 1 >databases only_server=2 sessions=4 timeout=100ms "
-                 "think=5ms accounts=60 audits=0"});
+                 "clients users 1 >databases rate=0 sessions=4 think=5ms keys.count=10 "
+                 "mix.reads=0.5 txn.transfers=0.5 txn.lists=0.5 txn.accounts=60 txn.update=change "
+                 "deadline=5s to.databases.attempt_timeout=100ms to.databases.only_server=2"});
   bank.run("wait 1s; send D1 transfer 1 D2; wait 1s");
   EXPECT_TRUE(bank.run("wait 1s").shows("ops ok > 20; no violation"));
 }
@@ -61,7 +64,7 @@ TEST(ReplicatedDatabase, OnPaxosNoWriteFollowsAPendingMove) {
     Scenario bank(
         {"databases replicated-database 5 control=locking agreement=paxos presumed_abort=off "
          "rebalance_leaders=0s",
-         "clients transaction-client 2 >databases active=off timeout=2s"});
+         "clients users 2 >databases active=off deadline=5s to.databases.attempt_timeout=2s"});
     bank.run("wait 1s; send C1 txn get a1; wait 200ms; send C1 txn add a1 -60 add a5 60; wait " +
              std::to_string(ms) + "ms");
     bank.run(
@@ -155,7 +158,7 @@ TEST(ReplicatedSaga, EndsOrIsUndoneWhenAnyNodeIsLostHalfway) {
         SCOPED_TRACE(way + ", " + node + ", " + last);
         Scenario bank(
             {"services replicated-saga 3 accounts=3 pause=50ms step_timeout=2s style=" + way,
-             "clients transaction-client 1 >services active=off timeout=100ms"});
+             "clients users 1 >services active=off deadline=5s to.services.attempt_timeout=100ms"});
         bank.run("wait 50ms; send C1 txn add a1 50 add a2 20 add a3 " + last + "; wait 80ms");
         EXPECT_TRUE(bank.shows("sum(saga_accounts_sum) == 370"));
         EXPECT_TRUE(bank.run("crash " + node + "; wait 1500ms")
@@ -171,7 +174,8 @@ TEST(ReplicatedTable, KeepsItsRowsAndItsIndexWhenANodeIsLostUnderWrites) {
     SCOPED_TRACE(index);
     Scenario table(
         {"shards replicated-table 4 rows=40 values=4 index=" + index,
-         "clients table-client 2 >shards reads=0.2 keys=1000 values=1 think=5ms timeout=100ms"});
+         "clients users 2 >shards rate=0 sessions=1 think=5ms keys.count=1000 mix.reads=0.2 "
+         "values=1 find_back=true deadline=5s to.shards.attempt_timeout=100ms"});
     EXPECT_TRUE(table.run("wait 500ms").shows("ops ok > 10"));
     table.run("crash S2; wait 800ms");
     EXPECT_TRUE(
@@ -185,8 +189,8 @@ TEST(ReplicatedTable, KeepsItsRowsAndItsIndexWhenANodeIsLostUnderWrites) {
 TEST(SpannerClients, GoOnThroughAnotherNodeWhenTheirsIsLost) {
   for (const std::string range_cache : {"off", "on"})
     for (const std::string node : {"D1", "D2", "D3"}) {
-      Scenario bank(
-          {"databases spanner 3 ranges=1", kReplicatedTellers + " range_cache=" + range_cache});
+      Scenario bank({"databases spanner 3 ranges=1",
+                     kReplicatedTellers + " to.databases.range_cache=" + range_cache});
       bank.run("wait 1s; send C1 txn add a1 1; wait 50ms; crash " + node +
                "; send C1 txn add a1 1; wait 2s");
       EXPECT_TRUE(bank.run("send C1 txn expect a1 2; wait 500ms").shows("ops ok == 1"))

@@ -6,15 +6,27 @@
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/system_toml.h"
-#include "mechanisms/core/text.h"
 
 namespace {
+
+// A part in single quotes may contain spaces.
+std::vector<std::string> split_group(const std::string& line) {
+  std::vector<std::string> words(1);
+  bool is_quoted = false;
+  for (const char c : line) {
+    if (c == '\'') is_quoted = !is_quoted;
+    else if (c != ' ' || is_quoted) words.back() += c;
+    else words.emplace_back();
+  }
+  std::erase(words, "");
+  return words;
+}
 
 world::System system_of(std::initializer_list<std::string> groups) {
   world::System system;
   std::vector<std::string> settings{"link.delay=1ms"};
   for (const std::string& line : groups) {
-    const auto words = core::split_words(line);
+    const auto words = split_group(line);
     system.groups.push_back({words[0], catalog::find_kind(words[1]), std::stoul(words[2]), {}, {}});
     for (std::size_t i = 3; i < words.size(); ++i) {
       if (words[i][0] == '>') system.groups.back().to.push_back(words[i].substr(1));

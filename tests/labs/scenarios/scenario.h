@@ -8,6 +8,15 @@
 #include "labs/guide/run_stats.h"
 #include "mechanisms/core/picture.h"
 
+// The history leaves out the calls of endpoints.
+struct LastCompletion : record::Listener {
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView body) override {
+    if (event.kind == record::EventKind::complete) result = core::decode<core::Completion>(body);
+  }
+  core::Completion result;
+};
+
 template <class World>
 class ScenarioIn {
  public:

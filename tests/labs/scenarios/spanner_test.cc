@@ -4,10 +4,11 @@
 
 namespace {
 
-const std::string kSpannerTeller = "clients transaction-client 1 >stores active=off";
+const std::string kSpannerTeller = "clients users 1 >stores active=off deadline=5s";
 const std::string kSpannerLoad =
-    "clients transaction-client 2 >stores sessions=3 think=10ms keys=2 transfers=0.5 audits=0.2 "
-    "accounts=12 timeout=1s";
+    "clients users 2 >stores rate=0 sessions=3 think=10ms keys.count=2 mix.reads=0.5 "
+    "txn.transfers=0.5 txn.audits=0.2 txn.lists=0.3 txn.accounts=12 txn.update=change deadline=5s "
+    "to.stores.attempt_timeout=1s";
 
 TEST(SpannerPast, ATransactionReadsAsOfAnyMomentAtTheLeaderOrAtACopy) {
   for (const std::string settings : {"read_at=leader", "read_at=nearest", "clocks=hybrid"}) {
@@ -59,8 +60,9 @@ TEST(SpannerPast, IsCollectedAfterTheRetentionAndThenRefusedByEveryCopy) {
 }
 
 TEST(SpannerPast, AnOpenReadHoldsCollectionBack) {
-  Scenario bank({"stores spanner 3 ranges=1 retention=2s",
-                 kSpannerTeller + " only_server=1 timeout=10s give_up=1m"});
+  Scenario bank(
+      {"stores spanner 3 ranges=1 retention=2s",
+       kSpannerTeller + " to.stores.only_server=1 to.stores.attempt_timeout=10s deadline=1m"});
   bank.run("send S2 campaign; " + kOverwrite + "wait 1s");
   // The leader hears of the read, but its gateway does not hear the answer, and asks again.
   EXPECT_TRUE(bank.run("partition S2 -> S1; send C1 txn as-of 1800ms expect a1 100; wait 2500ms")
@@ -81,7 +83,7 @@ TEST(SpannerPast, CannotBeWrittenNorBeReadFromADatabaseWithoutClocks) {
 TEST(SpannerClocks, ARetryDoesNotReportACommitBeforeItsCommitWaitIsOver) {
   Scenario bank(
       {"stores spanner 3 ranges=1 clock_error=200ms lease=1m attempt_timeout=20ms attempts=1",
-       kSpannerTeller + " timeout=50ms"});
+       kSpannerTeller + " to.stores.attempt_timeout=50ms"});
   EXPECT_TRUE(bank.run("wait 2s; send C1 txn add a1 1; wait 350ms")
                   .shows("gained(spanner_aborts_total) >= 1; ops ok == 0"));
   EXPECT_TRUE(bank.run("wait 200ms").shows("ops ok == 1"));
@@ -90,8 +92,8 @@ TEST(SpannerClocks, ARetryDoesNotReportACommitBeforeItsCommitWaitIsOver) {
 }
 
 TEST(SpannerCost, WithATableOfRangesAWriteTakesOneRequestAndOneLogEntry) {
-  Scenario bank(
-      {"stores spanner 3 ranges=12 lease=1m", kSpannerTeller + " range_cache=on timeout=100ms"});
+  Scenario bank({"stores spanner 3 ranges=12 lease=1m",
+                 kSpannerTeller + " to.stores.range_cache=on to.stores.attempt_timeout=100ms"});
   const auto write_all = [&]() -> Scenario& {
     std::string script;
     for (int i = 1; i <= 10; ++i)
@@ -102,14 +104,22 @@ TEST(SpannerCost, WithATableOfRangesAWriteTakesOneRequestAndOneLogEntry) {
   EXPECT_TRUE(
       write_all().shows("ops ok == 10; sent(Lock) == 0; sent(CommitRequest) == 0; "
                         "gained(consensus_proposals_total) == 10"));
-  bank.run("set clients.range_cache=off");
+  bank.run("set clients.to.stores.range_cache=off");
   EXPECT_TRUE(write_all().shows("ops ok == 10; sent(Lock) > 0"));
+}
+
+TEST(TimeServers, OfStratumTwoPassOnTheTimeWithTheirOwnError) {
+  Scenario s({"first ntp 1", "second ntp 1 >first", "third ntp 1 >second"});
+  s.run("skew S1 +3s; skew T1 -5s; wait 10s");
+  EXPECT_TRUE(s.shows("T1 is synchronised; ntp_error_bound_ms of T1 > ntp_error_bound_ms of S1"));
+  EXPECT_NEAR(s.value("ntp_correction_ms of T1"), 5000, 10);
+  EXPECT_TRUE(s.run("skew S1 0s; skew T1 0s; skew F1 +1s; wait 30s").shows("no violation"));
 }
 
 TEST(SpannerClocks, DriftWhileTimeServersAreDownWidensTheBoundAndCommitsWaitLonger) {
   Scenario bank(
       {"stores spanner 3 >time ntp.poll=100ms ntp.max_drift_ppm=10000 ntp.compensate_drift=off",
-       "time ntp-server 3", kSpannerLoad});
+       "time ntp 3", kSpannerLoad});
   EXPECT_TRUE(bank.run("drift S1 +1%; drift S2 -1%; wait 1500ms").shows("ops ok > 20"));
   const double wait = bank.value("p50(spanner_commit_wait_ms)"),
                error = bank.value("max(spanner_clock_error_ms)");
@@ -131,7 +141,7 @@ TEST(SpannerRanges, SplitAndMergeUnderTransfersAndNoTransactionFails) {
     EXPECT_TRUE(bank.shows(
         "gained(store_splits_total) == 3; gained(store_merges_total) == 3; ops ok > 300"))
         << seed;
-    EXPECT_TRUE(bank.shows("ops failed == 0; ops unknown == 0; p99(client_latency_ms) < 300"))
+    EXPECT_TRUE(bank.shows("ops failed == 0; ops unknown == 0; p99(user_latency_ms) < 300"))
         << seed;
     EXPECT_TRUE(bank.shows("strict-serializable; no violation")) << seed;
   }

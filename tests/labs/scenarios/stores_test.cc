@@ -121,9 +121,10 @@ TEST(RangesOnPaxos, ReplaceTheCopiesOfALostNode) {
 
 TEST(SpannerOnPaxos, MovesATablet) {
   Scenario bank({"stores spanner 4 agreement=paxos ranges=1 copies=3 clock_error=1ms lease=200ms",
-                 "clients transaction-client 1 >stores only_server=4 sessions=3 think=20ms keys=2 "
-                 "transfers=0.5 audits=0.2 accounts=12 "
-                 "timeout=500ms"});
+                 "clients users 1 >stores rate=0 sessions=3 think=20ms keys.count=2 mix.reads=0.5 "
+                 "txn.transfers=0.5 txn.audits=0.2 txn.lists=0.3 txn.accounts=12 txn.update=change "
+                 "deadline=5s to.stores.only_server=4 "
+                 "to.stores.attempt_timeout=500ms"});
   EXPECT_TRUE(
       bank.run("wait 1s; send S1 move 0 S1 S4; wait 3s").shows("store_range_copies of S4 == 1"));
   EXPECT_TRUE(bank.run("crash S1 S2; wait 2s").run("wait 2s").shows("ops ok > 10"));
@@ -134,8 +135,9 @@ TEST(SpannerOnPaxos, MovesATablet) {
 TEST(OneWordChoosesTheAgreement, OfSpannersTablets) {
   Scenario bank(
       {"stores spanner 3 agreement=paxos ranges=2 clock_error=1ms lease=200ms snapshot_after=20",
-       "clients transaction-client 1 >stores sessions=3 think=20ms keys=2 transfers=0.5 audits=0.2 "
-       "accounts=12 timeout=500ms"});
+       "clients users 1 >stores rate=0 sessions=3 think=20ms keys.count=2 mix.reads=0.5 "
+       "txn.transfers=0.5 txn.audits=0.2 txn.lists=0.3 txn.accounts=12 txn.update=change "
+       "deadline=5s to.stores.attempt_timeout=500ms"});
   EXPECT_TRUE(bank.run("wait 1s; send S1 split 1; wait 1s").shows("sum(store_ranges_led) == 3"));
   EXPECT_GT(bank.facts.sent_count("range 1 / paxos / Accept"), 0u);
   EXPECT_EQ(bank.facts.sent_count("range 1 / AppendEntries"), 0u);

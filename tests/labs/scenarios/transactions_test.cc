@@ -4,7 +4,8 @@
 namespace {
 
 const std::string kBank = "databases database 3 control=locking accounts=6 resend=20ms pause=1ms";
-const std::string kTellers = "clients transaction-client 3 >databases active=off timeout=50ms";
+const std::string kTellers =
+    "clients users 3 >databases active=off deadline=5s to.databases.attempt_timeout=50ms";
 
 // Two transfers that conflict, and a fault at every millisecond of them, on the coordinator and on
 // a participant.
@@ -90,7 +91,7 @@ TEST(Versions, ADatabaseShowsThemInChainsAndWhoHoldsThemBack) {
 
 TEST(Sagas, AServiceShowsHowFarItsSagasHaveComeAndWhatTheyLock) {
   Scenario bank({"services saga 3 pause=100ms step_timeout=10s",
-                 "clients transaction-client 1 >services active=off"});
+                 "clients users 1 >services active=off deadline=5s"});
   bank.run("send C1 txn add a1 50 add a2 20 add a3 -500; wait 150ms");
   const core::LogOverview forward = bank.picture("S1").strips.at(0);
   EXPECT_EQ(std::pair(forward.readable, forward.end),
@@ -121,10 +122,38 @@ TEST(Deadlocks, ALongWaitWithoutACycleAbortsNothing) {
   EXPECT_TRUE(bank.shows("sent(Probe) > 10; ops ok == 3; gained(database_aborts_total) == 0"));
 }
 
+TEST(Capacity, ADatabaseServesWhatItsWorkersCanAndQueuesTheRest) {
+  Scenario system({"db database 1 workers=2 time=10ms", "users users 1 >db rate=100 deadline=10s"});
+  EXPECT_TRUE(system.run("wait 2s").shows("ops ok > 170; p99(database_queue_wait_ms) < 50"));
+  system.run("set users.rate=400; wait 1s");
+  EXPECT_NEAR(system.run("wait 1s").value("gained(database_commits_total)"), 200, 5);
+  EXPECT_TRUE(system.shows("p50(database_queue_wait_ms) > 500; linearizable"));
+}
+
+TEST(Handlers, RunStatementsAndFindRowsByValue) {
+  Scenario system(
+      {"db database 1", "rows table 4 rows=40 values=4 index=global", "ledger saga 3",
+       "front service 1 >db >rows >ledger on.pay='db.txn add a1 -{value} add a2 {value}' "
+       "on.book='ledger.txn add a1 -{value} add a2 {value}' on.search=rows.find",
+       "clients users 1 >front active=off"});
+  LastCompletion last;
+  system.world.add_listener(&last);
+  const auto result_of = [&](const std::string& call) {
+    system.run("send C1 call " + call + "; wait 200ms");
+    return last.result;
+  };
+  EXPECT_EQ(result_of("pay k 30").outcome, core::Outcome::ok);
+  EXPECT_TRUE(
+      system.shows("gained(database_commits_total) == 1; sum(database_accounts_sum) == 1000"));
+  EXPECT_EQ(result_of("book k 60").outcome, core::Outcome::ok);
+  EXPECT_EQ(result_of("book k 60").outcome, core::Outcome::failed) << "a1 has only 40 left";
+  EXPECT_EQ(std::ranges::count(result_of("search k v3").value.value_or(""), 'r'), 10);
+}
+
 TEST(Starvation, ReadersKeepAWriterOutUntilQueuesAreFair) {
   Scenario bank(
       {"databases database 1 control=locking fair_queues=off attempt_timeout=1m pause=5ms",
-       "clients transaction-client 1 >databases transfers=0 audits=1 rate=200 sessions=30"});
+       "clients users 1 >databases rate=200 txn.audits=1 deadline=5s"});
   EXPECT_TRUE(bank.run("wait 100ms; send C1 txn add a1 7; wait 1s")
                   .shows("sum(database_accounts_sum) == 1000"));
   EXPECT_TRUE(bank.run("set databases.fair_queues=on; wait 100ms")
@@ -134,7 +163,8 @@ TEST(Starvation, ReadersKeepAWriterOutUntilQueuesAreFair) {
 struct Table : Scenario {
   explicit Table(const std::string& index)
       : Scenario({"shards table 4 rows=400 index=" + index,
-                  "clients table-client 1 >shards active=off reads=0 think=10ms"}) {
+                  "clients users 1 >shards active=off rate=0 sessions=1 think=10ms keys.count=10 "
+                  "mix.reads=0 values=20 find_back=true deadline=5s"}) {
     run("wait 500ms");
   }
 };

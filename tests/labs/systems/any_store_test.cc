@@ -14,12 +14,10 @@ const world::Kind& kind_of(const std::string& name) { return *catalog::require_k
 
 // Services and proxies only pass a store on.
 std::vector<std::string> store_kinds(bool (*wanted)(const world::Kind&)) {
-  std::vector<std::string> names = catalog::kind_resolver().names();
-  std::erase_if(names, [&](const std::string& name) {
-    const world::Kind* const kind = catalog::find_kind(name);
-    return kind == nullptr || !kind->descriptor.provides.contains(core::Interface::store) ||
-           kind->descriptor.provides.contains(core::Interface::endpoint) || !wanted(*kind);
-  });
+  std::vector<std::string> names;
+  for (const world::Kind* kind : catalog::kinds_and_forms())
+    if (kind->descriptor.operations.contains(core::Function::get) && wanted(*kind))
+      names.push_back(kind->name);
   return names;
 }
 bool is_any(const world::Kind&) { return true; }

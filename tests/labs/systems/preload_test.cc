@@ -12,7 +12,7 @@ std::string preloaded_store(const world::Kind& kind, const std::string& users_se
 }
 
 TEST(Preload, EveryStoreHasItsKeysUntilTheyAreOverwritten) {
-  for (const world::Kind* kind : catalog::kinds()) {
+  for (const world::Kind* kind : catalog::kinds_and_forms()) {
     if (!world::can_be_preloaded(*kind)) continue;
     SCOPED_TRACE(kind->name);
     SystemRun run(preloaded_store(*kind, "active = false"));

@@ -27,8 +27,10 @@ class RandomSystem {
   }
   std::string add_provider(core::Interface interface, const std::string& more = "") {
     std::vector<const world::Kind*> providers;
-    for (const world::Kind* kind : catalog::kinds())
-      if (kind->descriptor.provides.contains(interface) && !kind->calls_interfaces())
+    for (const world::Kind* kind : catalog::kinds_and_forms())
+      if (kind->descriptor.provides.contains(interface) && !kind->calls_interfaces() &&
+          (interface != core::Interface::store ||
+           kind->descriptor.operations.contains(core::Function::get)))
         providers.push_back(kind);
     const world::Kind& kind = *providers[rng_.below(providers.size())];
     const bool is_sharded =

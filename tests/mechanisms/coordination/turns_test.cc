@@ -24,10 +24,10 @@ TEST(Turns, TheFirstHoldsTheLockAndEachWaitsForItsPredecessor) {
 TEST(Turns, ReadersWaitForWritersOnly) {
   const std::vector<std::string> readers_first{"r-0000000001", "r-0000000002", "w-0000000003",
                                                "r-0000000004"};
-  EXPECT_TRUE(queue_status("r-0000000002", readers_first, 5, Recipe::read_write_lock, 1).go);
-  EXPECT_EQ(queue_status("w-0000000003", readers_first, 5, Recipe::read_write_lock, 1).wait_for,
+  EXPECT_TRUE(queue_status("r-0000000002", readers_first, 5, Recipe::read_lock, 1).go);
+  EXPECT_EQ(queue_status("w-0000000003", readers_first, 5, Recipe::lock, 1).wait_for,
             "r-0000000002");
-  EXPECT_EQ(queue_status("r-0000000004", readers_first, 5, Recipe::read_write_lock, 1).wait_for,
+  EXPECT_EQ(queue_status("r-0000000004", readers_first, 5, Recipe::read_lock, 1).wait_for,
             "w-0000000003");
 }
 

@@ -93,92 +93,22 @@ TEST(ClientsSource, ValuesAreUniqueAcrossClientsAndRestarts) {
   EXPECT_EQ(OperationGenerator(3).value(1, 16), "3.1.1-----------") << "filled up to the size";
 }
 
-LoadSettings half_and_half() {
-  LoadSettings load;
-  load.keys = 5;
-  load.reads = 0.5;
-  load.deletes = 0.1;
-  return load;
-}
-OperationMix some_changes() {
-  OperationMix changes;
-  changes.appends = 0.2;
-  changes.cas = 0.3;
-  return changes;
-}
-
 TEST(ClientsSource, CountersAndSetsHaveKeysOfTheirOwnAndTransactionsTwo) {
   core::Rng rng(7);
   OperationGenerator source(4);
-  OperationMix changes;
-  changes.counters = 0.2;
-  changes.sets = 0.25;
-  changes.transactions = 0.1;
+  workload::KeyGenerator keys({.count = 5, .hot = "", .trace = ""});
   std::map<Function, int> drawn;
-  for (int i = 0; i < 5000; ++i) {
-    const KvOperation kv_operation = source.draw(rng, half_and_half(), changes, 1);
-    ++drawn[kv_operation.function];
-    if (kv_operation.function == Function::add) {
-      EXPECT_EQ(kv_operation.key[0], 'c');
-    }
-    if (kv_operation.function == Function::insert) {
-      EXPECT_EQ(kv_operation.key[0], 's');
-    }
-    if (kv_operation.function == Function::put) {
-      EXPECT_EQ(kv_operation.key[0], 'k');
-    }
-    if (kv_operation.function != Function::txn) continue;
-    const auto both = parse_accesses(kv_operation.value);
+  for (int i = 0; i < 2000; ++i) {
+    std::string key = "k1";
+    const Function update = OperationGenerator::draw_data_type(rng, 0.2, 0.25, key);
+    ++drawn[update];
+    EXPECT_EQ(key, update == Function::add ? "c1" : update == Function::insert ? "s1" : "k1");
+    const auto both = parse_accesses(source.draw_transaction(rng, keys, 0.5, 1, 0).value);
     ASSERT_EQ(both.size(), 2u);
     EXPECT_NE(both[0].key, both[1].key);
   }
-  EXPECT_NEAR(drawn[Function::txn], 500, 100);
-  EXPECT_NEAR(drawn[Function::add], 450, 100);
-  EXPECT_NEAR(drawn[Function::insert], 450, 100);
-}
-
-TEST(ClientsSource, TheMixMatchesTheSettings) {
-  core::Rng rng(7);
-  OperationGenerator source(4);
-  std::map<Function, double> drawn;
-  std::map<std::string, int> keys;
-  constexpr int kMany = 20000;
-  for (int i = 0; i < kMany; ++i) {
-    const KvOperation operation = source.draw(rng, half_and_half(), some_changes(), 1);
-    drawn[operation.function] += 1.0 / kMany;
-    ++keys[operation.key];
-    EXPECT_EQ(operation.value.empty(),
-              operation.function == Function::get || operation.function == Function::del);
-    EXPECT_EQ(operation.expected.empty(), operation.function != Function::cas);
-  }
-  // Shares of the half that are not reads: 0.2, 0.3, 0.1 and the rest.
-  EXPECT_NEAR(drawn[Function::get], 0.5, 0.02);
-  EXPECT_NEAR(drawn[Function::append], 0.1, 0.01);
-  EXPECT_NEAR(drawn[Function::cas], 0.15, 0.01);
-  EXPECT_NEAR(drawn[Function::del], 0.05, 0.01);
-  EXPECT_NEAR(drawn[Function::put], 0.2, 0.02);
-  ASSERT_EQ(keys.size(), 5u);
-  for (const auto& [key, times] : keys) EXPECT_NEAR(times, kMany / 5, kMany / 50) << key;
-}
-
-TEST(ClientsSource, ACompareAndSwapGuessesOneOfItsOwnLastValues) {
-  core::Rng rng(7);
-  OperationGenerator source(4);
-  LoadSettings load;
-  load.reads = 0;
-  load.value_bytes = 12;
-  OperationMix changes;
-  changes.cas = 1;
-  std::vector<std::string> own;
-  for (int i = 0; i < 200; ++i) {
-    const KvOperation operation = source.draw(rng, load, changes, 3);
-    const auto last = own.size() < 5 ? own.begin() : own.end() - 4;
-    if (own.size() >= 5) {
-      EXPECT_NE(std::find(last, own.end(), operation.expected), own.end()) << operation.expected;
-    }
-    EXPECT_EQ(operation.expected.size(), 12u) << "as long as what it wants to find";
-    own.push_back(operation.value);
-  }
+  EXPECT_NEAR(drawn[Function::add], 400, 60);
+  EXPECT_NEAR(drawn[Function::insert], 400, 60);
 }
 
 TEST(ClientsArrival, TheMeanIsTheRate) {

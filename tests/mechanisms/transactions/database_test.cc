@@ -415,4 +415,17 @@ TEST(Database, InvalidMessagesChangeNothing) {
   EXPECT_EQ(two.value("a1"), "101");
 }
 
+TEST(Database, ShowsTheQueriesThatWaitForAWorker) {
+  Settings settings;
+  settings.workers = 2;
+  settings.time = 5ms;
+  Databases one(1, settings);
+  for (std::uint64_t session = 1; session <= 7; ++session) one.ask(1, session, 1, "get a1");
+  one.run_for(3ms);
+  EXPECT_EQ(one.node(1).insides().work.busy, 2u);
+  EXPECT_EQ(one.node(1).insides().work.queued, 5u);
+  one.run_for(50ms);
+  EXPECT_EQ(one.node(1).insides().work.busy, 0u);
+}
+
 }  // namespace

@@ -28,7 +28,7 @@ class LogGateways : public testing::Test {
     system.groups = {
         {"brokers", catalog::find_kind("broker"), 3, {}, {{"min_in_sync", "2"}}},
         {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "2"}}},
-        {"gateway", catalog::find_kind("log-relay"), 1, {"brokers"}, {}}};
+        {"gateway", catalog::find_kind("users"), 1, {"brokers"}, {{"active", "off"}}}};
     system.disk.files = false;
     return system;
   }

@@ -47,8 +47,9 @@ std::string setting_summary(const world::Group& group) {
       break;
     }
   }
-  return best != nullptr ? setting_label(best->name) + " " + format_group_setting(group, *best)
-                         : "";
+  if (best == nullptr) return "";
+  const std::string label = setting_label(best->name), value = format_group_setting(group, *best);
+  return value.ends_with(label) ? value : label + " " + value;  // Its unit may say what it is.
 }
 
 std::string summary_text(const world::Group& group, const catalog::GroupLoad& load) {

@@ -26,7 +26,8 @@ Diagnostic connection_diagnostic(const world::System& system, std::size_t from, 
   Diagnostic trouble{from, to, "These two cannot talk to each other", simplify_message(why), {}};
   const auto purpose = called.descriptor.purpose;
   for (const world::Kind* const offered : catalog::kinds())
-    if (trouble.helps.empty() && offered->takes_operations == caller.takes_operations &&
+    if (trouble.helps.empty() &&
+        offered->descriptor.generates_load() == caller.descriptor.generates_load() &&
         can_connect(*offered, called))
       trouble.helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
   // Prefer a kind with the same leader model, such as a Raft-based store for a Raft cluster.

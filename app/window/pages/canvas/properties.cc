@@ -18,8 +18,8 @@ namespace {
 constexpr std::size_t kAtFirst = 5;  // Settings shown initially, plus any changed ones.
 constexpr std::size_t kMaxLabs = 4, kMaxPartners = 6;
 // Every connection that makes calls has these.
-constexpr std::array<std::string_view, 4> kMainConnectionSettings{"timeout", "retry.attempts",
-                                                                  "breakers", "use_bulkhead"};
+constexpr std::array<std::string_view, 5> kMainConnectionSettings{
+    "timeout", "attempt_timeout", "retry.attempts", "breakers", "use_bulkhead"};
 
 std::string validate_setting(const void* who, std::string_view setting, std::string_view value) {
   return static_cast<const world::Kind*>(who)->check_setting(setting, value);
@@ -79,6 +79,7 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
   world::Group& group = draft.system.groups[of_];
   ImGui::Indent(px(10));  // Margin for the changed-setting marks.
   draw_variant_setting(draft);
+  draw_replicated_setting(draft);
   draw_name_field(draft, of_);
   draw_store_layout(group);
   ImGui::Unindent(px(10));
@@ -160,6 +161,27 @@ void PropertiesPanel::draw_variant_setting(Draft& draft) {
     change_kind(draft, of_, *other);
 }
 
+void PropertiesPanel::draw_replicated_setting(Draft& draft) {
+  const world::Kind& kind = *draft.system.groups[of_].kind;
+  const bool is_on = kind.unreplicated != nullptr;
+  if (!is_on && kind.replicated == nullptr) return;
+  const core::SettingInfo info{.name = "replicated",
+                               .type = core::SettingInfo::Type::toggle,
+                               .low = "",
+                               .high = "",
+                               .unit = "",
+                               .help =
+                                   "Raft or Paxos copies each node's data to others, which take "
+                                   "over when it fails.",
+                               .initial = "false",
+                               .choices = {}};
+  const auto accept = [](const void*, std::string_view, std::string_view) { return std::string(); };
+  if (setting_control(
+          info, {.key = info.name, .value = core::text(is_on), .changed = is_on, .refuse = accept},
+          holding_))
+    change_kind(draft, of_, is_on ? *kind.unreplicated : *kind.replicated);
+}
+
 // Any store can take the place of another, and any topic that of another.
 void PropertiesPanel::draw_replacement(Draft& draft) {
   const world::Kind& kind = *draft.system.groups[of_].kind;
@@ -227,7 +249,7 @@ void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo&
 
 // Settings declared first matter most; those of a kind's parts come later.
 void PropertiesPanel::draw_settings(world::Group& group, const std::string& prefix) {
-  std::size_t plain = 0, more = 0, flaws = 0;
+  std::size_t plain = 0, more = 0, flaws = 0, shown = 0;
   std::string part = setting_section_label(prefix + "any");
   const auto belongs = [&](const core::SettingInfo& info) {
     if (!prefix.empty()) return info.name.starts_with(prefix);
@@ -256,7 +278,9 @@ void PropertiesPanel::draw_settings(world::Group& group, const std::string& pref
     }
     draw_section_heading_if_new(info, part);
     draw_setting(group, info);
+    ++shown;
   }
+  if (shown == 0 && !search_.empty()) muted_text("No setting matches.");
   if (more > 0 && flat_button(strings::format_count(more, "more setting"))) show_all_ = true;
   if (show_all_ && flat_button("Fewer settings")) show_all_ = false;
   if (flaws == 0 || !collapsible_header("known bugs to switch on", flaws_, "", theme().warn))

@@ -26,6 +26,7 @@ class PropertiesPanel {
                   ActionQueue& actions);
   void draw_name_field(Draft& draft, std::size_t which);
   void draw_variant_setting(Draft& draft);
+  void draw_replicated_setting(Draft& draft);
   void draw_replacement(Draft& draft);
   struct NumberRange {
     std::uint64_t low, high;

@@ -63,7 +63,7 @@ void FamilyBuilds::start() {
 std::vector<std::string> FamilyBuilds::kinds_needed_by(const WindowAction& action) const {
   std::vector<std::string> kinds, runs;
   if (const auto* const ask = std::get_if<OpenDialog>(&action)) {
-    if (ask->dialog == "desk") return {"database", "transaction-client"};
+    if (ask->dialog == "desk") return {"database", "users"};
     if (ask->dialog == "new" && builder_) return pages_.canvas.kept.kinds_needed_by_latest_draft();
   }
   if (const auto* const run = std::get_if<OpenRun>(&action)) runs = {run->path};

@@ -294,7 +294,10 @@ MessageFinding check_caught_up(const MessageIndex& index) {
 
 bool has_messages(const History& history) {
   const auto& operations = history.operations();
-  return !operations.empty() && core::is_message_function(operations.front().function);
+  // Users who publish record a call, and their library the message.
+  const auto first = std::ranges::find_if(
+      operations, [](const Operation& o) { return o.function != core::Function::call; });
+  return first != operations.end() && core::is_message_function(first->function);
 }
 
 MessageFinding check_messages(const History& history, Promise promise) {

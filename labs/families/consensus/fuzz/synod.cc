@@ -6,19 +6,15 @@
 namespace catalog {
 
 check::Scenario synod_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  const world::Group acceptors{"acceptors",
-                               require_kind("acceptor"),
-                               pick_random<std::size_t>(rng, {3, 4, 5}),
-                               {"learners"},
-                               {}};
+  const world::Group acceptors{
+      "acceptors", require_kind("synod"), pick_random<std::size_t>(rng, {3, 4, 5}), {}, {}};
   const world::Group proposers{"proposers",
-                               require_kind("proposer"),
+                               require_kind("synod"),
                                3,
                                {"acceptors"},
                                {{"decree_every", "200ms"}, {"retry", "20ms..80ms"}}};
   check::Scenario draw =
-      make_scenario({acceptors, proposers, {"learners", require_kind("learner"), 1, {}, {}}},
-                    std::chrono::milliseconds(100), rng, flaws);
+      make_scenario({acceptors, proposers}, std::chrono::milliseconds(100), rng, flaws);
   draw.faults.push_back({"crash P1", "restart all"});
   draw.faults.push_back({"partition P2 | $$", "heal"});
   draw.unserved = {"preparing", "proposing"};

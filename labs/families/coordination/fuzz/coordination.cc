@@ -12,25 +12,32 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Workers that take turns holding a lock. Their clocks are skewed
-// at random, which must not matter.
+// Workers that take turns holding a lock, or two in either order. Their clocks are skewed at random,
+// which must not matter.
 void add_locks(check::Scenario& draw, core::Duration timeout, core::Rng& rng) {
-  const auto about = [&](double factor) { return core::text(scale_duration(timeout, factor)); };
+  const auto about = [&](std::initializer_list<double> factors) {
+    return core::text(scale_duration(timeout, pick_random(rng, factors)));
+  };
   world::Group workers{"workers",
-                       require_kind("lock-client"),
+                       require_kind("service"),
                        pick_random<std::size_t>(rng, {2, 3, 5}),
                        {"servers"},
                        {}};
-  workers.settings = {{"recipe", pick_random(rng, {"lock", "lock", "read-write-lock"})},
-                      {"watch_all", pick_random(rng, {"on", "off"})},
-                      {"locks", pick_random(rng, {"1", "1", "2"})},
-                      {"think", about(pick_random(rng, {0.1, 1.0}))},
-                      {"hold", about(pick_random(rng, {0.5, 5.0, 50.0}))},
-                      {"check_every", about(0.2)},
-                      {"timeout", about(pick_random(rng, {1.0, 3.0}))},
-                      {"session_timeout", about(pick_random(rng, {1.0, 4.0}))}};
+  const std::string work = "work " + about({0.5, 5.0, 50.0});
+  workers.settings = {{"to.servers.timeout", "1h"},
+                      {"to.servers.check_lease", "on"},
+                      {"to.servers.detect_deadlocks", "on"},
+                      {"to.servers.watch_all", pick_random(rng, {"on", "off"})},
+                      {"to.servers.attempt_timeout", about({1.0, 3.0})},
+                      {"to.servers.session_timeout", about({1.0, 4.0})}};
+  if (rng.chance(0.7))
+    workers.settings.emplace_back("on.every-" + about({0.5, 1.0}), "servers.acquire a; " + work);
+  else
+    workers.settings.insert(workers.settings.end(),
+                            {{"on.every-100ms", "servers.acquire a; servers.acquire b; " + work},
+                             {"on.every-150ms", "servers.acquire b; servers.acquire a; " + work}});
   draw.system.groups.push_back(std::move(workers));
-  draw.begin = {"skew workers -" + about(pick_random(rng, {1.0, 20.0}))};
+  draw.begin = {"skew workers -" + about({1.0, 20.0})};
 }
 
 std::vector<check::Scenario::Fault> lock_holder_faults() {
@@ -59,30 +66,30 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
                       {"history", pick_random(rng, {"0", "10", "1000"})},
                       {"agreement", agreement}};
 
-  world::Group clients{"clients",
-                       require_kind("coordination-client"),
-                       pick_random<std::size_t>(rng, {1, 2, 3}),
-                       {"servers"},
-                       {}};
-  clients.settings = {{"sessions", pick_random(rng, {"1", "2", "3"})},
+  world::Group clients{
+      "clients", require_kind("users"), pick_random<std::size_t>(rng, {1, 2, 3}), {"servers"}, {}};
+  clients.settings = {{"rate", "0"},
+                      {"sessions", pick_random(rng, {"1", "2", "3"})},
                       {"think", about(pick_random(rng, {0.04, 0.1, 0.5}))},
-                      {"keys", pick_random(rng, {"1", "1", "3"})},
-                      {"reads", pick_random(rng, {"0.3", "0.6"})},
-                      {"cas", "0.1"},
-                      {"deletes", "0.1"},
-                      {"watches", pick_random(rng, {"0", "0.5"})},
-                      {"timeout", about(pick_random(rng, {0.3, 1.0, 3.0}))},
-                      {"session_timeout", about(pick_random(rng, {3.0, 10.0}))},
-                      {"give_up", core::text(timeout * 20)}};
+                      {"keys.count", pick_random(rng, {"1", "1", "3"})},
+                      {"mix.reads", pick_random(rng, {"0.3", "0.6"})},
+                      {"mix.cas", "0.1"},
+                      {"mix.deletes", "0.1"},
+                      {"to.servers.watches", pick_random(rng, {"0", "0.5"})},
+                      {"to.servers.attempt_timeout", about(pick_random(rng, {0.3, 1.0, 3.0}))},
+                      {"to.servers.session_timeout", about(pick_random(rng, {3.0, 10.0}))},
+                      {"deadline", core::text(timeout * 20)}};
   if (core::Rng other = rng; flaws.empty() && other.chance(0.15))
-    clients.settings.insert(clients.settings.end(),
-                            {{"cas", "0"}, {"deletes", "0"}, {"counters", "0.3"}, {"sets", "0.3"}});
+    clients.settings.insert(
+        clients.settings.end(),
+        {{"mix.cas", "0"}, {"mix.deletes", "0"}, {"mix.counters", "0.3"}, {"mix.sets", "0.3"}});
   draw.system.groups = {servers, clients};
   if (rng.chance(0.6)) add_locks(draw, timeout, rng);
-  for (world::Group& group : draw.system.groups)
-    for (const auto& flaw : flaws)
-      if (group.kind->check_setting("flaw." + flaw, "on").empty())
-        group.settings.emplace_back("flaw." + flaw, "on");
+  for (const auto& flaw : flaws) {
+    if (servers.kind->check_setting("flaw." + flaw, "on").empty())
+      draw.system.groups[0].settings.emplace_back("flaw." + flaw, "on");
+    else draw.system.groups.back().settings.emplace_back("to.servers.flaw." + flaw, "on");
+  }
   draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.05}));
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.05, 0.15}));
   if (rng.chance(0.3)) draw.system.disk.sync = scale_duration(timeout, 0.03);
@@ -93,12 +100,7 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
   draw.gap = scale_duration(timeout, pick_random(rng, {0.5, 2.0, 5.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.1, 0.5, 1.0}));
   draw.safety = std::clamp<core::Duration>(draw.gap * 25, timeout * 30, timeout * 80);
-  // From a copy of the generator, so that older seeds keep their faults.
-  core::Rng more = rng;
-  if (more.chance(0.3)) draw.system.groups[0].settings.emplace_back("witnesses", "2");
-  for (world::Group& group : draw.system.groups)
-    if (group.kind->name == "lock-client" && more.chance(0.3))
-      group.settings.emplace_back("nesting", "detect");
+  if (rng.chance(0.3)) draw.system.groups[0].settings.emplace_back("witnesses", "2");
   return draw;
 }
 

@@ -8,24 +8,27 @@ namespace catalog {
 check::Scenario pubsub_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   const std::string when_full = pick_random(rng, {"block", "block", "drop_oldest", "disconnect"});
   const bool durable = rng.chance(0.75);
-  world::Group broker{"broker", require_kind("topic-broker"), 1, {}, {}};
+  world::Group broker{"broker", require_kind("topic-broker"), 1, {"clients"}, {}};
   broker.settings = {
       {"when_full", when_full}, {"capacity", pick_random(rng, {"3", "50"})}, {"expiry", "500ms"}};
-  world::Group clients{"clients",
-                       require_kind("topic-client"),
-                       pick_random<std::size_t>(rng, {2, 3}),
-                       {"broker"},
-                       {}};
-  clients.settings = {{"rate", "10"},
-                      {"durable", durable ? "on" : "off"},
-                      {"work", pick_random(rng, {"0s", "60ms"})},
-                      {"prefetch", pick_random(rng, {"1", "5"})}};
+  const world::Group publishers{"publishers",
+                                require_kind("users"),
+                                2,
+                                {"broker"},
+                                {{"rate", "10"}, {"to.broker.history", "on"}}};
+  world::Group clients{
+      "clients", require_kind("service"), pick_random<std::size_t>(rng, {2, 3}), {}, {}};
+  clients.settings = {{"time", pick_random(rng, {"0s", "60ms"})},
+                      {"to.broker.shared", "off"},
+                      {"to.broker.durable", durable ? "on" : "off"},
+                      {"to.broker.concurrency", "1"},
+                      {"to.broker.history", "on"}};
   check::Scenario draw =
-      make_scenario({broker, clients}, std::chrono::milliseconds(100), rng, flaws);
+      make_scenario({broker, publishers, clients}, std::chrono::milliseconds(100), rng, flaws);
   draw.promises = {check::Promise::ordered, check::Promise::phantom_free};
   if (durable && when_full == "block") {
     draw.promises.push_back(check::Promise::lossless);
-    draw.drain = {"set clients rate=0"};
+    draw.drain = {"set publishers active=off"};
   }
   draw.faults.push_back({"crash C1", "restart all"});
   draw.faults.push_back({"isolate C1", "heal"});

@@ -12,13 +12,12 @@ check::Scenario queue_scenario(core::Rng& rng, const std::vector<std::string>& f
   check::Scenario draw;
   draw.promises = {check::Promise::phantom_free};
   // With the workers repaired, even the dead letters get done.
-  draw.drain = {"set producers active=off",    "set workers work=0s",
-                "set workers failure_rate=0",  "set workers poison=0",
-                "set queue max_attempts=1000", "send queue revive"};
+  draw.drain = {"set producers active=off", "set workers time=0s",         "set workers errors=0",
+                "set workers poison=0",     "set queue max_attempts=1000", "send queue revive"};
   const core::Duration timeout = pick_random(rng, {100ms, 300ms});
   draw.system.link.delay = pick_random(rng, {1ms, 5ms});
   draw.system.link.jitter = pick_random(rng, {0ms, 3ms});
-  world::Group queue{"queue", require_kind("queue"), 1, {}, {}};
+  world::Group queue{"queue", require_kind("queue"), 1, {"workers"}, {}};
   queue.settings = {{"visibility_timeout", core::text(timeout)},
                     {"max_attempts", pick_random(rng, {"2", "5"})},
                     {"retry_delay", pick_random(rng, {"0ns", "50ms"})},
@@ -31,12 +30,16 @@ check::Scenario queue_scenario(core::Rng& rng, const std::vector<std::string>& f
                         {"batch", pick_random(rng, {"1", "8"})},
                         {"timeout", core::text(timeout)}};
   world::Group workers{
-      "workers", require_kind("worker"), pick_random<std::size_t>(rng, {1, 3}), {"queue"}, {}};
+      "workers", require_kind("service"), pick_random<std::size_t>(rng, {1, 3}), {}, {}};
   workers.settings = {
-      {"work", core::text(scale_duration(timeout, pick_random(rng, {0.05, 0.5, 1.2})))},
-      {"failure_rate", pick_random(rng, {"0", "0.2"})},
+
+      {"shape", "constant"},
+      {"time", core::text(scale_duration(timeout, pick_random(rng, {0.05, 0.5, 1.2})))},
+      {"errors", pick_random(rng, {"0", "0.2"})},
       {"poison", pick_random(rng, {"0", "0.1"})},
-      {"timeout", core::text(timeout)}};
+      {"to.queue.concurrency", pick_random(rng, {"1", "4"})},
+      {"to.queue.retry_pause", "0s"},
+      {"to.queue.history", "on"}};
   draw.system.groups = {queue, producers, workers};
   draw.gap = timeout * 2;
   draw.undo = timeout;

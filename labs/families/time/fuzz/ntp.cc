@@ -47,16 +47,10 @@ check::Scenario ntp_scenario(core::Rng& rng, const std::vector<std::string>& fla
   check::Scenario draw;
   const core::Duration poll = pick_random(rng, {100ms, 200ms, 500ms});
   const unsigned ppm = pick_random(rng, {500u, 2000u, 20'000u});
-  world::Group servers{"servers",
-                       require_kind("ntp-server"),
-                       pick_random<std::size_t>(rng, {1, 2, 3, 3, 4, 5}),
-                       {},
-                       {}};
-  world::Group clients{"clients",
-                       require_kind("ntp-client"),
-                       pick_random<std::size_t>(rng, {1, 2}),
-                       {"servers"},
-                       {}};
+  world::Group servers{
+      "servers", require_kind("ntp"), pick_random<std::size_t>(rng, {1, 2, 3, 3, 4, 5}), {}, {}};
+  world::Group clients{
+      "clients", require_kind("ntp"), pick_random<std::size_t>(rng, {1, 2}), {"servers"}, {}};
   clients.settings = {
       {"poll", core::text(poll)},
       {"filter", pick_random(rng, {"1", "4", "8"})},

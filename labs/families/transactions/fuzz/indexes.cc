@@ -13,11 +13,16 @@ check::Scenario indexes_scenario(core::Rng& rng, const std::vector<std::string>&
                      {"rows", "12"},
                      {"values", "4"},
                      {"lag", pick_random(rng, {"0s", "50ms"})}};
-  world::Group clients{"clients", require_kind("table-client"), 2, {"shards"}, {}};
-  clients.settings = {{"think", "20ms"},
-                      {"keys", pick_random(rng, {"2", "8"})},
+  world::Group clients{"clients", require_kind("users"), 2, {"shards"}, {}};
+  clients.settings = {{"rate", "0"},
+                      {"sessions", "1"},
+                      {"think", "20ms"},
+                      {"mix.reads", "0.5"},
+                      {"find_back", "on"},
+                      {"deadline", "5s"},
+                      {"keys.count", pick_random(rng, {"2", "8"})},
                       {"values", "4"},
-                      {"timeout", "100ms"}};
+                      {"to.shards.attempt_timeout", "100ms"}};
   check::Scenario draw =
       make_scenario({shards, clients}, std::chrono::milliseconds(100), rng, flaws);
   draw.promises = {check::Promise::linearizable};

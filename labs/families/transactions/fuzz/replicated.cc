@@ -12,7 +12,7 @@ namespace {
 
 check::Scenario on_replicated_ranges(check::Scenario draw, core::Rng& rng) {
   world::Group& shards = draw.system.groups[0];
-  shards.kind = require_kind("replicated-" + shards.kind->name);
+  shards.kind = shards.kind->replicated;
   shards.count = pick_random<std::size_t>(rng, {3, 3, 4, 5});
   // The draw's timeouts allow for one hop per message. Now a message first waits for up to two
   // round trips to a majority.

@@ -26,20 +26,16 @@ check::Scenario sagas_scenario(core::Rng& rng, const std::vector<std::string>& f
       {"accounts", "6"},
       {"balance", pick_random(rng, {"10", "20"})}};
   for (const auto& flaw : flaws) services.settings.emplace_back("flaw." + flaw, "on");
-  world::Group clients{"clients",
-                       require_kind("transaction-client"),
-                       pick_random<std::size_t>(rng, {1, 3}),
-                       {"services"},
-                       {}};
-  clients.settings = {
-      {"sessions", pick_random(rng, {"2", "4"})},
-      {"think", core::text(scale_duration(pause, pick_random(rng, {0.5, 3.0})))},
-      {"transfers", "1"},
-      {"audits", "0"},
-      {"accounts", pick_random(rng, {"3", "6"})},
-      {"update", "add"},
-      {"timeout", core::text(scale_duration(patience, pick_random(rng, {0.5, 2.0})))},
-      {"give_up", core::text(patience * 20)}};
+  world::Group clients{
+      "clients", require_kind("users"), pick_random<std::size_t>(rng, {1, 3}), {"services"}, {}};
+  clients.settings = {{"rate", "0"},
+                      {"sessions", pick_random(rng, {"2", "4"})},
+                      {"think", core::text(scale_duration(pause, pick_random(rng, {0.5, 3.0})))},
+                      {"txn.transfers", "1"},
+                      {"txn.accounts", pick_random(rng, {"3", "6"})},
+                      {"to.services.attempt_timeout",
+                       core::text(scale_duration(patience, pick_random(rng, {0.5, 2.0})))},
+                      {"deadline", core::text(patience * 20)}};
   draw.system.link.delay = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.link.jitter = scale_duration(pause, pick_random(rng, {0.0, 2.0}));
   if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pause, pick_random(rng, {0.1, 0.5}));

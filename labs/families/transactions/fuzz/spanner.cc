@@ -33,7 +33,7 @@ void add_time_servers(check::Scenario& draw, core::Duration pace, core::Rng& rng
        {"ntp.slew_ppm", "100000"},
        {"ntp.step_threshold", core::text(scale_duration(pace, pick_random(rng, {0.0, 1.0})))}});
   draw.system.groups.push_back(
-      {"time", require_kind("ntp-server"), pick_random<std::size_t>(rng, {1, 3}), {}, {}});
+      {"time", require_kind("ntp"), pick_random<std::size_t>(rng, {1, 3}), {}, {}});
   draw.begin = {"skew 1 +" + core::text(pace * 5), "drift 1 +2%", "drift 2 -3%"};
   draw.clocks_never_jump = true;
   for (int i = 0; i < 3; ++i)
@@ -70,14 +70,15 @@ void add_stale_leader(check::Scenario& draw, core::Duration pace) {
   draw.begin.push_back("send 1 campaign");
   draw.system.groups[0].settings.emplace_back("check_quorum", "off");
   draw.system.groups[1].count = 1;
-  draw.system.groups[1].settings.emplace_back("only_server", "2");
-  const world::SettingValues audits{{"only_server", "1"},
-                                    {"transfers", "0"},
-                                    {"audits", "1"},
-                                    {"accounts", "2"},
+  draw.system.groups[1].settings.emplace_back("to.stores.only_server", "2");
+  const world::SettingValues audits{{"to.stores.only_server", "1"},
+                                    {"rate", "0"},
+                                    {"sessions", "1"},
+                                    {"deadline", "5s"},
+                                    {"txn.audits", "1"},
+                                    {"txn.accounts", "2"},
                                     {"think", core::text(pace)}};
-  draw.system.groups.push_back(
-      {"readers", require_kind("transaction-client"), 1, {"stores"}, audits});
+  draw.system.groups.push_back({"readers", require_kind("users"), 1, {"stores"}, audits});
   draw.gap = pace * 40;
   draw.undo = pace * 150;
   draw.safety = pace * 150;
@@ -107,16 +108,19 @@ check::Scenario spanner_scenario(core::Rng& rng, const std::vector<std::string>&
                      {"heartbeat", core::text(pace * 2)},
                      {"snapshot_after", pick_random(rng, {"10", "10000"})}};
   for (const auto& flaw : flaws) stores.settings.emplace_back("flaw." + flaw, "on");
-  world::Group clients{"clients", require_kind("transaction-client"), 3, {"stores"}, {}};
-  clients.settings = {{"sessions", pick_random(rng, {"1", "2", "3"})},
+  world::Group clients{"clients", require_kind("users"), 3, {"stores"}, {}};
+  clients.settings = {{"rate", "0"},
+                      {"sessions", pick_random(rng, {"1", "2", "3"})},
                       {"think", core::text(scale_duration(pace, pick_random(rng, {0.1, 0.5})))},
-                      {"keys", pick_random(rng, {"1", "3"})},
-                      {"reads", "0.6"},
-                      {"transfers", "0.3"},
-                      {"audits", pick_random(rng, {"0.1", "0.4"})},
-                      {"accounts", pick_random(rng, {"2", "5"})},
-                      {"timeout", core::text(pace * 30)},
-                      {"give_up", core::text(pace * 200)}};
+                      {"keys.count", pick_random(rng, {"1", "3"})},
+                      {"mix.reads", "0.6"},
+                      {"txn.transfers", "0.3"},
+                      {"txn.update", "change"},
+                      {"txn.lists", "0.45"},
+                      {"txn.audits", pick_random(rng, {"0.1", "0.4"})},
+                      {"txn.accounts", pick_random(rng, {"2", "5"})},
+                      {"to.stores.attempt_timeout", core::text(pace * 30)},
+                      {"deadline", core::text(pace * 200)}};
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.02, 0.1}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.1}));
   draw.system.groups = {stores, clients};
@@ -135,7 +139,8 @@ check::Scenario spanner_scenario(core::Rng& rng, const std::vector<std::string>&
   if (flaws.empty() && rng.chance(0.5))
     draw.system.groups[0].settings.emplace_back("retention", core::text(pace * (stale ? 21 : 2)));
   if (flaws.empty())
-    draw.system.groups[1].settings.emplace_back("range_cache", pick_random(rng, {"off", "on"}));
+    draw.system.groups[1].settings.emplace_back("to.stores.range_cache",
+                                                pick_random(rng, {"off", "on"}));
   return draw;
 }
 

@@ -31,21 +31,24 @@ IsolationConfig random_isolation(core::Rng& rng, bool several) {
 
 world::Group transaction_clients(core::Duration pause, core::Duration patience, core::Rng& rng) {
   world::Group clients{"clients",
-                       require_kind("transaction-client"),
+                       require_kind("users"),
                        pick_random<std::size_t>(rng, {1, 2, 3}),
                        {"databases"},
                        {}};
   clients.settings = {
+      {"rate", "0"},
       {"sessions", pick_random(rng, {"2", "3", "4"})},
       {"think", core::text(scale_duration(pause, pick_random(rng, {0.5, 2.0, 5.0})))},
-      {"keys", pick_random(rng, {"1", "2", "4"})},
-      {"reads", pick_random(rng, {"0.3", "0.5", "0.7"})},
-      {"transfers", pick_random(rng, {"0.2", "0.5"})},
-      {"audits", pick_random(rng, {"0", "0.1"})},
-      {"accounts", pick_random(rng, {"2", "3", "6"})},
-      {"update", pick_random(rng, {"add", "change"})},
-      {"timeout", core::text(scale_duration(patience, pick_random(rng, {0.5, 1.0, 3.0})))},
-      {"give_up", core::text(patience * 20)}};
+      {"keys.count", pick_random(rng, {"1", "2", "4"})},
+      {"mix.reads", pick_random(rng, {"0.3", "0.5", "0.7"})},
+      {"txn.transfers", pick_random(rng, {"0.2", "0.5"})},
+      {"txn.lists", "0.55"},
+      {"txn.audits", pick_random(rng, {"0", "0.1"})},
+      {"txn.accounts", pick_random(rng, {"2", "3", "6"})},
+      {"txn.update", pick_random(rng, {"add", "change"})},
+      {"to.databases.attempt_timeout",
+       core::text(scale_duration(patience, pick_random(rng, {0.5, 1.0, 3.0})))},
+      {"deadline", core::text(patience * 20)}};
   return clients;
 }
 

@@ -123,15 +123,15 @@ TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
 TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
   Building b;
   b.tester.click("template:Empty");
-  add_group(b.canvas.draft, *catalog::find_kind("table-client"), {-300, -100});
+  add_group(b.canvas.draft, *catalog::find_kind("producer"), {-300, -100});
   b.put("raft", 0.7f, 0.3f);
-  b.pull("table-client", "raft");
+  b.pull("producer", "raft");
   EXPECT_TRUE(b.tester.sees("text:These two cannot talk to each other")) << b.tester.all();
   save_picture(b.stage, "canvas-refused");
   b.tester.click("button:Run");
   EXPECT_TRUE(wanted<OpenLab>(b.commands).empty()) << "it cannot run";
   b.tester.click("button:Add Users");
-  EXPECT_TRUE(b.tester.sees("line:users>raft") && !b.tester.sees("line:table-client>raft"))
+  EXPECT_TRUE(b.tester.sees("line:users>raft") && !b.tester.sees("line:producer>raft"))
       << b.tester.all();
   b.tester.click("button:Run");
   EXPECT_EQ(wanted<OpenLab>(b.commands).size(), 1u);

@@ -82,7 +82,7 @@ TEST(SettingsPanel, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
 }
 
 TEST(SettingsPanel, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
-  for (const auto* kind : catalog::kinds())
+  for (const auto* kind : catalog::kinds_and_forms())
     for (const auto& info : kind->settings) {
       if (info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
           info.type != SettingInfo::Type::real)
@@ -97,7 +97,7 @@ TEST(SettingsPanel, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
 }
 
 TEST(SettingsPanel, EverySliderPositionIsAValidValue) {
-  for (const auto* kind : catalog::kinds())
+  for (const auto* kind : catalog::kinds_and_forms())
     for (const auto& info : kind->settings) {
       const bool span = info.type == SettingInfo::Type::span;
       if (!span && info.type != SettingInfo::Type::count &&

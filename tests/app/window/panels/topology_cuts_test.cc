@@ -93,13 +93,13 @@ TEST(TopologyLayout, ClientsAreBoxesLeftOfTheirServers) {
 
 TEST(TopologyLayout, ACallerThatIssuesNoOperationsIsDrawnLikeAServer) {
   Nodes nodes = cluster(3, 1);
-  nodes[3].kind = "ntp-client";
+  nodes[3].kind = "ntp";
   const auto clock = placed(nodes);
   EXPECT_FALSE(clock.site_for(4).box) << "what counts of it is its state";
   for (core::NodeId id = 1; id <= 3; ++id)
     EXPECT_LT(clock.site_for(4).at.x, clock.site_for(id).at.x);
   EXPECT_TRUE(clock.linked(4, 1));
-  nodes[3].kind = "table-client";
+  nodes[3].kind = "users";
   EXPECT_TRUE(placed(nodes).site_for(4).box);
 }
 

@@ -80,7 +80,7 @@ TEST(TopologyInsides, LogsWindowsAndEstimatesAreDrawn) {
 
 TEST(TopologyInsides, AQueueShowsWhichWorkerHasEachJobInFlight) {
   InsidesScene at("poison-message");
-  at.play({{10ms, "set workers work=10s"}}, 600ms);
+  at.play({{10ms, "set workers time=10s"}}, 600ms);
   at.double_click("Q1");
   for (const char* words : {"Lock holders", "picture:tag:W1 attempt 1", "picture:tag:W2 attempt 1"})
     EXPECT_TRUE(at.sees(words)) << words << at.tester.all();

@@ -73,6 +73,7 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                     "database_in_doubt",
                                     "database_lock_waiting",
                                     "database_log_writes_total",
+                                    "database_queue_wait_ms",
                                     "election_duration_ms",
                                     "election_started_total",
                                     "failover_checks_failed_total",
@@ -212,8 +213,8 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                      "upstream_healthy",        "user_answers_total",
                                      "user_cache_hits_total",   "user_success_percent"};
   std::set<std::string> declared;
-  std::vector<const world::Kind*> kinds = catalog::kinds();
-  for (const auto* kind : catalog::kinds())
+  std::vector<const world::Kind*> kinds = catalog::kinds_and_forms();
+  for (const auto* kind : catalog::kinds_and_forms())
     if (kind->library != nullptr) kinds.push_back(kind->library);
   for (const auto* kind : kinds)
     for (const auto* metric : kind->metrics) {
@@ -239,7 +240,7 @@ TEST(BetterDirection, IsDeclaredForEveryMetricWhereItIsObvious) {
       "fail",    "error", "dropped",  "unknown",     "rejected", "refused",  "retries",
       "timeout", "lost",  "broken",   "crash",       "miss",     "latency",  "duration",
       "lag_",    "stale", "conflict", "unavailable", "shed_",    "too_late", "in_vain"};
-  for (const auto* kind : catalog::kinds())
+  for (const auto* kind : catalog::kinds_and_forms())
     for (const auto* metric : kind->metrics) {
       const bool bad = std::any_of(std::begin(kBad), std::end(kBad), [&](std::string_view word) {
         return metric->name.find(word) != metric->name.npos;

@@ -385,10 +385,15 @@ TEST_F(Relayed, AJobIsFollowedThroughItsQueueAndEveryAttempt) {
   world::System system;
   system.link.delay = 1ms;
   system.groups.push_back(
-      group("queue", "queue", 1, {}, {{"retry_delay", "30ms"}, {"max_attempts", "100"}}));
+      group("queue", "queue", 1, {"workers"}, {{"retry_delay", "30ms"}, {"max_attempts", "100"}}));
   system.groups.push_back(group("producers", "producer", 1, {"queue"}, {{"rate", "30"}}));
-  system.groups.push_back(
-      group("workers", "worker", 2, {"queue"}, {{"work", "20ms"}, {"failure_rate", "0.3"}}));
+  system.groups.push_back(group("workers", "service", 2, {},
+                                {{"time", "20ms"},
+                                 {"shape", "constant"},
+                                 {"errors", "0.3"},
+                                 {"to.queue.concurrency", "1"},
+                                 {"to.queue.retry_pause", "0s"},
+                                 {"to.queue.history", "on"}}));
   record_for(system, 3s);
   std::size_t again = 0;
   for (const auto& trace : traces(core::Function::send, 0s, 1s)) {
@@ -412,14 +417,13 @@ TEST_F(Relayed, AJobIsFollowedThroughItsQueueAndEveryAttempt) {
 TEST_F(Relayed, APublicationIsFollowedToEverySubscriber) {
   world::System system;
   system.link.delay = 1ms;
-  system.groups.push_back(group("broker", "topic-broker", 1, {}, {}));
-  system.groups.push_back(
-      group("publisher", "topic-client", 1, {"broker"}, {{"rate", "20"}, {"subscribe", "off"}}));
-  system.groups.push_back(group("readers", "topic-client", 2, {"broker"}, {{"rate", "0"}}));
+  system.groups.push_back(group("broker", "topic-broker", 1, {"readers"}, {}));
+  system.groups.push_back(group("publisher", "users", 1, {"broker"}, {{"rate", "20"}}));
+  system.groups.push_back(group("readers", "service", 2, {}, {{"to.broker.shared", "off"}}));
   record_for(system, 2s);
-  for (const auto& trace : traces(core::Function::send, 100ms, 1s)) {
+  for (const auto& trace : traces(core::Function::call, 100ms, 1s)) {
     EXPECT_EQ(trace.hops.at(0).end, Hop::HopOutcome::answered);
-    EXPECT_EQ(receivers(trace, Hop::HopOutcome::processed), (std::set{node("R1"), node("R2")}));
+    EXPECT_EQ(receivers(trace, Hop::HopOutcome::delivered), (std::set{node("R1"), node("R2")}));
   }
 }
 

@@ -22,7 +22,8 @@ Names provided_kinds(const Library& family) {
   KindList& list = lists[family.name];
   if (list.empty()) entry_point<void(KindList&)>(family.name, "faultline_kinds")(list);
   Names names;
-  for (const ListedKind& listed : list) names.insert(listed.kind->name);
+  for (const ListedKind& listed : list)
+    if (listed.kind->unreplicated == nullptr) names.insert(listed.kind->name);
   return names;
 }
 

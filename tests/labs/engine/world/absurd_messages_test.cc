@@ -346,13 +346,13 @@ std::vector<guide::Lab> scenarios() {
       lab_without_guide(
           "{kind = 'service', count = 60, to = ['trace-collector']}, {kind = 'trace-collector'}"),
       lab_without_guide("{kind = 'coordination', count = 3, settings = {agreement = 'paxos'}}, "
-                        "{kind = 'coordination-client', to = ['coordination']}"),
+                        "{kind = 'users', to = ['coordination']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated'}}, "
-                        "{kind = 'transaction-client', to "
+                        "{kind = 'users', to "
                         "= ['database']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated', "
                         "agreement = 'paxos'}}, "
-                        "{kind = 'transaction-client', to = ['database']}"),
+                        "{kind = 'users', to = ['database']}"),
       lab_without_guide(
           "{kind = 'ranges', count = 3, settings = {agreement = 'paxos', ranges = 1}}, "
           "{kind = 'users', to = ['ranges']}"),
@@ -364,7 +364,7 @@ std::vector<guide::Lab> scenarios() {
                         "{kind = 'users', to = ['ranges']}"),
       lab_without_guide(
           "{kind = 'spanner', count = 3, settings = {agreement = 'paxos', ranges = 2}}, {kind = "
-          "'transaction-client', to = ['spanner']}"),
+          "'users', to = ['spanner']}"),
       lab_without_guide(
           "{kind = 'broadcast', count = 3, settings = {guarantee = 'total', agreement = 'paxos'}}"),
       lab_without_guide(
@@ -385,7 +385,7 @@ std::vector<guide::Lab> scenarios() {
 
 std::set<std::string> mechanisms() {
   std::set<std::string> all;
-  for (const world::Kind* kind : catalog::kinds()) all.emplace(kind->mechanism);
+  for (const world::Kind* kind : catalog::kinds_and_forms()) all.emplace(kind->mechanism);
   return all;
 }
 
@@ -417,7 +417,7 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
   for (const auto& [what, where] : campaign.failures) ADD_FAILURE() << what << " (" << where << ")";
   EXPECT_GE(campaign.forged, long_run() ? 100'000u : 100u);
   std::cout << campaign.forged << " forged messages of " << campaign.types.size() << " types\n";
-  for (const world::Kind* kind : catalog::kinds())
+  for (const world::Kind* kind : catalog::kinds_and_forms())
     for (const auto& type : kind->messages)
       EXPECT_TRUE(kind->mechanism != campaign.mechanism ||
                   campaign.types.count(kind->name + ": " + type) > 0)
@@ -429,10 +429,10 @@ TEST(AbsurdAddresses, AMessageToAnUnknownNodeIsDroppedAndRecorded) {
   world::System system;
   system.groups = {{"servers", catalog::find_kind("database"), 1, {}, {}},
                    {"clients",
-                    catalog::find_kind("transaction-client"),
+                    catalog::find_kind("users"),
                     1,
                     {"servers"},
-                    {{"only_server", "9"}}}};
+                    {{"rate", "0"}, {"to.servers.only_server", "9"}}}};
   world::SimulatedWorld world(system, 1);
   tally::Log log;
   world.add_listener(&log);

@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 struct SessionStore {
-  std::string server, client, write;
+  std::string server, write;
 };
 void PrintTo(const SessionStore& store, std::ostream* out) { *out << store.server; }
 
@@ -24,10 +24,10 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
   system.link.delay = 1ms;
   system.groups = {{"servers", catalog::find_kind(store.server), 1, {}, {}},
                    {"clients",
-                    catalog::find_kind(store.client),
+                    catalog::find_kind("users"),
                     2,
                     {"servers"},
-                    {{"active", "off"}, {store.client == "users" ? "deadline" : "give_up", "1h"}}}};
+                    {{"active", "off"}, {"deadline", "1h"}}}};
   world::SimulatedWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
@@ -57,13 +57,12 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
   EXPECT_EQ(facts.violation(), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    , ForgottenSession,
-    testing::Values(SessionStore{"raft", "users", "put k v"},
-                    SessionStore{"database", "transaction-client", "txn add a1 1"},
-                    SessionStore{"saga", "transaction-client", "txn add a1 1"},
-                    SessionStore{"spanner", "transaction-client", "txn add a1 1"},
-                    SessionStore{"table", "table-client", "put k v"}),
-    [](const auto& item) { return item.param.server; });
+INSTANTIATE_TEST_SUITE_P(, ForgottenSession,
+                         testing::Values(SessionStore{"raft", "put k v"},
+                                         SessionStore{"database", "txn add a1 1"},
+                                         SessionStore{"saga", "txn add a1 1"},
+                                         SessionStore{"spanner", "txn add a1 1"},
+                                         SessionStore{"table", "put k v"}),
+                         [](const auto& item) { return item.param.server; });
 
 }  // namespace

@@ -11,16 +11,25 @@ namespace {
 using namespace std::chrono_literals;
 
 struct Workers {
-  Workers(std::size_t count, const world::SettingValues& settings)
-      : world(system(count, settings), 1), facts(world.nodes()) {
+  // `settings`: those of their connection.
+  Workers(std::size_t count, const std::string& hold, const world::SettingValues& settings)
+      : world(system(count, hold, settings), 1), facts(world.nodes()) {
     world.add_listener(&facts);
     world.run_for(2s);
   }
-  static world::System system(std::size_t count, const world::SettingValues& settings) {
+  static world::System system(std::size_t count, const std::string& hold,
+                              const world::SettingValues& settings) {
     world::System all;
     all.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {}});
-    all.groups.push_back(
-        {"workers", catalog::find_kind("lock-client"), count, {"servers"}, settings});
+    all.groups.push_back({"workers",
+                          catalog::find_kind("service"),
+                          count,
+                          {"servers"},
+                          {{"on.every-10ms", "servers.acquire a; work " + hold},
+                           {"to.servers.timeout", "1h"},
+                           {"to.servers.check_lease", "on"}}});
+    for (const auto& [name, value] : settings)
+      all.groups.back().settings.emplace_back("to.servers." + name, value);
     all.link.delay = 1ms;
     return all;
   }
@@ -49,21 +58,15 @@ struct Workers {
 
 TEST(Locks, HaveTheRightNumberOfHolders) {
   const struct {
-    const char *recipe, *readers;
+    const char* recipe;
     std::size_t least, most;
-  } expected[] = {{"lock", "0", 1, 1},
-                  {"semaphore", "0", 3, 3},
-                  {"read-write-lock", "1", 4, 6},
-                  {"read-write-lock", "0", 1, 1},
-                  {"barrier", "0", 3, 6}};  // Two groups can pass one right after the other.
+  } expected[] = {{"lock", 1, 1},
+                  {"semaphore", 3, 3},
+                  {"read-lock", 4, 6},
+                  {"barrier", 3, 6}};  // Two groups can pass one right after the other.
   for (const auto& item : expected)
     for (const char* herd : {"off", "on"}) {
-      Workers w(6, {{"recipe", item.recipe},
-                    {"readers", item.readers},
-                    {"permits", "3"},
-                    {"watch_all", herd},
-                    {"hold", "50ms"},
-                    {"think", "5ms"}});
+      Workers w(6, "50ms", {{"recipe", item.recipe}, {"permits", "3"}, {"watch_all", herd}});
       const std::size_t most = w.most_holders(2s);
       EXPECT_GE(most, item.least) << item.recipe;
       EXPECT_LE(most, item.most) << item.recipe;
@@ -74,7 +77,7 @@ TEST(Locks, HaveTheRightNumberOfHolders) {
 
 // Chubby (Burrows, 2006), section 2.8: locks last as long as their session.
 TEST(Locks, ADeadHolderIsReplacedWhenItsSessionEnds) {
-  Workers w(3, {{"hold", "1h"}, {"session_timeout", "500ms"}});
+  Workers w(3, "1h", {{"session_timeout", "500ms"}});
   ASSERT_EQ(w.holders(), 1u);
   w.world.apply("crash holder");
   w.world.run_for(300ms);
@@ -88,7 +91,7 @@ TEST(Locks, ADeadHolderIsReplacedWhenItsSessionEnds) {
 // If all clients watch the whole queue, each departure wakes all of them.
 TEST(Locks, AHerdReadsManyTimesAsOftenAsAQueue) {
   const auto events = [](const char* herd) {
-    Workers w(30, {{"watch_all", herd}, {"hold", "10ms"}, {"think", "1ms"}});
+    Workers w(30, "10ms", {{"watch_all", herd}});
     w.world.run_for(3s);
     return w.sum("coordination_watch_events_total") / w.sum("lock_acquired_total");
   };
@@ -102,10 +105,10 @@ TEST(Locks, AHerdReadsManyTimesAsOftenAsAQueue) {
 // offset.
 TEST(Locks, TheServicesClockTellsAClientNothing) {
   for (const bool flaw : {false, true}) {
-    Workers w(2, {{"hold", "1h"}, {"session_timeout", "500ms"}});
+    Workers w(2, "1h", {{"session_timeout", "500ms"}});
     w.world.apply("skew workers -3s");
     w.world.run_for(3s);
-    if (flaw) w.world.apply("set workers.flaw.trust_service_clock=on");
+    if (flaw) w.world.apply("set workers.to.servers.flaw.trust_service_clock=on");
     w.world.run_for(1s);
     w.world.apply("partition holder | servers");
     w.world.run_for(2s);

@@ -9,7 +9,7 @@
 namespace {
 
 struct TransactionsCase {
-  const char *name, *kind, *client;
+  const char *name, *kind;
   world::SettingValues settings;
   const char* progress;  // A condition that shows what the kind is about.
   const char* promise;
@@ -23,19 +23,15 @@ TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
   const TransactionsCase& one = GetParam();
   world::System system;
   system.groups.push_back({"servers", catalog::find_kind(one.kind), 3, {}, one.settings});
-  system.groups.push_back({"clients",
-                           catalog::find_kind(one.client),
-                           2,
-                           {"servers"},
-                           {{"think", "5ms"}, {"timeout", "200ms"}}});
-  if (one.kind == std::string("saga"))
-    system.groups[1].settings.insert(system.groups[1].settings.end(),
-                                     {{"transfers", "1"}, {"audits", "0"}, {"update", "add"}});
-  // Otherwise one session may change a row's value before another looks it up, which would count as
+  world::SettingValues load{
+      {"txn.transfers", "0.5"}, {"txn.audits", "0.05"}, {"txn.lists", "0.45"}};
+  if (one.kind == std::string("saga")) load = {{"txn.transfers", "1"}};
+  // With more values, one session may change a row before another looks it up, which would count as
   // a miss.
   if (one.kind == std::string("table"))
-    system.groups[1].settings.insert(system.groups[1].settings.end(),
-                                     {{"values", "1"}, {"keys", "100000"}});
+    load = {{"values", "1"}, {"keys.count", "100000"}, {"mix.reads", "0.5"}, {"find_back", "on"}};
+  load.insert(load.end(), {{"rate", "0"}, {"sessions", "1"}, {"think", "5ms"}, {"deadline", "5s"}});
+  system.groups.push_back({"clients", catalog::find_kind("users"), 2, {"servers"}, load});
   world::LoopbackWorld world(system, 1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
@@ -60,42 +56,34 @@ TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
 
 INSTANTIATE_TEST_SUITE_P(
     Kinds, LoopbackTransactions,
-    testing::Values(TransactionsCase{"database",
-                                     "database",
-                                     "transaction-client",
-                                     {{"control", "locking"}, {"attempt_timeout", "200ms"}},
-                                     "sent(Vote) > 10",
-                                     "strict-serializable"},
-                    TransactionsCase{"orchestrated",
-                                     "saga",
-                                     "transaction-client",
-                                     {},
-                                     "sent(DoStep) > 10",
-                                     "sum(saga_accounts_sum) == 1000"},
-                    TransactionsCase{"choreographed",
-                                     "saga",
-                                     "transaction-client",
-                                     {{"style", "choreographed"}},
-                                     "sent(HandOver) > 10",
-                                     "sum(saga_accounts_sum) == 1000"},
-                    TransactionsCase{"table",
-                                     "table",
-                                     "table-client",
-                                     {{"index", "global"}},
-                                     "gained(index_entries_written_total) > 10",
-                                     "gained(index_missed_total) == 0"},
-                    TransactionsCase{"replicated",
-                                     "replicated-database",
-                                     "transaction-client",
-                                     {{"control", "locking"}, {"attempt_timeout", "200ms"}},
-                                     "sent(Vote) > 10",
-                                     "strict-serializable"},
-                    TransactionsCase{"spanner",
-                                     "spanner",
-                                     "transaction-client",
-                                     {{"split_keys", "3"}},
-                                     "sum(store_splits_total) > 0",
-                                     "strict-serializable"}),
+    testing::Values(
+        TransactionsCase{"database",
+                         "database",
+                         {{"control", "locking"}, {"attempt_timeout", "200ms"}},
+                         "sent(Vote) > 10",
+                         "strict-serializable"},
+        TransactionsCase{
+            "orchestrated", "saga", {}, "sent(DoStep) > 10", "sum(saga_accounts_sum) == 1000"},
+        TransactionsCase{"choreographed",
+                         "saga",
+                         {{"style", "choreographed"}},
+                         "sent(HandOver) > 10",
+                         "sum(saga_accounts_sum) == 1000"},
+        TransactionsCase{"table",
+                         "table",
+                         {{"index", "global"}},
+                         "gained(index_entries_written_total) > 10",
+                         "gained(index_missed_total) == 0"},
+        TransactionsCase{"replicated",
+                         "replicated-database",
+                         {{"control", "locking"}, {"attempt_timeout", "200ms"}},
+                         "sent(Vote) > 10",
+                         "strict-serializable"},
+        TransactionsCase{"spanner",
+                         "spanner",
+                         {{"split_keys", "3"}},
+                         "sum(store_splits_total) > 0",
+                         "strict-serializable"}),
     [](const auto& kind) { return std::string(kind.param.name); });
 
 }  // namespace

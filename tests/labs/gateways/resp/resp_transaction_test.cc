@@ -5,7 +5,7 @@
 namespace {
 
 world::System transactional(const std::string& kind) {
-  world::System system = resp_test::raft_of_three({{"give_up", "30s"}});
+  world::System system = resp_test::raft_of_three({{"deadline", "30s"}});
   if (kind == "raft") return system;
   system.groups[0].kind = catalog::find_kind(kind);
   system.groups[0].settings = {{"pause", "0s"}};
@@ -13,7 +13,6 @@ world::System transactional(const std::string& kind) {
   else
     system.groups[0].settings.insert(system.groups[0].settings.end(),
                                      {{"control", "locking"}, {"deadlocks", "wound-wait"}});
-  system.groups[1].kind = catalog::find_kind("transaction-client");
   return system;
 }
 

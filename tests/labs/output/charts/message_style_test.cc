@@ -13,7 +13,7 @@ namespace {
 TEST(MessageStyle, NoTwoMessagesOfAMechanismLookTheSame) {
   for (const std::string_view mechanism : {"consensus", "single_leader", "ntp"}) {
     std::set<std::string> messages;
-    for (const auto* kind : catalog::kinds())
+    for (const auto* kind : catalog::kinds_and_forms())
       if (kind->mechanism == mechanism)
         messages.insert(kind->messages.begin(), kind->messages.end());
     EXPECT_GE(messages.size(), 2u) << mechanism;

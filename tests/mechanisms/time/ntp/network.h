@@ -1,7 +1,7 @@
 // An NTP client and its servers, for tests. Tests see the true time, and therefore the true error.
 #pragma once
+#include "mechanisms/time/ntp/daemon.h"
 #include "mechanisms/time/ntp/invariants.h"
-#include "mechanisms/time/ntp/server.h"
 #include "tests/mechanisms/small_world.h"
 
 namespace ntp {
@@ -28,7 +28,7 @@ class Network {
     for (core::NodeId id = 1; id <= servers; ++id) {
       names.push_back("T" + std::to_string(id));
       roster.upstream[0].nodes.push_back(id);
-      servers_.emplace(id, Server({id, {id}, {}}, ServerSettings{}, {}));
+      servers_.emplace(id, Daemon({id, {id}, {}}, {}, {}));
     }
     roster.names = core::NodeNames(names);
     // The client starts when time first advances, so earlier changes to clocks and links apply from
@@ -111,7 +111,7 @@ class Network {
   ClientSettings settings_;
   std::function<void(const small_world::Clock&)> start_;  // Null once it has started.
   small_world::Clock first_clock_;
-  std::map<core::NodeId, Server> servers_;
+  std::map<core::NodeId, Daemon> servers_;
   // The servers' clocks, including removed servers.
   std::map<core::NodeId, small_world::Clock> clocks_;
   // How often each clock was set since the start.

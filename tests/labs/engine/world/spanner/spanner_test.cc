@@ -26,17 +26,21 @@ struct Databases {
     settings.insert(settings.end(), more.begin(), more.end());
     all.groups.push_back({"stores", catalog::find_kind("spanner"), 3, {}, settings});
     all.groups.push_back({"clients",
-                          catalog::find_kind("transaction-client"),
+                          catalog::find_kind("users"),
                           3,
                           {"stores"},
-                          {{"sessions", "3"},
+                          {{"rate", "0"},
+                           {"sessions", "3"},
+                           {"deadline", "5s"},
+                           {"txn.lists", "0.4"},
+                           {"txn.update", "change"},
                            {"think", "3ms"},
-                           {"keys", "2"},
-                           {"reads", "0.6"},
-                           {"transfers", "0.3"},
-                           {"audits", "0.3"},
-                           {"accounts", "6"},
-                           {"timeout", "1s"}}});
+                           {"keys.count", "2"},
+                           {"mix.reads", "0.6"},
+                           {"txn.transfers", "0.3"},
+                           {"txn.audits", "0.3"},
+                           {"txn.accounts", "6"},
+                           {"to.stores.attempt_timeout", "1s"}}});
     return all;
   }
   bool holds(const std::string& condition) {

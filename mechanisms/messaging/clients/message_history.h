@@ -1,5 +1,5 @@
-// Records batches of messages as `send` operations, so that the checks know where each message came
-// from.
+// Records what a client library publishes for a gateway as `send` operations, so that the checks know
+// where each message came from.
 #pragma once
 #include <map>
 
@@ -10,9 +10,15 @@
 
 namespace messaging {
 
-class SendHistory {
+inline constexpr core::Setting kHistorySetting{
+    "history", "", "", "",
+    "Put each message into the history, for the checks of lost, doubled and reordered messages."};
+
+class MessageHistory {
  public:
-  explicit SendHistory(core::NodeId node) : node_(node) {}
+  static constexpr std::array kMetrics{&clients::kOperations, &clients::kLatency};
+
+  explicit MessageHistory(core::NodeId node) : node_(node) {}
 
   // An operation id. They increase, also across restarts.
   std::uint64_t next_id(core::Step& step) {
@@ -43,8 +49,7 @@ class SendHistory {
     step.count(clients::kOperations);
     step.timing(clients::kLatency, core::to_ms(step.now - open.began));
   }
-  std::size_t open_count() const { return open_.size(); }
-  friend bool operator==(const SendHistory&, const SendHistory&) = default;
+  friend bool operator==(const MessageHistory&, const MessageHistory&) = default;
 
  private:
   static constexpr std::uint64_t kSerials = 1'000'000, kMaxOpen = 4096;

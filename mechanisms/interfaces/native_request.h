@@ -1,12 +1,12 @@
-// How a gateway hands a request to a client node, which sends it to a broker: as the value of an
-// operation.
+// A gateway that speaks a callee's own protocol hands its requests to the client library (call.h) in
+// its node, as the value of an operation. The library lists their types as its `Requests`.
 #pragma once
 #include <optional>
 
 #include "mechanisms/core/codec.h"
 #include "mechanisms/interfaces/store/kv_operation.h"
 
-namespace messaging {
+namespace interfaces {
 
 template <class Request>
 clients::KvOperation wrap_request(const Request& request) {
@@ -26,4 +26,4 @@ std::optional<Request> unwrap_request(const clients::KvOperation& operation) {
       reinterpret_cast<const std::uint8_t*>(operation.value.data()), operation.value.size()));
 }
 
-}  // namespace messaging
+}  // namespace interfaces

@@ -1,0 +1,67 @@
+// Whether users can make their requests of what they are connected to, and what they are guaranteed.
+#include <algorithm>
+
+#include "mechanisms/core/text.h"
+#include "mechanisms/serving/users_settings.h"
+
+namespace serving {
+namespace {
+
+// The store operations that the mix can draw.
+core::Operations operations_of(const workload::MixSettings& mix) {
+  using workload::MixPreset;
+  core::Operations used{Function::get, Function::put};
+  const bool own = mix.mix == MixPreset::own;
+  if (own && mix.appends > 0) used.insert(Function::append);
+  if (own && mix.deletes > 0) used.insert(Function::del);
+  if (own && mix.cas > 0) used = used | core::Operations{Function::cas, Function::create};
+  if (own ? mix.scans > 0 : mix.mix == MixPreset::ycsb_e) used.insert(Function::scan);
+  if (mix.counters > 0) used.insert(Function::add);
+  if (mix.sets > 0) used.insert(Function::insert);
+  if (mix.transactions > 0) used.insert(Function::txn);
+  return used;
+}
+
+std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
+  const std::vector<std::string> served = request_names(offer);
+  for (const auto& [name, weight] : settings.request)
+    if (std::ranges::count(served, name) == 0) {
+      const std::string near = core::closest_match(name, served);
+      return "nothing that it is connected to serves `" + name + "`" +
+             (near.empty() ? "" : ", did you mean `" + near + "`?");
+    }
+  if (!served.empty() &&
+      std::ranges::none_of(served, [&](const auto& name) { return settings.weight_of(name) > 0; }))
+    return "every request has the weight 0";
+  if (settings.txn.total_share() > 0)
+    return offer.operations.contains(Function::statements)
+               ? ""
+               : "transfers, audits and lists need a database, Spanner or services with sagas";
+  if (!offer.is_store()) return "";
+  core::Operations missing = operations_of(settings.mix);
+  if (settings.find_back) missing.insert(Function::find);
+  missing = missing - offer.operations;
+  if (missing.empty()) return "";
+  return "its mix needs " + missing.to_text() + ", but the store has only " +
+         (offer.operations & core::kStoreOperations).to_text();
+}
+
+}  // namespace
+
+core::Contract UsersSettings::contract(const core::GroupContext& group) const {
+  core::Contract result = routing.forwarding_contract(group);
+  if (result.error.empty()) result.error = mix_error(*this, result.offer);
+  if (const auto served = request_names(result.offer); served.size() > 1)
+    for (const std::string& name : served)
+      result.default_entries.emplace_back("request." + name, "1");
+  for (const core::Connection& connection : group.connections)
+    if (connection.offer.is_topic() && !connection.offer.has_one_topic)
+      result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
+  if (own.on)
+    revoke_guarantee(result.offer, core::Property::linearizable,
+                     "`" + group.name + "` cache what they read");
+  result.offer = {.guarantees = std::move(result.offer.guarantees)};  // Nobody calls users.
+  return result;
+}
+
+}  // namespace serving
