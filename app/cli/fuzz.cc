@@ -168,7 +168,8 @@ FuzzTotals fuzz_seed_range(const check::FuzzTarget& target, std::uint64_t first,
       run = check::check_determinism(plan, run);
     }
     if (run.failure != Failure::none) {
-      ++(run.failure == Failure::not_alive ? t.dead : t.violations);
+      const bool stalls = run.failure == Failure::not_alive || run.failure == Failure::unavailable;
+      ++(stalls ? t.dead : t.violations);
       t.failed.push_back(std::to_string(seed));
       ticker.clear();
       if (t.failed.size() <= kShown) report_failure(plan, run, a);

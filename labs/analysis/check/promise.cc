@@ -5,6 +5,7 @@
 
 #include "labs/analysis/check/causal.h"
 #include "labs/analysis/check/convergence.h"
+#include "labs/analysis/check/durability.h"
 #include "labs/analysis/check/isolation/isolation.h"
 #include "labs/analysis/check/messages/messages.h"
 #include "labs/analysis/check/object_model.h"
@@ -281,6 +282,7 @@ Verdict check_promise(const History& history, Promise promise, Model model,
     verdict.prefix = last.end == Operation::kNever ? last.call : last.end;
     return verdict;
   }
+  if (promise == Promise::durable) return check_durability(history);
   return PromiseChecker(history, promise, model, limits).run();
 }
 
@@ -314,6 +316,8 @@ std::string_view describe_promise(Promise promise) {
     case Promise::convergent:
       return "Once writes stop and have had time to propagate (mark quiet), all reads return the "
              "same value.";
+    case Promise::durable:
+      return "Reads after a crash (mark quiet) see every write that was acknowledged before it.";
     case Promise::strict_serializable:
       return "The transactions could have run one at a time, each at some point between its start "
              "and its end.";
@@ -346,6 +350,7 @@ std::string_view describe_promise(Promise promise) {
 namespace {
 
 std::string_view promise_category(Promise promise) {
+  if (promise == Promise::durable) return "";
   return is_isolation_level(promise)   ? "isolation"
          : is_message_promise(promise) ? "messages"
                                        : "all";

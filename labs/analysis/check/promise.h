@@ -12,7 +12,7 @@ namespace check {
 // From strongest to weakest. Linearizable implies sequential, which implies both causal and causal
 // memory. Neither of those two implies the other, and each implies weakly causal. Causal implies
 // the four session guarantees. Convergence concerns the state after writes stop, and nothing above
-// implies it.
+// implies it. Durability concerns the state after a crash, and is checked only if asked for.
 //
 // Next come the isolation levels, which apply to transactions (isolation/isolation.h); each implies
 // those below it. Last are the promises about sent and polled messages (messages/messages.h); none
@@ -28,6 +28,7 @@ enum class Promise : std::uint8_t {
   monotonic_writes,
   writes_follow_reads,
   convergent,
+  durable,
   strict_serializable,
   serializable,
   snapshot_isolation,
@@ -40,7 +41,7 @@ enum class Promise : std::uint8_t {
   caught_up,
 };
 constexpr auto names(Promise) {
-  return std::array<std::string_view, 20>{"linearizable",
+  return std::array<std::string_view, 21>{"linearizable",
                                           "sequential",
                                           "causal",
                                           "causal-memory",
@@ -50,6 +51,7 @@ constexpr auto names(Promise) {
                                           "monotonic-writes",
                                           "writes-follow-reads",
                                           "convergent",
+                                          "durable",
                                           "strict-serializable",
                                           "serializable",
                                           "snapshot-isolation",

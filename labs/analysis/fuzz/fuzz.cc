@@ -36,6 +36,7 @@ class FuzzObserver : public record::Listener {
 
   explicit FuzzObserver(const Scenario& draw) : draw_(draw) {}
   bool clients_served() const {
+    if (draw_.unserved.empty() && !draw_.has_clients) return true;
     return draw_.unserved.empty() ? served_after_ > 0
                                   : std::none_of(unserved_.begin(), unserved_.end(),
                                                  [](const auto& entry) { return entry.second; });
@@ -137,6 +138,7 @@ namespace {
 std::vector<Promise> promises_to_check(const FuzzPlan& plan, const FuzzResult& run) {
   std::vector<Promise> promises = plan.draw.promises;
   if (run.drain_began) promises.push_back(Promise::caught_up);
+  if (run.trial_began && !plan.draw.trial.power_cut.empty()) promises.push_back(Promise::durable);
   return promises;
 }
 
@@ -210,6 +212,11 @@ FuzzResult run_plan(const FuzzPlan& plan) {
     run.drain_began = world.now() - core::kStart;
     drain_backlog(plan, world, witness);
   }
+  std::string outage;
+  if (alive && witness.violation.empty() && !plan.draw.trial.empty()) {
+    run.trial_began = world.now() - core::kStart;
+    outage = run_trial(plan.draw.trial, world, plan.draw.converge);
+  }
   run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart)
                                         : witness.violated_at - core::kStart;
   run.events = world.event_count();
@@ -222,6 +229,10 @@ FuzzResult run_plan(const FuzzPlan& plan) {
     return run;
   }
   if (check_promises(plan, witness, run)) return run;
+  if (!outage.empty()) {
+    run.failure = FuzzResult::Failure::unavailable;
+    run.reason = outage;
+  }
   if (!alive) {
     run.failure = FuzzResult::Failure::not_alive;
     std::string still;
@@ -255,12 +266,15 @@ void remove_group(world::System& system, std::size_t index) {
 class Shrinker {
  public:
   Shrinker(FuzzPlan plan, const FuzzResult& failed)
-      : best_(std::move(plan)), failure_(failed.failure), promise_(failed.promise) {}
+      : best_(std::move(plan)), failure_(failed.failure), promise_(failed.promise) {
+    if (!failed.trial_began) best_.draw.trial = {};
+  }
 
   FuzzPlan run() {
     truncate_plan();
     drop_commands();
-    drop_clients();
+    // A smaller system need not have the guarantee that a trial tests.
+    if (best_.draw.trial.empty()) drop_clients();
     round_times();
     truncate_plan();
     return std::move(best_);
@@ -400,9 +414,11 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
       out += "count(" + role + ") == 0 for " + hold + "\n";
     out += "elapsed <= " + core::text(plan.draw.converge) + "\n";
   } else {
-    out += "elapsed >= " + core::text(run.ended - plan.draw.safety) + "\n";
+    out +=
+        "elapsed >= " + core::text(run.trial_began.value_or(run.ended) - plan.draw.safety) + "\n";
   }
-  return out + verdict + "```\n";
+  if (!run.trial_began) return out + verdict + "```\n";
+  return out + "```\n" + trial_as_lab_steps(plan.draw.trial, plan.draw.converge, verdict);
 }
 
 std::string failure_text(const FuzzResult& run) {
@@ -417,6 +433,8 @@ std::string failure_text(const FuzzResult& run) {
       return "a read was too stale";
     case FuzzResult::Failure::not_alive:
       return "the system does not recover";
+    case FuzzResult::Failure::unavailable:
+      return "the system is not available without one node";
     case FuzzResult::Failure::not_deterministic:
       return "two runs of the same seed differ";
   }

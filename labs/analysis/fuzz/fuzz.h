@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "labs/analysis/check/promise.h"
+#include "labs/analysis/fuzz/trial.h"
 #include "labs/engine/world/command.h"
 #include "labs/engine/world/system.h"
 #include "mechanisms/core/rng.h"
@@ -41,6 +42,7 @@ struct Scenario {
   core::Duration safety = std::chrono::seconds(8);
   // A client must be served within this time after healing.
   core::Duration converge = std::chrono::seconds(5);
+  bool has_clients = true;  // False if only timers drive it.
   // For systems without client requests: no node may remain in one of these roles after healing.
   std::vector<std::string> unserved;
   // What the client history must satisfy, whatever the faults.
@@ -52,6 +54,7 @@ struct Scenario {
   // message that was acknowledged before then must arrive (`caught-up`). Empty: the history may end
   // with messages unread.
   std::vector<std::string> drain;
+  Trial trial;
   // Healing leaves the clocks' offsets alone: setting a clock right is a jump, which the mechanism
   // rules out.
   bool clocks_never_jump = false;
@@ -76,12 +79,20 @@ struct FuzzPlan {
 };
 
 struct FuzzResult {
-  enum class Failure { none, violation, promise, too_old, not_alive, not_deterministic };
+  enum class Failure {
+    none,
+    violation,
+    promise,
+    too_old,
+    not_alive,
+    unavailable,
+    not_deterministic
+  };
   Failure failure = Failure::none;
   Promise promise{};  // For a promise failure: the first of the draw's promises that is broken.
   std::string reason;
   core::Duration ended{};  // A run ends on a violation, or once enough was served after healing.
-  std::optional<core::Duration> drain_began;
+  std::optional<core::Duration> drain_began, trial_began;
   std::uint64_t events = 0, operations = 0, commands = 0, digest = 0;
   // Why a checker was inconclusive about an unbroken promise; empty if none was.
   std::string undecided;

@@ -1,6 +1,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 
 #include <algorithm>
+#include <set>
 
 #include "labs/analysis/fuzz/scenarios.h"
 
@@ -9,23 +10,54 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Users that do not share a store do not share their keys either, but a history has only one set.
-bool guarantees_linearizability(const world::System& system) {
+// Whether the users' gets and puts have the property, and their history can show it.
+bool history_must_be(core::Property property, const world::System& system) {
   const world::Group* users = nullptr;
   for (const world::Group& group : system.groups) {
     if (!group.kind->descriptor.generates_load()) continue;
+    // Users that do not share a store do not share their keys either, but a history has one set.
     if (users != nullptr && users->to != group.to) return false;
+    if (group.kind->load_model(group.settings, group.count).cache) return false;
     users = &group;
   }
   const std::vector<core::Guarantee> guarantees = user_guarantees(system);
   // An endpoint may write the same keys, unseen by the history.
-  const auto is_compatible = [](const core::Guarantee& guarantee) {
+  const auto is_compatible = [&](const core::Guarantee& guarantee) {
     return guarantee.endpoint == core::kStoreRequests &&
-           (guarantee.holds || guarantee.property != core::Property::linearizable);
+           (guarantee.holds || guarantee.property != property);
   };
-  return std::ranges::count(guarantees, core::Property::linearizable, &core::Guarantee::property) >
-             0 &&
+  return std::ranges::count(guarantees, property, &core::Guarantee::property) > 0 &&
          std::ranges::all_of(guarantees, is_compatible);
+}
+
+// Topics stay up: a log promises to survive the loss of a replica, not of all at once.
+Trial power_cut_of(const world::System& system) {
+  Trial trial;
+  for (const world::Group& group : system.groups)
+    if (!group.kind->descriptor.generates_load() && !group.contract.offer.is_topic())
+      trial.power_cut.push_back(group.name);
+  return trial;
+}
+
+// Empty if no endpoint is guaranteed to be available.
+Trial lost_node_of(const world::System& system, core::Rng& rng) {
+  Trial trial;
+  std::set<std::string> fragile;  // Users may reach different endpoints of the same name.
+  for (const core::Guarantee& guarantee : user_guarantees(system)) {
+    if (guarantee.property != core::Property::available) continue;
+    if (guarantee.holds) trial.endpoints.push_back(guarantee.endpoint);
+    else fragile.insert(guarantee.endpoint);
+  }
+  std::erase_if(trial.endpoints, [&](const std::string& name) { return fragile.contains(name); });
+  std::vector<core::NodeId> servers;
+  core::NodeId node = 0;
+  for (const world::Group& group : system.groups)
+    for (std::size_t i = 0; i < group.count; ++i) {
+      ++node;
+      if (!group.kind->descriptor.generates_load()) servers.push_back(node);
+    }
+  if (!trial.endpoints.empty()) trial.lost_node = servers[rng.below(servers.size())];
+  return trial;
 }
 
 // `1..3 5..9`. In a command, `rest` would mean only the rest of the node's own group.
@@ -70,9 +102,12 @@ std::vector<core::Guarantee> user_guarantees(const world::System& system) {
 }
 
 FuzzTarget make_system_target(std::string name, world::System system, std::vector<Promise> more) {
-  if (guarantees_linearizability(system) && std::ranges::count(more, Promise::linearizable) == 0)
+  if (history_must_be(core::Property::linearizable, system) &&
+      std::ranges::count(more, Promise::linearizable) == 0)
     more.push_back(Promise::linearizable);
-  const auto draw = [system = std::move(system), promises = std::move(more)](
+  const bool only_durability = std::erase(more, Promise::durable) > 0;
+  const bool is_durable = history_must_be(core::Property::durable, system);
+  const auto draw = [=, system = std::move(system), promises = std::move(more)](
                         core::Rng& rng, const std::vector<std::string>&) {
     Scenario scenario;
     scenario.system = system;
@@ -80,7 +115,13 @@ FuzzTarget make_system_target(std::string name, world::System system, std::vecto
     scenario.gap = catalog::pick_random(rng, {300ms, 1000ms});
     scenario.undo = catalog::pick_random(rng, {200ms, 1000ms, 3000ms});
     scenario.converge = 20s;  // Health checks and breakers take seconds to trust a node again.
+    scenario.has_clients = std::ranges::any_of(system.groups, [](const world::Group& group) {
+      return group.kind->descriptor.generates_load();
+    });
     scenario.promises = promises;
+    scenario.trial = lost_node_of(system, rng);
+    if (only_durability || (is_durable && (scenario.trial.empty() || rng.chance(0.5))))
+      scenario.trial = power_cut_of(system);
     return scenario;
   };
   return {.name = std::move(name), .model = Model::kv, .draw = draw, .flaws = {}};

@@ -207,6 +207,27 @@ Queue::Insides Queue::insides() const {
   return shown;
 }
 
+// After a pause, timers wait their turn behind messages, so only time spent working counts.
+std::optional<JobId> QueueInvariants::find_forgotten_job(const Queue& node, LastState& last,
+                                                         const core::GroundTruth& truth) {
+  constexpr core::Duration kLongestStep = std::chrono::milliseconds(100), kGrace = 3 * kLongestStep;
+  // Timers measure elapsed time, so a deadline from before the clock was set says nothing about the
+  // present clock.
+  const std::uint64_t times_set = truth.clock_change_count(node.id());
+  if (std::exchange(last.times_set, times_set) != times_set)
+    last.old_deadlines = node.hidden_jobs();
+  const core::Duration passed = truth.now() - std::exchange(last.checked, truth.now());
+  for (const auto& [job, back] : node.hidden_jobs()) {
+    const auto old = last.old_deadlines.find(job);
+    if (truth.clock(node.id()) <= back || (old != last.old_deadlines.end() && old->second == back))
+      continue;
+    last.overdue_for += std::min(passed, kLongestStep);
+    return last.overdue_for > kGrace ? std::optional(job) : std::nullopt;
+  }
+  last.overdue_for = {};
+  return std::nullopt;
+}
+
 std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::size_t stepped,
                                    const core::GroundTruth& truth) {
   last_states_.resize(nodes.size());
@@ -223,19 +244,9 @@ std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::siz
     return "No job is lost: " + std::to_string(accepted) + " jobs were accepted and " +
            std::to_string(last.finished) + " finished, and there are " +
            std::to_string(node.jobs().size());
-  // Timers measure elapsed time, so a deadline from before the clock was set says nothing about the
-  // present clock.
-  const std::uint64_t times_set = truth.clock_change_count(node.id());
-  if (std::exchange(last.times_set, times_set) != times_set)
-    last.old_deadlines = node.hidden_jobs();
-  const core::Time now = truth.clock(node.id());
-  for (const auto& [job, back] : node.hidden_jobs()) {
-    const auto old = last.old_deadlines.find(job);
-    if (now > back + std::chrono::milliseconds(1) &&
-        (old == last.old_deadlines.end() || old->second != back))
-      return "Redelivery: job " + std::to_string(job) +
-             " is hidden for longer than the visibility timeout";
-  }
+  if (const auto job = find_forgotten_job(node, last, truth))
+    return "Redelivery: job " + std::to_string(*job) +
+           " is hidden for longer than the visibility timeout";
   for (const auto& [job, back] : node.hidden_jobs())
     if (node.jobs().at(job).attempts > node.max_attempts())
       return "Bounded attempts: job " + std::to_string(job) + " has had " +

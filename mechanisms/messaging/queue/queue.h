@@ -226,7 +226,12 @@ class QueueInvariants {
     std::uint64_t seen = 0;                     // Its finished_count() at the last check.
     std::uint64_t times_set = 0;                // Of its clock, likewise.
     std::map<JobId, core::Time> old_deadlines;  // Its hidden jobs when the clock was last set.
+    core::Time checked{};
+    core::Duration overdue_for{};  // How long it has worked with a job overdue.
   };
+  static std::optional<JobId> find_forgotten_job(const Queue& node, LastState& last,
+                                                 const core::GroundTruth& truth);
+
   std::vector<LastState> last_states_;
 };
 

@@ -1,6 +1,7 @@
 // Systems that nobody has prepared: boxes and lines drawn at random, with default settings.
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/guide/runner.h"
 #include "tests/labs/systems/system_run.h"
 
 namespace systems {
@@ -73,14 +74,6 @@ TEST_P(RandomSystems, KeepTheirGuaranteesUnderFaults) {
   const check::FuzzResult fuzzed = check::run_plan(check::make_plan(
       check::make_system_target("", system), static_cast<std::uint64_t>(GetParam()), {}));
   EXPECT_EQ(fuzzed.failure, check::FuzzResult::Failure::none) << fuzzed.reason << "\n" << text_;
-  if (!is_guaranteed(system, core::Property::available)) return;
-  SystemRun run(system);
-  run.run_for(2s);
-  const std::size_t node =
-      2 + core::Rng(static_cast<std::uint64_t>(GetParam())).below(run.world.nodes().size() - 1);
-  run.apply("crash " + std::to_string(node));
-  run.run_for(9s);
-  EXPECT_TRUE(run.serves(2s)) << "without " << run.world.nodes()[node - 1].name << "\n" << text_;
 }
 
 INSTANTIATE_TEST_SUITE_P(, RandomSystems, testing::Range(1, 41));
@@ -100,6 +93,68 @@ TEST(FuzzedSystem, ACacheInFrontOfRaftIsNotLinearizable) {
   };
   EXPECT_TRUE(fails(R"(["cache", "db"])", group("cache", "cache", 2)));
   EXPECT_FALSE(fails(R"(["db"])", ""));
+}
+
+// The first run that fails; its lab file must fail too.
+check::FuzzResult first_failure(const check::FuzzTarget& target) {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const check::FuzzPlan plan = check::make_plan(target, seed, {});
+    const check::FuzzResult run = check::run_plan(plan);
+    if (run.failure == check::FuzzResult::Failure::none) continue;
+    const guide::Lab lab =
+        guide::read_lab("found", check::plan_as_lab_file(plan, run), catalog::kind_resolver());
+    SystemRun again(lab.system, lab.seed);
+    const guide::LabResult result = guide::run_lab(lab, again.world, again.stats, {});
+    EXPECT_TRUE(result.steps.at(lab.steps.size() - 2).done);
+    EXPECT_FALSE(result.passed());
+    return run;
+  }
+  return {};
+}
+
+const std::string kUsersOfApp =
+    group("users", "users", 1, "to = [\"app\"]\nsettings = { rate = 50, keys.count = 20 }");
+
+TEST(FuzzedSystem, LosesWritesOnlyIfItIsNotDurable) {
+  for (const auto& [parts, durable] :
+       {std::pair(group("app", "service", 1), false),
+        std::pair(group("app", "service", 2, "to = [\"cache\", \"db\"]") +
+                      group("cache", "cache", 2) + group("db", "raft", 3),
+                  true)}) {
+    const world::System system = parse(kUsersOfApp + parts);
+    EXPECT_EQ(is_guaranteed(system, core::Property::durable), durable);
+    const check::FuzzResult run =
+        first_failure(check::make_system_target("", system, {check::Promise::durable}));
+    EXPECT_EQ(run.failure == check::FuzzResult::Failure::none, durable) << run.reason;
+    EXPECT_EQ(run.promise == check::Promise::durable, !durable) << run.reason;
+  }
+}
+
+TEST(PausedQueue, IsNotBlamedForItsLateTimers) {
+  SystemRun run(kUsersOfApp + group("app", "service", 1, "to = [\"jobs\"]") +
+                group("jobs", "queue", 1, "to = [\"workers\"]") + group("workers", "service", 2));
+  for (const char* command :
+       {"mark calm", "pause workers", "pause jobs", "mark long", "resume all"}) {
+    run.apply(command);
+    run.run_for(command == std::string_view("mark long") ? 30s : 300ms);
+  }
+  EXPECT_EQ(run.stats.violation(), "");
+}
+
+TEST(FuzzedSystem, AFalseClaimOfAvailabilityIsFound) {
+  world::System system =
+      parse(kUsersOfApp + group("app", "service", 2, "to = [\"db\"]") + group("db", "database", 1));
+  ASSERT_FALSE(is_guaranteed(system, core::Property::available));
+  EXPECT_EQ(first_failure(check::make_system_target("", system)).reason, "");
+  check::FuzzTarget target = check::make_system_target("", system);
+  target.draw = [honest = target.draw](core::Rng& rng, const std::vector<std::string>& flaws) {
+    check::Scenario scenario = honest(rng, flaws);
+    scenario.trial = {.lost_node = 4, .endpoints = {std::string(core::kStoreRequests)}};
+    return scenario;
+  };
+  const check::FuzzResult run = first_failure(target);
+  EXPECT_EQ(run.failure, check::FuzzResult::Failure::unavailable);
+  EXPECT_NE(run.reason.find("`db`"), std::string::npos) << run.reason;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/requests/requests.h"
 #include "labs/engine/record/recording.h"
+#include "labs/engine/world/loopback/loopback.h"
 #include "mechanisms/core/key_fact.h"
 #include "tests/labs/systems/system_run.h"
 
@@ -20,7 +21,8 @@ world::System template_system(const std::string& name,
 // The keys with this prefix that a group has, from what its nodes report.
 class StoredKeys : public record::Listener {
  public:
-  StoredKeys(SystemRun& run, std::string prefix) : prefix_(std::move(prefix)) {
+  template <class World>
+  StoredKeys(RunIn<World>& run, std::string prefix) : prefix_(std::move(prefix)) {
     run.world.add_listener(this);
   }
   void on_name(record::NameId, std::string_view) override {}
@@ -64,15 +66,31 @@ TEST(Shop, ItsGatewayIsNotMistakenForTheLimitsOfRealClients) {
 
 TEST(Shop, IsHealthy) { EXPECT_TRUE(SystemRun(template_system("shop")).is_healthy(5s)); }
 
-TEST(Shop, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) {
-  SystemRun run(template_system("shop"));
+// What the shop does under faults, it does over real sockets too.
+template <class World>
+class ShopIn : public testing::Test {};
+using Worlds = testing::Types<world::SimulatedWorld, world::LoopbackWorld>;
+TYPED_TEST_SUITE(ShopIn, Worlds);
+
+// A shared machine can stall for longer than a timeout.
+template <class World>
+constexpr double kExcusedShare = std::is_same_v<World, world::LoopbackWorld> ? 0.2 : 0;
+
+world::System shop_without_files(const std::vector<std::string>& settings = {}) {
+  world::System shop = template_system("shop", settings);
+  shop.disk.files = false;
+  return shop;
+}
+
+TYPED_TEST(ShopIn, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) {
+  RunIn<TypeParam> run(shop_without_files());
   StoredKeys reserved(run, "reserved:"), orders(run, "order:");
   run.run_for(3s);
   run.apply("crash payment");
   const auto endpoints = run.measure(4s).endpoints();
   EXPECT_EQ(endpoints.at("checkout").served, 0u);
   EXPECT_TRUE(endpoints.at("checkout").main_reason().starts_with("`payment`"));
-  EXPECT_EQ(endpoints.at("browse").failed, 0u);
+  EXPECT_LE(endpoints.at("browse").failed_share(), kExcusedShare<TypeParam>);
   run.apply("load off");
   run.run_for(8s);
   EXPECT_GT(run.metric("orders", "service_compensations_total"), 50);
@@ -89,16 +107,17 @@ TEST(Shop, BrowsingFallsBackWithoutRecommendations) {
 }
 
 // The orders without a mail, after the log was down and the order services crashed meanwhile.
+template <class World>
 std::size_t orders_without_mail(const std::string& publish, bool checkouts_succeed) {
-  SystemRun run(template_system(
-      "shop",
+  RunIn<World> run(shop_without_files(
       {"mail.on.events.placed=memory.put mail:{id}",
        "orders.on.checkout=inventory.reserve & payment.charge; order-store.put order:{id}; " +
            publish}));
   StoredKeys orders(run, "order:"), mails(run, "mail:");
   run.run_for(3s);
   run.apply("crash events");
-  EXPECT_EQ(run.measure(2s).endpoints().at("checkout").failed == 0, checkouts_succeed);
+  const double failed = run.measure(2s).endpoints().at("checkout").failed_share();
+  EXPECT_EQ(failed <= kExcusedShare<World>, checkouts_succeed) << failed;
   for (const char* command : {"crash orders", "load off", "restart orders", "restart events"})
     run.apply(command);
   run.run_for(12s);
@@ -107,12 +126,12 @@ std::size_t orders_without_mail(const std::string& publish, bool checkouts_succe
   return orders.ids.size() - mails.ids.size();
 }
 
-TEST(Shop, WithAnOutboxEveryMailFollows) {
-  EXPECT_EQ(orders_without_mail("events.publish placed via outbox", true), 0u);
+TYPED_TEST(ShopIn, WithAnOutboxEveryMailFollows) {
+  EXPECT_EQ(orders_without_mail<TypeParam>("events.publish placed via outbox", true), 0u);
 }
 
-TEST(Shop, WithoutAnOutboxMailsAreLost) {
-  EXPECT_GT(orders_without_mail("events.publish placed", false), 0u);
+TYPED_TEST(ShopIn, WithoutAnOutboxMailsAreLost) {
+  EXPECT_GT(orders_without_mail<TypeParam>("events.publish placed", false), 0u);
 }
 
 TEST(Shop, TheStreamsTotalsEqualTheStoresThroughCrashes) {
@@ -191,6 +210,14 @@ TEST(Shop, ItsGuaranteesFollowFromItsParts) {
       holds(template_system("shop", {"orders.on.checkout=inventory.reserve & payment.charge; "
                                      "order-store.put; events.publish placed"}),
             "checkout", published));
+}
+
+TEST(Templates, EachKeepsItsGuaranteesUnderFaults) {
+  for (const catalog::Template& item : catalog::templates()) {
+    const auto target = check::make_system_target("", catalog::system_from_template(item));
+    const check::FuzzResult run = check::run_plan(check::make_plan(target, 1, {}));
+    EXPECT_EQ(run.failure, check::FuzzResult::Failure::none) << item.name << ": " << run.reason;
+  }
 }
 
 TEST(NightlyJob, RunsOnceEachNightAlthoughASchedulerCrashes) {

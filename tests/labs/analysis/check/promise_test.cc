@@ -273,6 +273,20 @@ TEST(Promises, ASearchStopsPromptly) {
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(3));
 }
 
+// --- Durability
+
+TEST(Durability, ReadsAfterTheMarkSeeWhatWasAcknowledgedBeforeIt) {
+  const auto answer = [](const std::string& text) { return judged(text, Promise::durable).answer; };
+  EXPECT_EQ(answer("1 w x a; 1 w x b; quiet; 2 r x b"), Answer::kept);
+  EXPECT_EQ(answer("1 w x a; 1 w x b; quiet; 2 r x a"), Answer::broken);
+  EXPECT_EQ(answer("1 w x a; quiet; 2 r x -"), Answer::broken);
+  EXPECT_EQ(answer("1 w x a; 1 w x b; 2 r x a; quiet"), Answer::kept) << "stale, but not lost";
+  EXPECT_EQ(answer("1 w x a; quiet; 1 w x b; 2 r x a"), Answer::kept) << "likewise";
+  EXPECT_EQ(answer("1 w x a; 1 w? x b; quiet; 2 r x a"), Answer::kept) << "never acknowledged";
+  EXPECT_EQ(answer("1 w? x a; 2 w x b; quiet; 2 r x a"), Answer::kept) << "it may have come late";
+  EXPECT_EQ(answer("1 w x a; 2 r x -"), Answer::unknown);
+}
+
 // --- Convergence
 
 TEST(Convergence, AfterTheMarkAllReadersMustAgree) {

@@ -1,0 +1,83 @@
+#include "labs/analysis/fuzz/trial.h"
+
+#include "labs/analysis/fuzz/fault_injector.h"
+#include "labs/analysis/requests/request_health.h"
+#include "labs/text/strings.h"
+#include "mechanisms/core/text.h"
+
+namespace check {
+namespace {
+
+using namespace std::chrono_literals;
+using Endpoints = std::map<std::string, requests::EndpointHealth>;
+
+constexpr core::Duration kDowntime = 1s;  // Nothing that was sent before the crash arrives after.
+constexpr core::Duration kReadTime = 6s;  // For elections, and then for reads of the old keys.
+constexpr core::Duration kWindow = 2s;    // Over which a share of failed requests is measured.
+constexpr double kTolerance = 0.1;        // Some requests are refused by design, and by chance.
+
+void give_command(world::World& world, const std::string& command) {
+  apply_if_possible(world, world::parse_command(command));
+}
+
+void cut_power(const Trial& trial, world::SimulatedWorld& world) {
+  give_command(world, "crash " + strings::join(trial.power_cut, " "));
+  world.run_for(kDowntime);
+  give_command(world, "mark quiet");
+  give_command(world, "restart all");
+  world.run_for(kReadTime);
+}
+
+Endpoints measure_endpoints(world::SimulatedWorld& world) {
+  requests::RequestHealth health;
+  world.add_listener(&health);
+  world.run_for(kWindow);
+  world.remove_listener(&health);
+  return health.endpoints();
+}
+
+std::string lose_node(const Trial& trial, world::SimulatedWorld& world, core::Duration patience) {
+  Endpoints before = measure_endpoints(world), now;
+  give_command(world, "crash " + std::to_string(trial.lost_node));
+  std::vector<std::string> waiting = trial.endpoints;
+  std::erase_if(waiting, [&](const std::string& name) { return before[name].served == 0; });
+  for (core::Duration waited{}; waited < patience && !waiting.empty(); waited += kWindow) {
+    now = measure_endpoints(world);
+    std::erase_if(waiting, [&](const std::string& name) {
+      return now[name].served > 0 &&
+             now[name].failed_share() <= before[name].failed_share() + kTolerance;
+    });
+  }
+  for (const std::string& name : waiting)
+    if (now[name].failed > 0)
+      return core::text(patience) + " after " + world.nodes()[trial.lost_node - 1].name +
+             " crashed, `" + name + "` requests still fail: " + now[name].main_reason();
+  return "";
+}
+
+}  // namespace
+
+std::string run_trial(const Trial& trial, world::SimulatedWorld& world, core::Duration patience) {
+  if (trial.power_cut.empty()) return lose_node(trial, world, patience);
+  cut_power(trial, world);
+  return "";
+}
+
+std::string trial_as_lab_steps(const Trial& trial, core::Duration patience,
+                               const std::string& verdict) {
+  const auto step = [](const std::string& title, const std::string& commands, core::Duration length,
+                       const std::string& conditions) {
+    return "\n## " + title + "\n\n```do\n" + commands +
+           "\n```\n\n```until\nelapsed >= " + core::text(length) + "\n" + conditions + "```\n";
+  };
+  if (!trial.power_cut.empty())
+    return step("The power fails", "crash " + strings::join(trial.power_cut, " "), kDowntime, "") +
+           step("Nothing may be lost", "mark quiet\nrestart all", kReadTime, verdict);
+  return step("All is well", "mark calm", kWindow, "") +
+         step("A node is lost", "crash " + std::to_string(trial.lost_node), patience - kWindow,
+              "") +
+         step("The others must serve", "mark failed over", kWindow,
+              "ops failed == 0\nops unknown == 0\n" + verdict);
+}
+
+}  // namespace check
