@@ -238,10 +238,10 @@ TEST(Tidy, SecurityMdMatchesTheLimitsInTheCode) {
 // A line that matches nothing would let a renamed slow test return to the quick tier unnoticed.
 TEST(Tidy, EveryLineOfTheTiersNamesATest) {
   std::vector<std::string> names;
-  const std::regex test(R"re(^TEST\w*\((\w+), (\w+))re");
+  const std::regex test(R"re(^(?:TYPED_)?TEST\w*\((\w+), (\w+))re");
   for (const auto& source : sources("tests"))
     for (const auto& line : source.lines)
-      if (std::smatch name; line.starts_with("TEST") && std::regex_search(line, name, test))
+      if (std::smatch name; line.starts_with("T") && std::regex_search(line, name, test))
         names.push_back(name[1].str() + "." + name[2].str());
   std::ifstream tiers(source_path("tests/tiers.txt"));
   for (std::string line; std::getline(tiers, line);) {

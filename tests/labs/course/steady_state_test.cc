@@ -32,8 +32,7 @@ const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
                                                       {"count", "8"},
                                                       {"failures", "0.5"},
                                                       {"ranges", "2"},
-                                                      {"transfers", "0.75"},
-                                                      {"audits", "0.25"},
+                                                      {"lists", "0"},
                                                       {"checkpoint_every", "10"},
                                                       {"deadline", "1s"}};
 
@@ -162,7 +161,7 @@ const std::vector<Trial> kTrials{
     {"saga-half-done", kFillsSessions},
     {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},
     {"lost-update", 4 * kFillsSessions, "database", "replicated-database"},
-    {"slow-subscriber"},
+    {"slow-subscriber", kFillsSessions},
     {"lease-and-slow-clock"},
     {"stragglers"},
     {"the-liar", kFillsSessions},

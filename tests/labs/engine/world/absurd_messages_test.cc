@@ -373,11 +373,9 @@ std::vector<guide::Lab> scenarios() {
           "to = ['broker']}")};
   for (const std::string kind : {"database", "saga", "table"})
     for (const std::string agreement : {"raft", "paxos"})
-      all.push_back(lab_without_guide("{name = 'shards', kind = 'replicated-" + kind +
-                                      "', count = 3, settings = {agreement = '" + agreement +
-                                      "'}}, {kind = '" +
-                                      (kind == "table" ? "table" : "transaction") +
-                                      "-client', to = ['shards'], settings = {think = '100ms'}}"));
+      all.push_back(lab_without_guide("{name = 'shards', kind = '" + kind +
+                                      "', replicated = true, count = 3, settings = {agreement = '" +
+                                      agreement + "'}}, {kind = 'users', to = ['shards']}"));
   for (const auto& file : catalog::lab_files())
     all.push_back(catalog::load_lab(std::string(file.name)));
   return all;
