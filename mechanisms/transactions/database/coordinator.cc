@@ -41,14 +41,35 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
   begin_transaction(step, std::move(transaction), *busy_for);
 }
 
+constexpr core::Duration kMaxWorkerWait = std::chrono::seconds(5);
+
+// Where queries take no time, each running transaction counts as a worker, and only locks queue.
+core::WorkerStats Database::worker_stats() const {
+  core::WorkerStats work;
+  work.queued = static_cast<std::uint32_t>(locks_.waiting_count());
+  if (settings_.time == core::Duration{}) {
+    work.busy = static_cast<std::uint32_t>(branches_.size()) - work.queued;
+    work.count = std::max<std::uint32_t>(work.busy, 1);
+    work.room = std::max<std::uint32_t>(work.queued, 10);
+  } else {
+    const auto asking = static_cast<std::uint32_t>(std::ranges::count_if(
+        running_, [](const auto& entry) { return entry.second.needs_worker; }));
+    work.count = settings_.workers;
+    work.busy = std::min(asking, work.count);
+    work.queued += asking - work.busy;
+    work.room = static_cast<std::uint32_t>(std::clamp<std::int64_t>(
+        kMaxWorkerWait * settings_.workers / settings_.time, 1, 1'000'000));
+  }
+  return work;
+}
+
 // First come, first served, by the worker that is free soonest.
 std::optional<core::Duration> Database::reserve_worker(Step& step) {
-  constexpr core::Duration kMaxWait = std::chrono::seconds(5);
   if (settings_.time == core::Duration{}) return core::Duration{};
   free_at_.resize(settings_.workers, step.now);
   core::Time& free_at = *std::ranges::min_element(free_at_);
   const core::Duration wait = std::max(free_at - step.now, core::Duration{});
-  if (wait > kMaxWait) return std::nullopt;
+  if (wait > kMaxWorkerWait) return std::nullopt;
   step.timing(metrics::kQueueWait, core::to_ms(wait));
   free_at = step.now + wait + settings_.time;
   return free_at - step.now;

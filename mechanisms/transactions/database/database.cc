@@ -283,24 +283,6 @@ core::LogOverview make_snapshot_strip(const Mvcc& data) {
 
 }  // namespace
 
-// Where queries take no time, each running transaction counts as a worker, and only locks queue.
-core::WorkerStats Database::worker_stats() const {
-  core::WorkerStats work;
-  work.queued = static_cast<std::uint32_t>(locks_.waiting_count());
-  if (settings_.time == core::Duration{}) {
-    work.busy = static_cast<std::uint32_t>(branches_.size()) - work.queued;
-    work.count = std::max<std::uint32_t>(work.busy, 1);
-  } else {
-    const auto asking = static_cast<std::uint32_t>(std::ranges::count_if(
-        running_, [](const auto& entry) { return entry.second.needs_worker; }));
-    work.count = settings_.workers;
-    work.busy = std::min(asking, work.count);
-    work.queued += asking - work.busy;
-  }
-  work.room = std::max<std::uint32_t>(work.queued, 10);
-  return work;
-}
-
 Insides Database::insides() const {
   constexpr std::size_t kTransactionsShown = 8;
   Insides shown;

@@ -424,6 +424,7 @@ TEST(Database, ShowsTheQueriesThatWaitForAWorker) {
   one.run_for(3ms);
   EXPECT_EQ(one.node(1).insides().work.busy, 2u);
   EXPECT_EQ(one.node(1).insides().work.queued, 5u);
+  EXPECT_EQ(one.node(1).insides().work.room, 2000u) << "five seconds of work";
   one.run_for(50ms);
   EXPECT_EQ(one.node(1).insides().work.busy, 0u);
 }
