@@ -13,10 +13,9 @@ option(FAULTLINE_STRICT "warn, and take warnings for errors: for developers and 
 set(FAULTLINE_APART "" CACHE STRING "folders you are working on, as a regular expression: their files compile one by one, so that a change takes seconds")
 set(FAULTLINE_SANITIZE "" CACHE STRING "sanitizers for -fsanitize=, for example address,undefined")
 
-# The settings let ccache store files that use a precompiled header, and share the others between clones.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/app/cached_compile)
 endif()
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)  # Messages name files by their path in the project.
 

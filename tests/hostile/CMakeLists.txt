@@ -11,7 +11,7 @@ option(THREADS "look for races between threads, not for misused memory: no progr
 get_filename_component(root ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
 find_program(CCACHE ccache)
 if(CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${root} ${CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${root}/app/cached_compile)
 endif()
 add_compile_options(-fmacro-prefix-map=${root}/=)
 
