@@ -67,7 +67,7 @@ struct CallResult {
   FIELDS(CallResult, id, status, value, siblings, version, reason, position)
 };
 
-// The library has found that a holder's lease may have ended. It does so only if it is told to look.
+// The library has found that a holder's lease may have ended.
 struct LockLost {
   std::string key, holder;
   FIELDS(LockLost, key, holder)

@@ -180,6 +180,7 @@ void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<co
 void UpstreamClient::begin(Step& step, Call call) {
   sample(step, metrics_->calls);
   budget_.on_request(step.now);
+  audit_call(step, call);
   const std::optional<core::Time> until = call.until;
   const auto [it, fresh] = calls_.emplace(next_id(), std::move(call));
   CHECK(fresh);
@@ -464,8 +465,9 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
   }
   const Call done = std::move(call);
   calls_.erase(it);
+  audit_result(step, done, reply);
   if (done.gathering != 0) on_part_ended(step, done, is_answered(reply.status));
-  else ended_.push_back({done.tag, std::move(reply), from, done.made});
+  else if (done.is_awaited) ended_.push_back({done.tag, std::move(reply), from, done.made});
   if (done.inside) leave_bulkhead(step, done.request);
 }
 

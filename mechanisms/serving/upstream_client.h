@@ -50,7 +50,9 @@ class UpstreamClient {
       core::AdminCommand{"ready NODE", "Put it back in service after drain or maint."},
       core::AdminCommand{
           "weigh NODE WEIGHT",
-          "Set its relative share of requests (default 1). Some policies ignore weights."}};
+          "Set its relative share of requests (default 1). Some policies ignore weights."},
+      core::AdminCommand{"read-back GROUP/KEY",
+                         "Read a key from a store whose connection has `audit` on."}};
 
   using Settings = ConnectionSettings;
 
@@ -97,6 +99,10 @@ class UpstreamClient {
   void advance(Step& step);
   // Whether a call made now would reach any target.
   bool reachable(core::Time now);
+  bool is_audited() const {
+    return settings_.audit != interfaces::Audit::off && callee_.caller != core::kNobody;
+  }
+  std::string audited_key(const Request& request) const;
   bool is_on_standby(core::NodeId target) const { return standby_.contains(target); }
   const std::vector<core::NodeId>& targets() const { return targets_; }
 
@@ -147,6 +153,8 @@ class UpstreamClient {
     partitioning::Range rest{};    // The points not answered yet.
     // Rows received so far, if the shard was split meanwhile.
     std::vector<partitioning::Row> rows{};
+    std::uint64_t audit_id = 0;  // Its operation in the history; 0: none.
+    bool is_awaited = true;      // Otherwise it has no Result.
     friend bool operator==(const Call&, const Call&) = default;
   };
   struct Attempt {
@@ -195,6 +203,9 @@ class UpstreamClient {
   core::NodeId choose_target(Step& step, Call& call);
   core::NodeId choose_read_replica(const partitioning::Shard& shard, const Call& call);
   core::NodeId choose_from_pool(Step& step, const Request& request, std::vector<core::NodeId> but);
+  void audit_call(Step& step, Call& call) const;
+  static void audit_result(Step& step, const Call& call, const Reply& reply);
+  bool read_back(Step& step, std::string_view key);
   void request_table(Step& step);
   void probe(Step& step, core::NodeId target);
   void set_standby(Step& step, core::NodeId target, bool standby);

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "mechanisms/balancing/pool.h"
+#include "mechanisms/interfaces/audit.h"
 #include "mechanisms/partitioning/salt.h"
 #include "mechanisms/partitioning/scatter_gather.h"
 #include "mechanisms/resilience/backoff.h"
@@ -60,6 +61,7 @@ struct Callee {
   std::vector<core::NodeId> nodes{};
   std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
   std::uint64_t preloaded = 0;            // As in core::Offer.
+  core::NodeId caller = core::kNobody;    // kNobody: it is several groups, and cannot be audited.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
   friend bool operator==(const Callee&, const Callee&) = default;
 };
@@ -86,9 +88,10 @@ struct ConnectionSettings {
   resilience::Hedging::Settings hedge;
   partitioning::ScatterSettings scatter;
   partitioning::SaltSettings salt;
+  interfaces::Audit audit = interfaces::Audit::off;
   FIELDS(ConnectionSettings, timeout, pass_deadline, min_ttl, route, read_from, hash_by,
          health_checks, outlier_detection, breakers, use_bulkhead, balance, pool, health, outliers,
-         retry, budget, breaker, bulkhead, hedge, scatter, salt)
+         retry, budget, breaker, bulkhead, hedge, scatter, salt, audit)
   // Those that choose among the callee's nodes, which a client library does itself.
   static constexpr std::array<std::string_view, 13> kRouting{
       "pass_deadline", "min_ttl",           "route",   "read_from", "hash_by",
@@ -113,7 +116,10 @@ struct ConnectionSettings {
                     "Passive health checks: targets that fail more than others are ejected."},
       core::Setting{"breakers", "", "", "",
                     "Circuit breakers: none, one shared by all targets, or one per target."},
-      core::Setting{"use_bulkhead", "", "", "", "Limit open calls with a bulkhead."}};
+      core::Setting{"use_bulkhead", "", "", "", "Limit open calls with a bulkhead."},
+      core::Setting{"audit", "", "", "",
+                    "Add these calls to the history, for the checks `durable` and `published`. "
+                    "outbox: only the outbox's messages must follow their rows."}};
 
  private:
   static resilience::Backoff::Settings no_retries() {

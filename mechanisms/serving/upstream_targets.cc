@@ -23,6 +23,11 @@ std::string UpstreamClient::run_admin_command(Step& step, std::string_view line,
                                               const core::NodeNames& names,
                                               std::span<UpstreamClient* const> upstreams) {
   const auto words = core::split_words(line);
+  if (words.size() == 2 && words[0] == interfaces::kReadBack) {
+    for (UpstreamClient* const upstream : upstreams)
+      if (upstream->read_back(step, words[1])) return "";
+    return "`" + words[1] + "` is not GROUP/KEY of a connection that has `audit` on";
+  }
   const bool weighing = words.size() == 3 && words[0] == "weigh";
   if (!weighing &&
       !(words.size() == 2 && (words[0] == "drain" || words[0] == "maint" || words[0] == "ready")))

@@ -27,7 +27,8 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
     clients_.emplace_back(0, kUpstream,
                           Callee{.name = connections_[0].group,
                                  .nodes = roster.servers(),
-                                 .preloaded = connections_[0].offer.preloaded},
+                                 .preloaded = connections_[0].offer.preloaded,
+                                 .caller = connections_.size() == 1 ? roster.self : core::kNobody},
                           settings_of(connections_[0], options.flaws));
     clients_.back().set_flaws(options.flaws);
     return;
@@ -46,6 +47,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                                  .nodes = connection.nodes,
                                  .libraries = connection.libraries,
                                  .preloaded = connection.offer.preloaded,
+                                 .caller = roster.self,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},
                           settings_of(connection, options.flaws));
     clients_.back().set_flaws(options.flaws);

@@ -241,8 +241,11 @@ TEST(Tidy, EveryLineOfTheTiersNamesATest) {
   const std::regex test(R"re(^(?:TYPED_)?TEST\w*\((\w+), (\w+))re");
   for (const auto& source : sources("tests"))
     for (const auto& line : source.lines)
-      if (std::smatch name; line.starts_with("T") && std::regex_search(line, name, test))
+      if (std::smatch name; line.starts_with("T") && std::regex_search(line, name, test)) {
         names.push_back(name[1].str() + "." + name[2].str());
+        if (line.find("_IN_BOTH_WORLDS(") != line.npos)
+          names.push_back(names.back() + "OnLoopback");
+      }
   std::ifstream tiers(source_path("tests/tiers.txt"));
   for (std::string line; std::getline(tiers, line);) {
     if (line.empty() || line.starts_with('#')) continue;

@@ -365,8 +365,8 @@ void ChecksPanel::draw_guarantee_choices(const RunView& view) {
   std::vector<std::size_t> offered;
   for (std::size_t i = 0; i < open_calls_.size(); ++i) {
     const auto promise = static_cast<check::Promise>(i);
-    const bool fits =
-        !check::is_isolation_level(promise) && check::is_message_promise(promise) == messages;
+    const bool fits = !check::is_isolation_level(promise) && promise != check::Promise::published &&
+                      check::is_message_promise(promise) == messages;
     if (all_offered_ || open_calls_[i] || fits) offered.push_back(i);
   }
   const std::size_t rows = (offered.size() + columns) / columns;

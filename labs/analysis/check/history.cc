@@ -81,7 +81,8 @@ History History::prefix_until(std::uint64_t position) const {
 
 std::string format_operation(const Operation& o) {
   std::string text = core::text(o.function) + (o.key.empty() ? "" : " " + o.key);
-  const bool compares = !o.expected.empty() && o.function != core::Function::poll;
+  const bool compares = !o.expected.empty() && o.function != core::Function::poll &&
+                        o.function != core::Function::put;
   if (compares) text += " from " + core::text(o.expected);
   if (o.function == core::Function::txn) text += " " + (o.result ? *o.result : o.value);
   else if (!o.value.empty()) text += (compares ? " to " : " ") + core::text(o.value);

@@ -9,6 +9,7 @@
 #include "labs/analysis/check/isolation/isolation.h"
 #include "labs/analysis/check/messages/messages.h"
 #include "labs/analysis/check/object_model.h"
+#include "labs/analysis/check/publication.h"
 #include "labs/analysis/check/sequential.h"
 #include "labs/analysis/check/session_guarantees.h"
 #include "labs/analysis/check/witness.h"
@@ -273,6 +274,8 @@ Verdict check_promise(const History& history, Promise promise, Model model,
         0,
         0,
         {}};
+  if (promise == Promise::durable) return check_durability(history);
+  if (promise == Promise::published) return check_publication(history);
   if (is_message_promise(promise) || has_messages(history)) {
     const MessageFinding found = check_messages(history, promise);
     Verdict verdict{found.answer, found.reason, 0, 0, found.operations};
@@ -282,7 +285,6 @@ Verdict check_promise(const History& history, Promise promise, Model model,
     verdict.prefix = last.end == Operation::kNever ? last.call : last.end;
     return verdict;
   }
-  if (promise == Promise::durable) return check_durability(history);
   return PromiseChecker(history, promise, model, limits).run();
 }
 
@@ -318,6 +320,9 @@ std::string_view describe_promise(Promise promise) {
              "same value.";
     case Promise::durable:
       return "Reads after a crash (mark quiet) see every write that was acknowledged before it.";
+    case Promise::published:
+      return "Each audited row that was written before a crash (mark quiet) is followed by its "
+             "message.";
     case Promise::strict_serializable:
       return "The transactions could have run one at a time, each at some point between its start "
              "and its end.";
@@ -350,7 +355,7 @@ std::string_view describe_promise(Promise promise) {
 namespace {
 
 std::string_view promise_category(Promise promise) {
-  if (promise == Promise::durable) return "";
+  if (promise == Promise::durable || promise == Promise::published) return "";
   return is_isolation_level(promise)   ? "isolation"
          : is_message_promise(promise) ? "messages"
                                        : "all";

@@ -12,7 +12,8 @@ namespace check {
 // From strongest to weakest. Linearizable implies sequential, which implies both causal and causal
 // memory. Neither of those two implies the other, and each implies weakly causal. Causal implies
 // the four session guarantees. Convergence concerns the state after writes stop, and nothing above
-// implies it. Durability concerns the state after a crash, and is checked only if asked for.
+// implies it. Durability and publication concern the state after a crash, and are checked only if
+// asked for.
 //
 // Next come the isolation levels, which apply to transactions (isolation/isolation.h); each implies
 // those below it. Last are the promises about sent and polled messages (messages/messages.h); none
@@ -29,6 +30,7 @@ enum class Promise : std::uint8_t {
   writes_follow_reads,
   convergent,
   durable,
+  published,
   strict_serializable,
   serializable,
   snapshot_isolation,
@@ -41,7 +43,7 @@ enum class Promise : std::uint8_t {
   caught_up,
 };
 constexpr auto names(Promise) {
-  return std::array<std::string_view, 21>{"linearizable",
+  return std::array<std::string_view, 22>{"linearizable",
                                           "sequential",
                                           "causal",
                                           "causal-memory",
@@ -52,6 +54,7 @@ constexpr auto names(Promise) {
                                           "writes-follow-reads",
                                           "convergent",
                                           "durable",
+                                          "published",
                                           "strict-serializable",
                                           "serializable",
                                           "snapshot-isolation",

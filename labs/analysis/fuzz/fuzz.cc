@@ -138,7 +138,8 @@ namespace {
 std::vector<Promise> promises_to_check(const FuzzPlan& plan, const FuzzResult& run) {
   std::vector<Promise> promises = plan.draw.promises;
   if (run.drain_began) promises.push_back(Promise::caught_up);
-  if (run.trial_began && !plan.draw.trial.power_cut.empty()) promises.push_back(Promise::durable);
+  if (run.trial_began && !plan.draw.trial.power_cut.empty())
+    promises.push_back(plan.draw.trial.promise);
   return promises;
 }
 
@@ -168,6 +169,8 @@ bool check_promises(const FuzzPlan& plan, const FuzzObserver& witness, FuzzResul
     run.failure = failure;
     run.promise = promise;
     run.reason = verdict.reason;
+    if (verdict.operation < history.operations().size())
+      run.key = history.operations()[verdict.operation].key;
     return true;
   };
   for (const Promise promise : promises_to_check(plan, run))
@@ -215,7 +218,7 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   std::string outage;
   if (alive && witness.violation.empty() && !plan.draw.trial.empty()) {
     run.trial_began = world.now() - core::kStart;
-    outage = run_trial(plan.draw.trial, world, plan.draw.converge);
+    outage = run_trial(plan.draw.trial, world, witness.history, plan.draw.converge);
   }
   run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart)
                                         : witness.violated_at - core::kStart;
@@ -418,7 +421,7 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
         "elapsed >= " + core::text(run.trial_began.value_or(run.ended) - plan.draw.safety) + "\n";
   }
   if (!run.trial_began) return out + verdict + "```\n";
-  return out + "```\n" + trial_as_lab_steps(plan.draw.trial, plan.draw.converge, verdict);
+  return out + "```\n" + trial_as_lab_steps(plan.draw.trial, plan.draw.converge, run.key, verdict);
 }
 
 std::string failure_text(const FuzzResult& run) {

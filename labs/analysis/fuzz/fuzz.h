@@ -91,6 +91,7 @@ struct FuzzResult {
   Failure failure = Failure::none;
   Promise promise{};  // For a promise failure: the first of the draw's promises that is broken.
   std::string reason;
+  std::string key;         // For a promise failure: that of the operation that shows it.
   core::Duration ended{};  // A run ends on a violation, or once enough was served after healing.
   std::optional<core::Duration> drain_began, trial_began;
   std::uint64_t events = 0, operations = 0, commands = 0, digest = 0;

@@ -4,6 +4,8 @@
 #include <set>
 
 #include "labs/analysis/fuzz/scenarios.h"
+#include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/audit.h"
 
 namespace check {
 namespace {
@@ -37,6 +39,67 @@ Trial power_cut_of(const world::System& system) {
     if (!group.kind->descriptor.generates_load() && !group.contract.offer.is_topic())
       trial.power_cut.push_back(group.name);
   return trial;
+}
+
+bool claims(const core::Offer& offer, core::Property property) {
+  return std::ranges::any_of(offer.guarantees, [&](const core::Guarantee& guarantee) {
+    return guarantee.property == property && guarantee.holds;
+  });
+}
+
+bool serves_store_requests(const world::System& system) {
+  return std::ranges::count(user_guarantees(system), core::kStoreRequests,
+                            &core::Guarantee::endpoint) > 0;
+}
+
+bool can_read_back(const world::Group& group) {
+  return std::ranges::any_of(group.kind->admin_commands, [](const core::AdminCommand& command) {
+    return command.form.starts_with(interfaces::kReadBack);
+  });
+}
+
+// A trial, and the system with the audits that it needs.
+struct PowerCut {
+  world::System system;
+  Trial trial;
+};
+
+// How a connection must be audited for a promise. `is_asked`: even if the system does not make it.
+interfaces::Audit needed_audit(Promise promise, bool is_asked, const world::System& system,
+                               const world::Group& caller, const core::Connection& to) {
+  using interfaces::Audit;
+  if (!to.calls || !caller.kind->calls_interfaces() || to.offer.is_side_cache) return Audit::off;
+  if (promise == Promise::durable) {
+    // Only at the last hop does each key have one name.
+    const bool is_last = to.offer.is_store() && !system.find(to.group)->kind->calls_interfaces();
+    const bool is_claimed = claims(to.offer, core::Property::durable);
+    return is_last && (is_asked || is_claimed) ? Audit::on : Audit::off;
+  }
+  const bool publishes = std::ranges::any_of(caller.connections, [](const core::Connection& other) {
+    return other.calls && other.offer.is_topic();
+  });
+  if (!publishes) return Audit::off;
+  if (is_asked) return Audit::on;
+  return claims(caller.contract.offer, core::Property::published) ? Audit::outbox : Audit::off;
+}
+
+// Empty if there is nothing to audit.
+std::optional<PowerCut> audit_for(Promise promise, bool is_asked, const world::System& system) {
+  PowerCut cut{system, power_cut_of(system)};
+  cut.trial.promise = promise;
+  std::size_t first_node = 1;
+  for (world::Group& caller : cut.system.groups) {
+    for (const core::Connection& to : caller.connections) {
+      const interfaces::Audit audit = needed_audit(promise, is_asked, system, caller, to);
+      if (audit == interfaces::Audit::off) continue;
+      caller.settings.emplace_back(
+          world::connection_prefix(to.group).append(interfaces::kAuditSetting), core::text(audit));
+      if (to.offer.is_store() && can_read_back(caller))
+        cut.trial.readers.emplace(to.group, core::NodeId(first_node));
+    }
+    first_node += caller.count;
+  }
+  return cut.trial.readers.empty() ? std::nullopt : std::optional(std::move(cut));
 }
 
 // Empty if no endpoint is guaranteed to be available.
@@ -102,11 +165,20 @@ std::vector<core::Guarantee> user_guarantees(const world::System& system) {
 }
 
 FuzzTarget make_system_target(std::string name, world::System system, std::vector<Promise> more) {
-  if (history_must_be(core::Property::linearizable, system) &&
-      std::ranges::count(more, Promise::linearizable) == 0)
+  const auto is_asked = [&](Promise promise) { return std::ranges::count(more, promise) > 0; };
+  const bool only_asked = is_asked(Promise::durable) || is_asked(Promise::published);
+  std::vector<PowerCut> cuts;
+  if (only_asked ? is_asked(Promise::durable) && serves_store_requests(system)
+                 : history_must_be(core::Property::durable, system))
+    cuts.push_back({system, power_cut_of(system)});
+  for (const Promise promise : {Promise::durable, Promise::published})
+    if (only_asked ? is_asked(promise) : more.empty())
+      if (auto audited = audit_for(promise, only_asked, system))
+        cuts.push_back(std::move(*audited));
+  std::erase(more, Promise::durable);
+  std::erase(more, Promise::published);
+  if (history_must_be(core::Property::linearizable, system) && !is_asked(Promise::linearizable))
     more.push_back(Promise::linearizable);
-  const bool only_durability = std::erase(more, Promise::durable) > 0;
-  const bool is_durable = history_must_be(core::Property::durable, system);
   const auto draw = [=, system = std::move(system), promises = std::move(more)](
                         core::Rng& rng, const std::vector<std::string>&) {
     Scenario scenario;
@@ -120,8 +192,13 @@ FuzzTarget make_system_target(std::string name, world::System system, std::vecto
     });
     scenario.promises = promises;
     scenario.trial = lost_node_of(system, rng);
-    if (only_durability || (is_durable && (scenario.trial.empty() || rng.chance(0.5))))
-      scenario.trial = power_cut_of(system);
+    if (cuts.empty() || (!only_asked && !scenario.trial.empty() && rng.chance(0.4)))
+      return scenario;
+    const PowerCut& cut = cuts[rng.below(cuts.size())];
+    scenario.system = cut.system;
+    scenario.trial = cut.trial;
+    // An audit adds the calls of the parts, for which the users' promises need not hold.
+    if (!cut.trial.readers.empty()) scenario.promises.clear();
     return scenario;
   };
   return {.name = std::move(name), .model = Model::kv, .draw = draw, .flaws = {}};

@@ -1,9 +1,12 @@
 #include "labs/analysis/fuzz/trial.h"
 
+#include <set>
+
 #include "labs/analysis/fuzz/fault_injector.h"
 #include "labs/analysis/requests/request_health.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/audit.h"
 
 namespace check {
 namespace {
@@ -13,19 +16,50 @@ using Endpoints = std::map<std::string, requests::EndpointHealth>;
 
 constexpr core::Duration kDowntime = 1s;  // Nothing that was sent before the crash arrives after.
 constexpr core::Duration kReadTime = 6s;  // For elections, and then for reads of the old keys.
-constexpr core::Duration kWindow = 2s;    // Over which a share of failed requests is measured.
-constexpr double kTolerance = 0.1;        // Some requests are refused by design, and by chance.
+constexpr core::Duration kSettleTime = 10s;  // For elections, and for outboxes to find their rows.
+constexpr core::Duration kReadBackGap = 5ms;
+constexpr std::size_t kMaxReadBacks = 1000;
+constexpr core::Duration kWindow = 2s;  // Over which a share of failed requests is measured.
+constexpr double kTolerance = 0.1;      // Some requests are refused by design, and by chance.
 
 void give_command(world::World& world, const std::string& command) {
   apply_if_possible(world, world::parse_command(command));
 }
 
-void cut_power(const Trial& trial, world::SimulatedWorld& world) {
+// Empty unless the key is one of an audited store, and a command can name it.
+std::string read_back_command(const Trial& trial, const std::string& key) {
+  const auto reader = trial.readers.find(key.substr(0, key.find('/')));
+  if (reader == trial.readers.end() || key.find_first_of(" \t\n\"';#") != key.npos) return "";
+  return "send " + std::to_string(reader->second) + " " + std::string(interfaces::kReadBack) + " " +
+         key;
+}
+
+// The latest writes come first: they are the most likely to be lost.
+std::vector<std::string> read_back_commands(const Trial& trial, const History& history) {
+  std::vector<std::string> commands;
+  std::set<std::string> keys;
+  const std::vector<Operation>& operations = history.operations();
+  for (auto write = operations.rbegin();
+       write != operations.rend() && commands.size() < kMaxReadBacks; ++write)
+    if (std::string command = read_back_command(trial, write->key);
+        !is_read(*write) && !command.empty() && keys.insert(write->key).second)
+      commands.push_back(std::move(command));
+  return commands;
+}
+
+void cut_power(const Trial& trial, world::SimulatedWorld& world, const History& history) {
   give_command(world, "crash " + strings::join(trial.power_cut, " "));
+  if (!trial.readers.empty()) give_command(world, "load off");
   world.run_for(kDowntime);
   give_command(world, "mark quiet");
   give_command(world, "restart all");
-  world.run_for(kReadTime);
+  if (trial.readers.empty()) return world.run_for(kReadTime);
+  world.run_for(kSettleTime);
+  for (const std::string& command : read_back_commands(trial, history)) {
+    give_command(world, command);
+    world.run_for(kReadBackGap);
+  }
+  world.run_for(kWindow);
 }
 
 Endpoints measure_endpoints(world::SimulatedWorld& world) {
@@ -57,21 +91,28 @@ std::string lose_node(const Trial& trial, world::SimulatedWorld& world, core::Du
 
 }  // namespace
 
-std::string run_trial(const Trial& trial, world::SimulatedWorld& world, core::Duration patience) {
+std::string run_trial(const Trial& trial, world::SimulatedWorld& world, const History& history,
+                      core::Duration patience) {
   if (trial.power_cut.empty()) return lose_node(trial, world, patience);
-  cut_power(trial, world);
+  cut_power(trial, world, history);
   return "";
 }
 
-std::string trial_as_lab_steps(const Trial& trial, core::Duration patience,
+std::string trial_as_lab_steps(const Trial& trial, core::Duration patience, const std::string& key,
                                const std::string& verdict) {
   const auto step = [](const std::string& title, const std::string& commands, core::Duration length,
                        const std::string& conditions) {
     return "\n## " + title + "\n\n```do\n" + commands +
            "\n```\n\n```until\nelapsed >= " + core::text(length) + "\n" + conditions + "```\n";
   };
+  const std::string crash = "crash " + strings::join(trial.power_cut, " ");
+  if (!trial.readers.empty())
+    return step("The power fails", crash + "\nload off", kDowntime, "") +
+           step("Everything restarts", "mark quiet\nrestart all", kSettleTime, "") +
+           step("Nothing may be lost", "mark audit\n" + read_back_command(trial, key), kWindow,
+                verdict);
   if (!trial.power_cut.empty())
-    return step("The power fails", "crash " + strings::join(trial.power_cut, " "), kDowntime, "") +
+    return step("The power fails", crash, kDowntime, "") +
            step("Nothing may be lost", "mark quiet\nrestart all", kReadTime, verdict);
   return step("All is well", "mark calm", kWindow, "") +
          step("A node is lost", "crash " + std::to_string(trial.lost_node), patience - kWindow,

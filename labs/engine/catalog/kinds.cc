@@ -19,6 +19,7 @@ struct KindRegistry {
   const KindRegistry* previous = nullptr;
   std::map<std::string, KindList> families{};
   std::vector<const world::Kind*> kinds{}, kinds_and_forms{};
+  std::unordered_map<std::string_view, const world::Kind*> by_name{};
   std::unordered_map<std::string_view, const core::Metric*> metrics{};
 };
 std::atomic<const KindRegistry*> latest{nullptr};
@@ -31,6 +32,7 @@ void build_indexes(KindRegistry& snapshot) {
     return std::pair(kind->descriptor.purpose, !kind->descriptor.common);
   });
   snapshot.kinds_and_forms = snapshot.kinds;
+  for (const world::Kind* kind : snapshot.kinds) snapshot.by_name.emplace(kind->name, kind);
   std::erase_if(snapshot.kinds, [](const world::Kind* kind) { return kind->unreplicated; });
   for (const world::Kind* kind : snapshot.kinds_and_forms)
     for (const world::Kind* source : {kind, kind->library})
@@ -44,10 +46,11 @@ const KindRegistry& current_registry() {
   return *latest.load(std::memory_order_acquire);
 }
 
+// The stage asks this several times for each node in each frame.
 const world::Kind* find_loaded_kind(std::string_view name) {
-  for (const world::Kind* kind : kinds_and_forms())
-    if (kind->name == name) return kind;
-  return nullptr;
+  const auto& by_name = current_registry().by_name;
+  const auto found = by_name.find(name);
+  return found == by_name.end() ? nullptr : found->second;
 }
 
 // `range 7 / paxos` -> `range / paxos / `

@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <sstream>
+#include <unordered_map>
 
 #include "labs/engine/catalog/kinds.h"
 
@@ -83,9 +84,14 @@ const std::vector<Library>& libraries() {
 
 const Library* family_of(std::string_view kind) {
   if (kind.starts_with(kReplicatedPrefix)) kind.remove_prefix(kReplicatedPrefix.size());
-  for (const Library& library : libraries())
-    if (std::ranges::count(library.kinds, kind) > 0) return &library;
-  return nullptr;
+  static const auto families = [] {
+    std::unordered_map<std::string_view, const Library*> by_kind;
+    for (const Library& library : libraries())
+      for (const std::string& name : library.kinds) by_kind.emplace(name, &library);
+    return by_kind;
+  }();
+  const auto found = families.find(kind);
+  return found == families.end() ? nullptr : found->second;
 }
 
 bool is_ready(std::string_view library) { return load_family_library(library) != nullptr; }

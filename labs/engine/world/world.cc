@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "labs/engine/world/node_name_prefix.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/codec.h"
@@ -28,8 +29,13 @@ char initial_of(const Group& group) {
   return first >= 'a' && first <= 'z' ? static_cast<char>(first - 'a' + 'A') : first;
 }
 
-// S1, S2 for `servers` and C1 for `clients`, as in the papers, as long as no two groups start with
-// the same letter. Otherwise, and for a companion, the group is spelled out: `orders-2`.
+void seed_node(NodeSlot& s, std::uint64_t seed) {
+  s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
+  s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
+}
+
+}  // namespace
+
 std::string node_name_prefix(const Group& group, const System& system) {
   std::set<char> initials;
   bool is_ambiguous = !group.owner.empty();
@@ -37,13 +43,6 @@ std::string node_name_prefix(const Group& group, const System& system) {
     if (other.owner.empty() && !initials.insert(initial_of(other)).second) is_ambiguous = true;
   return is_ambiguous ? group.name + "-" : std::string(1, initial_of(group));
 }
-
-void seed_node(NodeSlot& s, std::uint64_t seed) {
-  s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
-  s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
-}
-
-}  // namespace
 
 World::World(const World&) = default;
 

@@ -5,11 +5,12 @@
 #include "mechanisms/coordination/election/descriptors.h"
 #include "mechanisms/coordination/election/elector.h"
 #include "mechanisms/coordination/election/lease_elector.h"
+#include "mechanisms/coordination/election/lease_library.h"
 #include "mechanisms/coordination/invariants.h"
 #include "mechanisms/coordination/library.h"
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<election::Elector>(kinds, descriptors::kElector);
-  catalog::add<election::LeaseElector>(kinds, descriptors::kLeaseElector);
+  catalog::add<election::LeaseElector, election::LeaseLibrary>(kinds, descriptors::kLeaseElector);
   catalog::add<coordination::Server, coordination::Library>(kinds, descriptors::kCoordination);
 }

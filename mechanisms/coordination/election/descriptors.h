@@ -19,12 +19,17 @@ inline constexpr core::Descriptor kElector{
 inline constexpr core::Descriptor kLeaseElector{
     .name = "lease-elector",
     .title = "Election with leases",
-    .summary = "A node in a group where a majority grants one node a time-limited leader lease.",
+    .summary =
+        "A node in a group where a majority grants time-limited leases: one to a leader, and locks "
+        "to callers.",
+    .products = "Redlock",
     .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .guarantees = {"At most one leader at a time"},
     .usual_role = "follower",
-    .stands_alone = true,
+    .provides = {core::Interface::lock},
+    .operations = {core::Function::acquire, core::Function::release},
+    .properties = {core::Property::available},
 };
 
 }  // namespace descriptors

@@ -3,25 +3,20 @@
 #include <algorithm>
 
 namespace election {
-namespace {
 
-core::Duration scale_duration(core::Duration of, double factor) {
-  return core::Duration(static_cast<core::Duration::rep>(static_cast<double>(of.count()) * factor));
-}
-
-}  // namespace
-
-LeaseElector::LeaseElector(const core::Roster& roster, const Settings& settings, Durable)
+LeaseElector::LeaseElector(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
       names_(roster.names),
       members_(roster.peers),
       settings_(settings),
+      locks_(std::move(durable)),
       backoff_(settings.retry) {}
 
 void LeaseElector::start(Step& step) {
   missed_ = step.now;
   // A lease granted before the restart may still be valid, and its holder is unknown.
   if (!settings_.flaws.forget_grant) granted_until_ = step.now + settings_.lease;
+  locks_.refuse_until(granted_until_);
   step.set_timer(TimerKind::ask, std::max(granted_until_ - step.now, core::Duration{}));
 }
 
@@ -110,9 +105,7 @@ void LeaseElector::on_grant(Step& step, core::NodeId from, std::uint64_t number)
     missed_.reset();
   }
   backoff_ = resilience::Backoff(settings_.retry);
-  // By its own clock, which may run slow while the others run fast.
-  const core::Duration lease =
-      scale_duration(requested_lease_, (1 - settings_.max_drift) / (1 + settings_.max_drift));
+  const core::Duration lease = safe_part_of_lease(requested_lease_, settings_.max_drift);
   leads_until_ = (settings_.flaws.count_from_grant ? step.now : requested_at_) + lease;
   step.set_timer(TimerKind::end, *leads_until_ - step.now);
   if (settings_.renew) step.set_timer(TimerKind::ask, lease / 3);

@@ -15,6 +15,8 @@
 //
 // If all nodes ask at once, each grants itself and none has a majority. Without jitter in `retry`,
 // this keeps repeating.
+//
+// The group also grants named locks to its callers, in the same way: see lease_library.h.
 #pragma once
 #include <array>
 #include <optional>
@@ -23,10 +25,11 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/coordination/election/lock_grants.h"
 #include "mechanisms/coordination/election/messages.h"
 #include "mechanisms/coordination/election/metrics.h"
 #include "mechanisms/coordination/election/settings.h"
-#include "mechanisms/core/ground_truth.h"
+#include "mechanisms/coordination/steady_clocks.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/step.h"
 
@@ -46,11 +49,14 @@ class LeaseElector {
     core::NodeId granted_to{};
     std::uint32_t grants{};     // That it has got itself.
     std::string holder_name{};  // Of `granted_to`; empty: nobody.
-    FIELDS(Insides, granted_to, grants, holder_name)
+    std::vector<core::LockRow> locks{};
+    FIELDS(Insides, granted_to, grants, holder_name, locks)
     friend core::Picture picture(const Insides& shown) {
       core::LockRow lease{"lease", {}, {}};
       if (!shown.holder_name.empty()) lease.held.push_back(shown.holder_name);
-      return {.locks = {lease}};
+      core::Picture drawn{.locks = shown.locks};
+      drawn.locks.insert(drawn.locks.begin(), lease);
+      return drawn;
     }
   };
   // The guarantee.
@@ -60,31 +66,31 @@ class LeaseElector {
                       const core::GroundTruth& truth);
 
    private:
-    bool clocks_are_steady(std::span<const LeaseElector* const> nodes,
-                           const core::GroundTruth& truth);
-    // How often each node's clock had been set at the last check.
-    std::vector<std::uint64_t> times_set_;
-    std::optional<core::Time> disturbed_;  // When a clock was set or changed its rate.
+    coordination::SteadyClocks clocks_;
   };
-  using Messages = core::Types<LeaseRequest, Grant, Refusal, Release>;
+  using Messages = core::Types<LeaseRequest, Grant, Refusal, Release, LockRequest, LockRelease>;
   using Timers = core::Types<TimerKind>;
-  using Durable = core::NoDurableState;
+  using Durable = HighestTokens;
   using Settings = LeaseSettings;
   using Step = core::Step;
   static constexpr std::array kMetrics{&kStarted, &kWon, &kMessages, &kDuration};
   static constexpr std::string_view kLeadingRole = "leader";
 
-  LeaseElector(const core::Roster& roster, const Settings& settings, Durable);
+  LeaseElector(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
   void on_message(Step& step, core::NodeId from, const LeaseRequest& m);
   void on_message(Step& step, core::NodeId from, const Grant& m);
   void on_message(Step& step, core::NodeId from, const Refusal& m);
   void on_message(Step& step, core::NodeId from, const Release& m);
+  void on_message(Step& step, core::NodeId from, const LockRequest& m) {
+    step.send(from, locks_.grant_or_refuse(step, m, settings_.lease));
+  }
+  void on_message(Step&, core::NodeId, const LockRelease& m) { locks_.release(m); }
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const {
     return {granted_to_, static_cast<std::uint32_t>(grants_.size()),
-            granted_to_ == core::kNobody ? "" : names_.of(granted_to_)};
+            granted_to_ == core::kNobody ? "" : names_.of(granted_to_), locks_.first_rows()};
   }
   core::RoleInfo role_info() const;
 
@@ -115,6 +121,7 @@ class LeaseElector {
   core::NodeId granted_to_ = core::kNobody;
   std::uint64_t granted_number_ = 0;
   core::Time granted_until_{};
+  LockGrants locks_;
 
   // What it has requested.
   std::uint64_t number_ = 0;  // 0: it is not asking.

@@ -1,13 +1,19 @@
-// At most one node leads at any time. Only the world knows the true time and what each node's clock
-// reads then.
+// At most one node leads, and one holder has a lock, at any time. Only the world knows the true time
+// and what each node's clock reads then.
 #include "mechanisms/coordination/election/lease_elector.h"
+#include "mechanisms/coordination/election/lease_library.h"
 
 namespace election {
 
 std::string LeaseElector::Invariants::after(std::span<const LeaseElector* const> nodes,
                                             std::size_t stepped, const core::GroundTruth& truth) {
-  const bool promised = clocks_are_steady(nodes, truth);
-  if (!promised || nodes[stepped] == nullptr) return "";
+  core::Duration longest{};
+  for (const LeaseElector* node : nodes) {
+    if (node == nullptr) continue;
+    clocks_.look_at(truth, node->id(), node->settings().max_drift);
+    longest = std::max(longest, node->settings().lease);
+  }
+  if (!clocks_.can_be_trusted(truth, longest) || nodes[stepped] == nullptr) return "";
   const LeaseElector* first = nullptr;
   for (const LeaseElector* node : nodes) {
     if (node == nullptr || !node->is_leader_at(truth.clock(node->id()))) continue;
@@ -19,21 +25,23 @@ std::string LeaseElector::Invariants::after(std::span<const LeaseElector* const>
   return "";
 }
 
-bool LeaseElector::Invariants::clocks_are_steady(std::span<const LeaseElector* const> nodes,
-                                                 const core::GroundTruth& truth) {
-  times_set_.resize(nodes.size());
-  core::Duration longest{};
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const LeaseElector* const node = nodes[i];
-    if (node == nullptr) continue;
-    const std::uint64_t set = truth.clock_change_count(node->id());
-    const double drift = static_cast<double>(std::abs(truth.drift_ppm(node->id()))) / 1e6;
-    if (std::exchange(times_set_[i], set) != set || drift > node->settings().max_drift)
-      disturbed_ = truth.now();
-    longest = std::max(longest, node->settings().lease);
+std::string LeaseLibrary::Invariants::after(std::span<const LeaseLibrary* const> libraries,
+                                            std::size_t, const core::GroundTruth& truth) {
+  std::set<std::string_view> held;
+  std::string shared;
+  for (const LeaseLibrary* library : libraries) {
+    if (library == nullptr) continue;
+    clocks_.look_at(truth, library->id_, library->settings_.max_drift);
+    for (const core::NodeId server : library->servers_)
+      clocks_.look_at(truth, server, library->settings_.max_drift);
+    for (const auto& [key, holder] : library->holders_) {
+      if (!holder.holds_until || truth.clock(library->id_) >= *holder.holds_until) continue;
+      if (!holder.grants.empty()) longest_lease_ = std::max(longest_lease_, holder.lease);
+      if (!held.insert(holder.call.key).second) shared = holder.call.key;
+    }
   }
-  // Any grant based on the wrong clock has expired after two lease periods.
-  return !disturbed_ || truth.now() > *disturbed_ + 2 * longest;
+  if (shared.empty() || !clocks_.can_be_trusted(truth, longest_lease_)) return "";
+  return "two holders have the lock " + shared + " at the same time";
 }
 
 }  // namespace election

@@ -2,6 +2,7 @@
 #pragma once
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/operation.h"
 #include "mechanisms/core/time.h"
 
 namespace election {
@@ -71,6 +72,29 @@ struct Refusal {
 struct Release {
   std::uint64_t number{};
   FIELDS(Release, number)
+};
+
+// Named locks: from a client library, to acquire or to renew.
+struct LockRequest {
+  std::uint64_t number{};
+  std::string lock, holder;
+  std::uint64_t token{};
+  std::uint64_t trace{};
+  FIELDS(LockRequest, number, lock, holder, token, trace)
+  core::CallIds call() const { return {.operation = trace, .number = number}; }
+};
+struct LockReply {
+  std::uint64_t number{};
+  core::Duration lease{};   // 0: it is refused.
+  std::uint64_t highest{};  // A new holder's token must be higher.
+  static constexpr bool kReply = true;
+  FIELDS(LockReply, number, lease, highest)
+  core::CallIds call() const { return {.number = number, .answer = true}; }
+};
+struct LockRelease {
+  std::string lock, holder;
+  std::uint64_t token{};
+  FIELDS(LockRelease, lock, holder, token)
 };
 
 }  // namespace election

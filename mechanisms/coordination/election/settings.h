@@ -63,6 +63,11 @@ struct Settings {
   }
 };
 
+// By the holder's clock, which may run slow while the others run fast.
+inline core::Duration safe_part_of_lease(core::Duration lease, double max_drift) {
+  return std::chrono::duration_cast<core::Duration>(lease * ((1 - max_drift) / (1 + max_drift)));
+}
+
 struct LeaseFlaws {
   bool count_from_grant{};
   bool forget_grant{};

@@ -300,21 +300,16 @@ std::string LockHolders::Invariants::after(std::span<const LockHolders* const> n
   return "";
 }
 
-// Setting a clock, or drift beyond the allowed rate, voids all leases measured by that clock.
 bool LockHolders::Invariants::clocks_are_steady(std::span<const LockHolders* const> nodes,
                                                 const core::GroundTruth& truth) {
   core::Duration longest{};
-  const auto look_at = [&](core::NodeId id, double max_drift) {
-    const std::uint64_t set = truth.clock_change_count(id);
-    const double drift = static_cast<double>(std::abs(truth.drift_ppm(id))) / 1e6;
-    if (std::exchange(times_set_[id], set) != set || drift > max_drift) disturbed_ = truth.now();
-  };
   for (const LockHolders* node : nodes) {
-    look_at(node->self_, node->settings_.max_drift);
-    for (const core::NodeId service : node->servers_) look_at(service, node->settings_.max_drift);
+    clocks_.look_at(truth, node->self_, node->settings_.max_drift);
+    for (const core::NodeId service : node->servers_)
+      clocks_.look_at(truth, service, node->settings_.max_drift);
     longest = std::max(longest, node->sessions_.session_timeout);
   }
-  return !disturbed_ || truth.now() > *disturbed_ + 2 * longest;
+  return clocks_.can_be_trusted(truth, longest);
 }
 
 }  // namespace coordination

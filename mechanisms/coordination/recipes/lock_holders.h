@@ -17,7 +17,7 @@
 
 #include "mechanisms/coordination/recipes/lock_settings.h"
 #include "mechanisms/coordination/session_client.h"
-#include "mechanisms/core/ground_truth.h"
+#include "mechanisms/coordination/steady_clocks.h"
 #include "mechanisms/interfaces/call.h"
 
 namespace coordination {
@@ -50,8 +50,7 @@ class LockHolders {
    private:
     bool clocks_are_steady(std::span<const LockHolders* const> nodes,
                            const core::GroundTruth& truth);
-    std::map<core::NodeId, std::uint64_t> times_set_;
-    std::optional<core::Time> disturbed_;
+    SteadyClocks clocks_;
   };
 
   explicit LockHolders(const core::Roster& roster)

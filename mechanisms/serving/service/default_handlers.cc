@@ -18,16 +18,19 @@ struct Dependencies {
 
 Dependencies classify(Connections connections) {
   Dependencies found;
+  std::vector<std::string> stores_with_locks;
   for (const core::Connection& connection : connections) {
     const core::Offer& offer = connection.offer;
     if (!connection.calls) continue;
+    if (offer.is_lock() && offer.is_store()) stores_with_locks.push_back(connection.group);
     if (offer.is_side_cache && found.cache.empty()) found.cache = connection.group;
     else if (offer.is_lock()) found.locks.push_back(connection.group);
     else if (offer.is_store()) found.stores.push_back(connection.group);
     else if (offer.is_topic()) found.topics.push_back(connection.group);
   }
   // With nothing else to hold the data, a coordination service or a cache is the store.
-  if (found.stores.empty() && !found.locks.empty()) found.stores = std::exchange(found.locks, {});
+  if (found.stores.empty()) found.stores = stores_with_locks;
+  for (const std::string& store : found.stores) std::erase(found.locks, store);
   if (found.stores.empty() && !found.cache.empty()) found.stores = {std::exchange(found.cache, "")};
   return found;
 }

@@ -97,6 +97,22 @@ std::vector<const PlannedAction*> HandlerRun::next_outbox_actions() const {
   return actions;
 }
 
+const PlannedAction* HandlerRun::next_message() const {
+  for (std::size_t step = next_step_; step < plan_->steps.size(); ++step) {
+    bool writes = false;
+    for (const PlannedAction& action : plan_->steps[step]) {
+      if (action.source.is_work()) continue;
+      const Function function = action.call.function;
+      if (function == Function::send && !action.source.each && !action.source.is_conditional())
+        return &action;
+      writes = writes || action.call.forwards ||
+               (core::is_store_function(function) && is_write(function));
+    }
+    if (writes) break;
+  }
+  return nullptr;
+}
+
 void HandlerRun::on_reply(std::size_t task, Reply reply) {
   tasks_[task].reply = std::move(reply);
   if (--waiting_ == 0) end_step();

@@ -44,6 +44,8 @@ class HandlerRun {
   Request request_for(const PlannedCall& call, const std::string& item = "") const;
   // The actions of the next step that publish through the outbox.
   std::vector<const PlannedAction*> next_outbox_actions() const;
+  // The first that publishes after the current step, unless a later write comes before it. May be null.
+  const PlannedAction* next_message() const;
   const std::string& fencing_token() const;
   const std::string& holder() const { return holder_; }
   void on_reply(std::size_t task, Reply reply);

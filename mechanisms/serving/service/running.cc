@@ -32,6 +32,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (!hold_messages(step, open, action.call))
     return finish_task(step, ticket, index,
                        make_reply(Status::overloaded, "the outbox of `" + group_ + "` is full"));
+  expect_message(open.run, action, request);
   ActionCalls::Job job{.ticket = ticket,
                        .task = index,
                        .request = std::move(request),
@@ -58,6 +59,20 @@ bool Service::hold_messages(Step& step, OpenRun& open, const PlannedCall& write)
                            .row = open.run.request_for(write).key}));
   }
   return true;
+}
+
+// Tells an audit which message belongs to this row: see interfaces/audit.h.
+void Service::expect_message(const HandlerRun& run, const PlannedAction& action, Request& write) {
+  if (!upstreams_[*action.call.connection].is_audited() || action.source.fenced ||
+      (write.function != Function::put && write.function != Function::create))
+    return;
+  write.expected.clear();
+  const PlannedAction* const message = run.next_message();
+  if (message == nullptr) return;
+  const UpstreamClient& topic = upstreams_[*message->call.connection];
+  if (topic.settings().audit == interfaces::Audit::on ||
+      (topic.is_audited() && message->uses_outbox()))
+    write.expected = topic.audited_key(run.request_for(message->call));
 }
 
 void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply) {

@@ -176,6 +176,7 @@ class Service {
   void advance(Step& step, Ticket ticket);
   void begin_task(Step& step, Ticket ticket, std::size_t index, const HandlerRun::Task& task);
   bool hold_messages(Step& step, OpenRun& open, const PlannedCall& write);
+  void expect_message(const HandlerRun& run, const PlannedAction& action, Request& write);
   void finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply);
   void set_lock_state(OpenRun& open, LockState state);
   void finish_handler(Step& step, Ticket ticket);

@@ -1,5 +1,4 @@
-// Every kind of store behind users, services, proxies and caches, and the locks of the coordination
-// service.
+// Every kind of store behind users, services, proxies and caches, and every kind of lock.
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/interfaces/store/perform.h"
 #include "tests/labs/systems/system_run.h"
@@ -93,12 +92,12 @@ TEST(StoreKinds, IncludeThoseWithAndWithoutALibrary) {
   EXPECT_GT(store_kinds(is_any).size(), store_kinds(has_library).size());
 }
 
-TEST_P(AnyStore, ServesUsersDirectly) {
-  EXPECT_TRUE(SystemRun(users(kReadsAndWrites) + store(GetParam())).is_healthy());
+TEST_P_IN_BOTH_WORLDS(AnyStore, ServesUsersDirectly) {
+  EXPECT_TRUE(SystemRun(users(kReadsAndWrites) + store(kind)).is_healthy());
 }
 
-TEST_P(AnyStore, ServesBehindAProxyServicesAndCaches) {
-  EXPECT_TRUE(SystemRun(behind_services(GetParam())).is_healthy());
+TEST_P_IN_BOTH_WORLDS(AnyStore, ServesBehindAProxyServicesAndCaches) {
+  EXPECT_TRUE(SystemRun(behind_services(kind)).is_healthy());
 }
 
 TEST_P(AnyStore, ServesBehindAProxyAndACacheThatReadsThrough) {
@@ -183,9 +182,9 @@ struct AvailableStore : AnyStore {};
 INSTANTIATE_TEST_SUITE_P(, AvailableStore, testing::ValuesIn(store_kinds(has<Property::available>)),
                          test_name);
 
-TEST_P(AvailableStore, RecoversFromTheCrashOfAnyOneNode) {
-  for (std::size_t node = 0; node < kind_of(GetParam()).descriptor.nodes; ++node) {
-    SystemRun run(behind_services(GetParam()));
+TEST_P_IN_BOTH_WORLDS(AvailableStore, RecoversFromTheCrashOfAnyOneNode) {
+  for (std::size_t node = 0; node < kind_of(kind).descriptor.nodes; ++node) {
+    SystemRun run(behind_services(kind));
     run.run_for(2s);
     run.apply("crash " + run.nodes_of("db")[node]);
     EXPECT_TRUE(run.is_healthy(1s)) << "without node " << node + 1;
@@ -319,19 +318,22 @@ TEST(StoreLibraries, ATransactionMaySpanTheShardsOfAReplicatedDatabase) {
 
 // --- Locks.
 
-std::string lock_service() { return group("locks", "coordination", 3); }
+struct AnyLock : testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(, AnyLock, testing::Values("coordination", "lease-elector"), test_name);
+
+std::string lock_service(const std::string& kind) { return group("locks", kind, 3); }
 
 std::string value_of(SystemRun& run, const std::string& key) {
   return perform_at_users(run, {Function::get, key, "", ""}).result.value_or("");
 }
 
 // Each request appends its token twice, and another holder's would come between them.
-std::string critical_section(const std::string& load) {
+std::string critical_section(const std::string& kind, const std::string& load) {
   return group("load", "users", 1, "to = [\"app\"]\nsettings = { " + load + " }") +
          group("app", "service", 3,
                R"(on.go = ["locks.acquire one", "db.append log {token},", "work 5ms",
                            "db.append log {token},"])") +
-         lock_service() + users("mix.reads = 1") + store("raft");
+         lock_service(kind) + users("mix.reads = 1") + store("raft");
 }
 
 std::vector<std::uint64_t> logged_tokens(SystemRun& run) {
@@ -343,9 +345,9 @@ std::vector<std::uint64_t> logged_tokens(SystemRun& run) {
   return tokens;
 }
 
-TEST(Locks, AreHeldByOneAtATimeWithIncreasingTokensWhicheverServerCrashes) {
+TEST_P(AnyLock, IsHeldByOneAtATimeWithIncreasingTokensWhicheverServerCrashes) {
   for (std::size_t server = 0; server < 3; ++server) {
-    SystemRun run(critical_section("rate = 0, sessions = 5"));
+    SystemRun run(critical_section(GetParam(), "rate = 0, sessions = 5"));
     ASSERT_TRUE(run.is_healthy(1s));
     run.apply("crash " + run.nodes_of("locks")[server]);
     EXPECT_TRUE(run.is_healthy(1s));
@@ -356,8 +358,8 @@ TEST(Locks, AreHeldByOneAtATimeWithIncreasingTokensWhicheverServerCrashes) {
   }
 }
 
-TEST(Locks, CallersThatGiveUpLeaveTheQueue) {
-  SystemRun run(critical_section("rate = 150"));
+TEST_P(AnyLock, IsNotBlockedByCallersThatGaveUp) {
+  SystemRun run(critical_section(GetParam(), "rate = 150"));
   EXPECT_GT(run.measure(4s).total().failed, 100u);
   run.apply("set load.rate=5");
   ASSERT_TRUE(run.is_healthy());
@@ -368,7 +370,8 @@ TEST(Locks, CallersThatGiveUpLeaveTheQueue) {
 TEST(Locks, OfACrashedHolderAreFreedWhenItsSessionExpires) {
   SystemRun run(group("holder", "service", 1, R"(on.every-2s = ["locks.acquire one", "work 1s"])") +
                 users("rate = 20", "app") +
-                group("app", "service", 1, R"(on.go = ["locks.acquire one"])") + lock_service());
+                group("app", "service", 1, R"(on.go = ["locks.acquire one"])") +
+                lock_service("coordination"));
   run.run_for(2500ms);
   run.apply("crash holder");
   EXPECT_EQ(run.measure(1400ms).total().served, 0u);
@@ -376,27 +379,52 @@ TEST(Locks, OfACrashedHolderAreFreedWhenItsSessionExpires) {
   EXPECT_TRUE(run.serves());
 }
 
-std::string nightly_job(const std::string& put) {
+TEST(Locks, ALeaseIsRenewedWhileItsHolderWorksAndExpiresAfterItsCrash) {
+  SystemRun run(group("holder", "service", 1, R"(on.every-2s = ["locks.acquire one", "work 1h"])") +
+                users("rate = 20", "app") +
+                group("app", "service", 1, R"(on.go = ["locks.acquire one"])") +
+                lock_service("lease-elector"));
+  run.run_for(2500ms);
+  EXPECT_EQ(run.measure(4s).total().served, 0u);
+  run.apply("crash holder");
+  EXPECT_EQ(run.measure(600ms).total().served, 0u);
+  EXPECT_TRUE(run.is_healthy());
+}
+
+TEST(Locks, AClockThatJumpsLetsTwoHoldALeaseButNeverWithTheSameToken) {
+  SystemRun run(
+      group("jobs", "service", 2,
+            R"(on.every-2s = ["locks.acquire one", "db.append log {token},", "work 900ms"])") +
+      lock_service("lease-elector") + users("active = false") + store("raft"));
+  run.run_for(2100ms);
+  run.apply("skew locks 5s");
+  run.run_for(150ms);
+  const std::vector<std::uint64_t> tokens = logged_tokens(run);
+  ASSERT_EQ(tokens.size(), 2u);
+  EXPECT_LT(tokens[0], tokens[1]);
+}
+
+std::string nightly_job(const std::string& kind, const std::string& put) {
   return group("jobs", "service", 3,
                R"(on.every-4s = ["locks.acquire nightly", "db.create night:{tick} started",
                                  "db.add runs 1", "work 300ms", ")" +
                    put + "\"]") +
-         lock_service() + users("active = false") + store("raft");
+         lock_service(kind) + users("active = false") + store("raft");
 }
 
-TEST(NightlyJob, RunsOnceEachNight) {
-  SystemRun run(nightly_job("db.put report {tick} fenced"));
+TEST_P_IN_BOTH_WORLDS(AnyLock, RunsAJobOnceEachNight) {
+  SystemRun run(nightly_job(kind, "db.put report {tick} fenced"));
   run.run_for(13s);
   EXPECT_EQ(value_of(run, "runs"), "3");
   EXPECT_TRUE(value_of(run, "report").ends_with(":3"));
 }
 
 // The holder of the first night pauses in its work, and goes on after the second night.
-TEST(NightlyJob, APausedHolderDoesHarmOnlyWithoutFencing) {
-  const auto reports = [](const std::string& put) {
+TEST_P_IN_BOTH_WORLDS(AnyLock, APausedHolderDoesHarmOnlyWithoutFencing) {
+  const auto reports = [&](const std::string& put) {
     std::multiset<char> nights;
     for (std::size_t paused = 0; paused < 3; ++paused) {
-      SystemRun run(nightly_job(put));
+      SystemRun run(nightly_job(kind, put));
       run.run_for(4200ms);
       run.apply("pause " + run.nodes_of("jobs")[paused]);
       run.run_for(5s);

@@ -73,10 +73,8 @@ std::string handler(const std::string& name, const std::string& steps) {
 }
 
 // people -> orders -> events -> mail -> db
-std::string shop(const std::string& topic_group,
-                 const std::string& on_write = "events.publish placed") {
-  return people("orders") + group("orders", "service", 2, handler("write", on_write)) +
-         topic_group +
+std::string shop(const std::string& events, const std::string& on_write = "events.publish placed") {
+  return people("orders") + group("orders", "service", 2, handler("write", on_write)) + events +
          group("mail", "service", 2, handler("events.placed", "work 10ms; db.put mail:{value}")) +
          group("db", "service", 1);
 }
@@ -90,11 +88,13 @@ std::vector<std::string> topic_kinds() {
   return names;
 }
 
+std::string topic_group(const std::string& kind, const std::string& more = "") {
+  return group("events", kind, catalog::find_kind(kind)->descriptor.nodes, more);
+}
+
 class AnyTopic : public testing::TestWithParam<std::string> {
  protected:
-  std::string events(const std::string& more = "") const {
-    return group("events", GetParam(), catalog::find_kind(GetParam())->descriptor.nodes, more);
-  }
+  std::string events(const std::string& more = "") const { return topic_group(GetParam(), more); }
 };
 
 INSTANTIATE_TEST_SUITE_P(Kinds, AnyTopic, testing::ValuesIn(topic_kinds()), [](const auto& test) {
@@ -146,9 +146,9 @@ TEST_P(AnyTopic, AMessageCarriesTheTraceOfItsRequest) {
   EXPECT_EQ(observer.stored("mail:"), observer.stored("order:"));
 }
 
-TEST_P(AnyTopic, AnotherNodeTakesOverTheMessagesOfOneThatCrashes) {
+TEST_P_IN_BOTH_WORLDS(AnyTopic, AnotherNodeTakesOverTheMessagesOfOneThatCrashes) {
   for (const std::size_t victim : {0, 1}) {
-    SystemRun run(shop(events()));
+    SystemRun run(shop(topic_group(kind)));
     Observer observer(run);
     run.run_for(2s);
     // So that it crashes with messages in hand.

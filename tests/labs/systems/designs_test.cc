@@ -39,7 +39,7 @@ TEST(Designs, TheTemplatesAreHealthy) {
 
 // --- Partitioning with replication.
 
-TEST(ReplicatedPartitions, OnRaftSurviveACrashAndStayLinearizable) {
+TEST_IN_BOTH_WORLDS(ReplicatedPartitions, OnRaftSurviveACrashAndStayLinearizable) {
   SystemRun run(design("replicated-partitions"));
   run.run_for(2s);
   run.apply("crash " + run.nodes_of("stores")[0]);
@@ -47,7 +47,7 @@ TEST(ReplicatedPartitions, OnRaftSurviveACrashAndStayLinearizable) {
   EXPECT_TRUE(run.is_linearizable());
 }
 
-TEST(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixteenFailsOver) {
+TEST_IN_BOTH_WORLDS(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixteenFailsOver) {
   SystemRun run(design("partitioned-primaries"));
   ASSERT_TRUE(run.is_healthy(1s));
   run.apply("crash " + run.nodes_of("db")[0]);
@@ -56,7 +56,7 @@ TEST(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixteenFailsOver) {
   EXPECT_EQ(run.stats.counter_total("failover_total"), 1);
 }
 
-TEST(ReplicatedPartitions, OnlyTheMonitorThatAMajorityElectsFailsOver) {
+TEST_IN_BOTH_WORLDS(ReplicatedPartitions, OnlyTheMonitorThatAMajorityElectsFailsOver) {
   SystemRun run(design_users("db") + group("db", "replica", 3) +
                 group("watch", "monitor", 3, "to = [\"db\"]"));
   run.run_for(2s);
@@ -70,7 +70,7 @@ TEST(ReplicatedPartitions, OnlyTheMonitorThatAMajorityElectsFailsOver) {
 
 // --- Caches with a breaker and a rate limit.
 
-TEST(CachedService, ServesReadsWithoutItsStoreAndStopsCallingItForWrites) {
+TEST_IN_BOTH_WORLDS(CachedService, ServesReadsWithoutItsStoreAndStopsCallingItForWrites) {
   SystemRun run(design("cached-service", {"users.keys.count=60", "users.keys.skew=0"}));
   for (const char* phase : {"set users.mix.reads=0", "set users.mix.reads=1"}) {
     run.apply(phase);
@@ -86,7 +86,7 @@ TEST(CachedService, ServesReadsWithoutItsStoreAndStopsCallingItForWrites) {
   EXPECT_EQ(run.metric("app", "breaker_state"), 2 + 2) << "both are open";
 }
 
-TEST(CachedService, AdmitsItsBurstAndThenItsRate) {
+TEST_IN_BOTH_WORLDS(CachedService, AdmitsItsBurstAndThenItsRate) {
   SystemRun run(design("cached-service", {"users.mix.reads=0", "users.rate=3000"}));
   run.apply("crash db");
   run.run_for(2s);
@@ -107,12 +107,12 @@ double failures_after_crashes(std::size_t copies) {
   return run.measure(3s).total().failed_share();
 }
 
-TEST(Patterns, ReplicationBalancingAndBreakersOutliveACrashInEachTier) {
+TEST_IN_BOTH_WORLDS(Patterns, ReplicationBalancingAndBreakersOutliveACrashInEachTier) {
   EXPECT_LT(failures_after_crashes(3), 0.001);
   EXPECT_EQ(failures_after_crashes(1), 1);
 }
 
-TEST(Patterns, ConsensusOnALogStaysLinearizableAndStopsWithoutAQuorum) {
+TEST_IN_BOTH_WORLDS(Patterns, ConsensusOnALogStaysLinearizableAndStopsWithoutAQuorum) {
   SystemRun run(design_users("db") + group("db", "raft", 3));
   run.run_for(2s);
   run.apply("crash leader");
@@ -139,7 +139,7 @@ std::string app_that_saves(const std::string& lock) {
          group("locks", "coordination", 1);
 }
 
-TEST(Patterns, PartitionsAndACacheEachMultiplyThroughput) {
+TEST_IN_BOTH_WORLDS(Patterns, PartitionsAndACacheEachMultiplyThroughput) {
   const auto app = [](const std::string& read) {
     return group("app", "service", 1, "on.view = [\"" + read + "\"]");
   };
@@ -152,7 +152,7 @@ TEST(Patterns, PartitionsAndACacheEachMultiplyThroughput) {
             2 * cached.metric("shortener", "service_cache_misses_total"));
 }
 
-TEST(Patterns, WithSwimADeadServiceLeavesTheListAndASilentOneThatOthersReachStays) {
+TEST_IN_BOTH_WORLDS(Patterns, WithSwimADeadServiceLeavesTheListAndASilentOneThatOthersReachStays) {
   SystemRun run(design_users("names") +
                 group("names", "registry", 1,
                       "to = [\"app\"]\nsettings = { detector = \"swim\", push = true }") +
@@ -166,7 +166,7 @@ TEST(Patterns, WithSwimADeadServiceLeavesTheListAndASilentOneThatOthersReachStay
   EXPECT_EQ(run.metric("names", "registry_instances"), 3);
 }
 
-TEST(Compositions, AStreamWithSnapshotsReplaysOnlyWhatCameAfterTheLast) {
+TEST_IN_BOTH_WORLDS(Compositions, AStreamWithSnapshotsReplaysOnlyWhatCameAfterTheLast) {
   const auto replayed = [](const std::string& interval) {
     SystemRun run(design("the-checkpoint", {"job.checkpoint_every=" + interval}));
     run.run_for(5s);
@@ -189,7 +189,7 @@ double quiet_tenants_errors(const std::string& limit, const std::string& bulkhea
   return run.metric("quiet", "user_errors_total");
 }
 
-TEST(Compositions, AQuietTenantNeedsBothARateLimitAndABulkhead) {
+TEST_IN_BOTH_WORLDS(Compositions, AQuietTenantNeedsBothARateLimitAndABulkhead) {
   EXPECT_EQ(quiet_tenants_errors("on", "on"), 0);
   EXPECT_GT(quiet_tenants_errors("on", "off"), 50);
   EXPECT_GT(quiet_tenants_errors("off", "on"), 50);
@@ -197,14 +197,14 @@ TEST(Compositions, AQuietTenantNeedsBothARateLimitAndABulkhead) {
 
 // --- Combinations that backfire. The lab `three-bad-combinations` shows a lock around events.
 
-TEST(Compositions, UnderAGlobalLockMorePartitionsAddNoThroughput) {
+TEST_IN_BOTH_WORLDS(Compositions, UnderAGlobalLockMorePartitionsAddNoThroughput) {
   EXPECT_LT(served_by_shards(4, app_that_saves("all")),
             1.2 * served_by_shards(1, app_that_saves("all")));
   EXPECT_GT(served_by_shards(4, app_that_saves("{key}")),
             2 * served_by_shards(1, app_that_saves("{key}")));
 }
 
-TEST(Compositions, SynchronousWritesToManyPartitionsMakeRareDelaysCommon) {
+TEST_IN_BOTH_WORLDS(Compositions, SynchronousWritesToManyPartitionsMakeRareDelaysCommon) {
   const auto p80 = [](const std::string& setting) {
     SystemRun run(design("three-bad-combinations",
                          {"users.active=on", "users.rate=20", "users.request.import=1",
@@ -236,7 +236,7 @@ class ReferenceCache : public record::Listener {
   caching::Cache<std::string, int> cache;
 };
 
-TEST(UrlShortener, ItsHitRateIsWithinTwoPointsOfTheCacheSimulators) {
+TEST_IN_BOTH_WORLDS(UrlShortener, ItsHitRateIsWithinTwoPointsOfTheCacheSimulators) {
   ReferenceCache reference(2 * 200);
   SystemRun run(design("url-shortener", {"users.active=off"}));
   run.run_for(2s);
@@ -276,37 +276,41 @@ double median_feed_ms(SystemRun& run) {
   return latency_ms(run, 3s, 0.5);
 }
 
-TEST(NewsFeed, FanOutOnWriteDelaysACelebritysPostAndFanOutOnReadSlowsTheReads) {
-  SystemRun on_write(design("news-feed"));
-  SystemRun on_read(
-      design("news-feed", {"api.on.feed=db.get following:{user}; db.get latest:{item} each",
-                           "workers.on.posts.posted=db.get latest:{key}"}));
-  build_followers(on_write);
-  build_followers(on_read);
-  const core::Duration celebrity = fan_out_lag(on_write, "star");
-  EXPECT_LT(celebrity, 2s);
-  EXPECT_GT(celebrity, 3 * fan_out_lag(on_write, "k007"));
-  EXPECT_GT(celebrity, 3 * fan_out_lag(on_read, "star"));
-  EXPECT_GT(median_feed_ms(on_read), 2 * median_feed_ms(on_write));
+struct FeedCosts {
+  core::Duration celebrity_lag, usual_lag;
+  double feed_ms;
+};
+
+FeedCosts feed_costs(const std::vector<std::string>& settings) {
+  SystemRun run(design("news-feed", settings));
+  build_followers(run);
+  return {fan_out_lag(run, "star"), fan_out_lag(run, "k007"), median_feed_ms(run)};
 }
 
-TEST(NewsFeed, PushingToTheFirstFollowersOnlyAvoidsBoth) {
-  SystemRun on_write(design("news-feed"));
-  SystemRun on_read(
-      design("news-feed", {"api.on.feed=db.get following:{user}; db.get latest:{item} each"}));
-  SystemRun hybrid(
-      design("news-feed",
-             {"api.on.follow=db.add count:{key}; db.insert followers:{key} {user} up-to 30 & "
-              "db.insert stars:{user} {key} above 30",
-              "api.on.feed=db.get inbox:{user} & db.get stars:{user}; db.get latest:{item} each"}));
-  for (SystemRun* run : {&on_write, &on_read, &hybrid}) build_followers(*run);
-  EXPECT_GT(fan_out_lag(on_write, "star"), 2 * fan_out_lag(hybrid, "star"));
-  EXPECT_GT(median_feed_ms(on_read), 1.3 * median_feed_ms(hybrid));
+const std::string kGatherOnRead = "api.on.feed=db.get following:{user}; db.get latest:{item} each";
+
+TEST_IN_BOTH_WORLDS(NewsFeed, FanOutOnWriteDelaysACelebritysPostAndFanOutOnReadSlowsTheReads) {
+  const FeedCosts on_write = feed_costs({});
+  const FeedCosts on_read =
+      feed_costs({kGatherOnRead, "workers.on.posts.posted=db.get latest:{key}"});
+  EXPECT_LT(on_write.celebrity_lag, 2s);
+  EXPECT_GT(on_write.celebrity_lag, 3 * on_write.usual_lag);
+  EXPECT_GT(on_write.celebrity_lag, 3 * on_read.celebrity_lag);
+  EXPECT_GT(on_read.feed_ms, 2 * on_write.feed_ms);
+}
+
+TEST_IN_BOTH_WORLDS(NewsFeed, PushingToTheFirstFollowersOnlyAvoidsBoth) {
+  const FeedCosts hybrid = feed_costs(
+      {"api.on.follow=db.add count:{key}; db.insert followers:{key} {user} up-to 30 & "
+       "db.insert stars:{user} {key} above 30",
+       "api.on.feed=db.get inbox:{user} & db.get stars:{user}; db.get latest:{item} each"});
+  EXPECT_GT(feed_costs({}).celebrity_lag, 2 * hybrid.celebrity_lag);
+  EXPECT_GT(feed_costs({kGatherOnRead}).feed_ms, 1.3 * hybrid.feed_ms);
 }
 
 // --- Multi-tenant API.
 
-TEST(MultiTenantApi, ThreeGatewaysShareALimitAndTheQuietTenantLosesNothing) {
+TEST_IN_BOTH_WORLDS(MultiTenantApi, ThreeGatewaysShareALimitAndTheQuietTenantLosesNothing) {
   SystemRun run(design("multi-tenant-api", {"globex.rate=600"}));
   run.run_for(3s);
   const double before = run.metric("globex", "user_answers_total");
@@ -316,7 +320,7 @@ TEST(MultiTenantApi, ThreeGatewaysShareALimitAndTheQuietTenantLosesNothing) {
   EXPECT_EQ(run.metric("acme", "user_errors_total"), 0);
 }
 
-TEST(MultiTenantApi, ABulkheadForEachTenantProtectsTheQuietOneWhenTheLimitDoesNot) {
+TEST_IN_BOTH_WORLDS(MultiTenantApi, ABulkheadForEachTenantProtectsTheQuietOneWhenTheLimitDoesNot) {
   const auto quiet_errors = [](const std::string& scope) {
     SystemRun run(design("multi-tenant-api", {"globex.rate=600", "acme.rate=20",
                                               "gateways.to.api.bulkhead.per=" + scope}));
@@ -329,17 +333,20 @@ TEST(MultiTenantApi, ABulkheadForEachTenantProtectsTheQuietOneWhenTheLimitDoesNo
   EXPECT_GT(quiet_errors("all"), 20);
 }
 
-TEST(MultiTenantApi, WithoutItsCountersItFailsOpenOrClosed) {
-  SystemRun open(design("multi-tenant-api"));
-  SystemRun closed(
-      design("multi-tenant-api",
-             {"gateways.on.search=counters.add rate:{tenant}:{second} limit 100; api.search"}));
-  for (SystemRun* run : {&open, &closed}) {
-    run->run_for(2s);
-    run->apply("crash counters");
-  }
-  EXPECT_TRUE(open.serves());
-  EXPECT_EQ(closed.measure(3s).total().served, 0u);
+TEST_IN_BOTH_WORLDS(MultiTenantApi, WithoutItsCountersItFailsOpenOrClosed) {
+  const auto without_counters = [](const std::vector<std::string>& settings) {
+    SystemRun run(design("multi-tenant-api", settings));
+    run.run_for(2s);
+    run.apply("crash counters");
+    return run.measure(3s).total();
+  };
+  const requests::EndpointHealth open = without_counters({});
+  EXPECT_GT(open.served, 0u);
+  EXPECT_LE(open.failed_share(), 0.001);
+  EXPECT_EQ(without_counters(
+                {"gateways.on.search=counters.add rate:{tenant}:{second} limit 100; api.search"})
+                .served,
+            0u);
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 // Every template, and every kind of topic, over real sockets.
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/templates.h"
-#include "labs/engine/world/loopback/loopback.h"
 #include "tests/labs/systems/system_run.h"
 
 namespace systems::loopback {
@@ -9,8 +8,8 @@ namespace {
 
 // A shared machine can stall for longer than a timeout, so one healthy second is enough.
 testing::AssertionResult becomes_healthy(world::System system) {
-  system.disk.files = false;
-  RunIn<world::LoopbackWorld> run(std::move(system));
+  const OnLoopback sockets;
+  SystemRun run(std::move(system));
   run.run_for(2s);
   for (int second = 0; second < 10; ++second)
     if (run.serves(1s)) return testing::AssertionSuccess();

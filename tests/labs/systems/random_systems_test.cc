@@ -17,6 +17,21 @@ class RandomSystem {
               "to = [" + first + "]\nsettings = { rate = 30, keys.count = 4, mix.reads = 0.6 }") +
         text;
   }
+  // An endpoint that writes a row and publishes it through the outbox, perhaps under a lock.
+  static std::string with_endpoint(std::uint64_t seed) {
+    RandomSystem drawn(seed);
+    drawn.text.clear();
+    const auto name = [](const std::string& quoted) { return quoted.substr(1, quoted.size() - 2); };
+    const std::string store = name(drawn.add_callee(0));
+    const std::string topic = name(
+        drawn.add_provider(core::Interface::topic, "to = [" + drawn.add("service", 2, "") + "]"));
+    const std::string lock = seed % 2 == 0 ? "" : "locks.acquire {key}; ";
+    return group("users", "users", 1, "to = [\"app\"]\nsettings = { rate = 30 }") +
+           group("app", "service", 2,
+                 "on.buy = \"" + lock + store + ".put row:{id}; " + topic +
+                     ".publish placed via outbox\"") +
+           (lock.empty() ? "" : group("locks", "lease-elector", 3)) + drawn.text;
+  }
   std::string text;
 
  private:
@@ -64,19 +79,21 @@ bool is_guaranteed(const world::System& system, core::Property property) {
 
 class RandomSystems : public testing::TestWithParam<int> {
  protected:
-  const std::string text_ = RandomSystem(static_cast<std::uint64_t>(GetParam())).text;
+  const std::uint64_t seed_ = static_cast<std::uint64_t>(GetParam());
+  const std::string text_ = seed_ > 40 ? RandomSystem::with_endpoint(seed_)
+                                       : RandomSystem(seed_).text;
 };
 
 TEST_P(RandomSystems, AreHealthy) { EXPECT_TRUE(SystemRun(text_).is_healthy()) << text_; }
 
 TEST_P(RandomSystems, KeepTheirGuaranteesUnderFaults) {
   const world::System system = parse(text_);
-  const check::FuzzResult fuzzed = check::run_plan(check::make_plan(
-      check::make_system_target("", system), static_cast<std::uint64_t>(GetParam()), {}));
+  const check::FuzzResult fuzzed =
+      check::run_plan(check::make_plan(check::make_system_target("", system), seed_, {}));
   EXPECT_EQ(fuzzed.failure, check::FuzzResult::Failure::none) << fuzzed.reason << "\n" << text_;
 }
 
-INSTANTIATE_TEST_SUITE_P(, RandomSystems, testing::Range(1, 41));
+INSTANTIATE_TEST_SUITE_P(, RandomSystems, testing::Range(1, 57));
 
 TEST(FuzzedSystem, ACacheInFrontOfRaftIsNotLinearizable) {
   const auto fails = [](const std::string& lines, const std::string& more) {
@@ -96,8 +113,8 @@ TEST(FuzzedSystem, ACacheInFrontOfRaftIsNotLinearizable) {
 }
 
 // The first run that fails; its lab file must fail too.
-check::FuzzResult first_failure(const check::FuzzTarget& target) {
-  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+check::FuzzResult first_failure(const check::FuzzTarget& target, std::uint64_t seeds = 10) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const check::FuzzPlan plan = check::make_plan(target, seed, {});
     const check::FuzzResult run = check::run_plan(plan);
     if (run.failure == check::FuzzResult::Failure::none) continue;
@@ -128,6 +145,56 @@ TEST(FuzzedSystem, LosesWritesOnlyIfItIsNotDurable) {
     EXPECT_EQ(run.failure == check::FuzzResult::Failure::none, durable) << run.reason;
     EXPECT_EQ(run.promise == check::Promise::durable, !durable) << run.reason;
   }
+}
+
+// The power must fail in the few milliseconds in which a write is not safe yet.
+constexpr std::uint64_t kSeedsForARace = 50;
+const std::string kUsersOfOrders = group("users", "users", 1, "to = [\"orders\"]");
+
+TEST(FuzzedSystem, LosesWhatAnEndpointHasWrittenOnlyIfItIsNotDurable) {
+  for (const auto& [store, durable] : {std::pair("replica", false), std::pair("raft", true)}) {
+    const world::System system =
+        parse(kUsersOfOrders + group("orders", "service", 2, R"(on.buy = ["db.put order:{id}"])") +
+              group("db", store, 3));
+    EXPECT_EQ(is_guaranteed(system, core::Property::durable), durable);
+    const check::FuzzResult run = first_failure(
+        check::make_system_target("", system, {check::Promise::durable}), kSeedsForARace);
+    EXPECT_EQ(run.failure == check::FuzzResult::Failure::none, durable) << run.reason;
+    EXPECT_EQ(run.key.starts_with("db/order:"), !durable) << run.reason;
+  }
+}
+
+world::System orders_that_publish(const std::string& how) {
+  return parse(kUsersOfOrders +
+               group("orders", "service", 2,
+                     R"(on.buy = ["db.put order:{id}", "events.publish placed)" + how + "\"]") +
+               group("db", "raft", 3) + group("events", "broker", 3));
+}
+
+TEST(FuzzedSystem, LosesAMessageOnlyWithoutAnOutbox) {
+  for (const auto& [how, published] : {std::pair("", false), std::pair(" via outbox", true)}) {
+    const world::System system = orders_that_publish(how);
+    EXPECT_EQ(is_guaranteed(system, core::Property::published), published);
+    const check::FuzzResult run = first_failure(
+        check::make_system_target("", system, {check::Promise::published}), kSeedsForARace);
+    EXPECT_EQ(run.failure == check::FuzzResult::Failure::none, published) << run.reason;
+    EXPECT_EQ(run.promise == check::Promise::published, !published) << run.reason;
+  }
+}
+
+TEST(FuzzedSystem, TriesWithoutBeingAskedWhatItGuaranteesAndNothingElse) {
+  const auto audits = [](const std::string& how) {
+    const auto target = check::make_system_target("", orders_that_publish(how));
+    std::set<check::Promise> tried;
+    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+      core::Rng rng(seed);
+      if (const check::Trial trial = target.draw(rng, {}).trial; !trial.readers.empty())
+        tried.insert(trial.promise);
+    }
+    return tried;
+  };
+  EXPECT_EQ(audits(""), std::set{check::Promise::durable});
+  EXPECT_EQ(audits(" via outbox"), (std::set{check::Promise::durable, check::Promise::published}));
 }
 
 TEST(PausedQueue, IsNotBlamedForItsLateTimers) {

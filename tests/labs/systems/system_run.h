@@ -8,6 +8,7 @@
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/run_stats.h"
 #include "labs/guide/system_toml.h"
@@ -39,16 +40,48 @@ inline std::string refusal(const std::string& text) {
   }
 }
 
-template <class World>
-class RunIn : record::Listener {
+// While one exists, runs are over real sockets and in real time.
+struct OnLoopback {
+  OnLoopback() { is_on = true; }
+  ~OnLoopback() { is_on = false; }
+  static inline bool is_on = false;
+};
+
+// Defines a test that runs in the simulation, and its twin, whose name ends in OnLoopback.
+#define TEST_IN_BOTH_WORLDS(Suite, Name) \
+  void Suite##Name();                    \
+  TEST(Suite, Name) { Suite##Name(); }   \
+  TEST(Suite, Name##OnLoopback) {        \
+    const OnLoopback sockets;            \
+    Suite##Name();                       \
+  }                                      \
+  void Suite##Name()
+
+// The same for a suite whose parameter is a `kind`.
+#define TEST_P_IN_BOTH_WORLDS(Suite, Name)         \
+  void Suite##Name(const std::string& kind);       \
+  TEST_P(Suite, Name) { Suite##Name(GetParam()); } \
+  TEST_P(Suite, Name##OnLoopback) {                \
+    const OnLoopback sockets;                      \
+    Suite##Name(GetParam());                       \
+  }                                                \
+  void Suite##Name(const std::string& kind)
+
+class SystemRun : record::Listener {
+  const std::unique_ptr<world::World> host_;
+
  public:
-  explicit RunIn(const std::string& text, std::uint64_t seed = 1) : RunIn(parse(text), seed) {}
-  explicit RunIn(world::System given, std::uint64_t seed = 1)
-      : system(std::move(given)), world(system, seed), stats(world.nodes()) {
+  explicit SystemRun(const std::string& text, std::uint64_t seed = 1)
+      : SystemRun(parse(text), seed) {}
+  explicit SystemRun(world::System given, std::uint64_t seed = 1)
+      : host_(make_world(given, seed)),
+        system(std::move(given)),
+        world(*host_),
+        stats(world.nodes()) {
     world.add_listener(&stats);
     world.add_listener(this);
   }
-  RunIn(const RunIn&) = delete;
+  SystemRun(const SystemRun&) = delete;
 
   void apply(const std::string& command) { world.apply(command); }
   void run_for(core::Duration time) { world.run_for(time); }
@@ -102,10 +135,15 @@ class RunIn : record::Listener {
   }
 
   const world::System system;
-  World world;
+  world::World& world;
   guide::RunStats stats;
 
  private:
+  static std::unique_ptr<world::World> make_world(world::System system, std::uint64_t seed) {
+    if (!OnLoopback::is_on) return std::make_unique<world::SimulatedWorld>(system, seed);
+    system.disk.files = false;
+    return std::make_unique<world::LoopbackWorld>(system, seed);
+  }
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView body) override {
     if (event.kind == record::EventKind::deliver) {
@@ -119,6 +157,5 @@ class RunIn : record::Listener {
   std::set<std::string> reached_;  // The groups that have got a message from another.
   std::string bug_;
 };
-using SystemRun = RunIn<world::SimulatedWorld>;
 
 }  // namespace systems

@@ -4,7 +4,6 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/requests/requests.h"
 #include "labs/engine/record/recording.h"
-#include "labs/engine/world/loopback/loopback.h"
 #include "mechanisms/core/key_fact.h"
 #include "tests/labs/systems/system_run.h"
 
@@ -21,8 +20,7 @@ world::System template_system(const std::string& name,
 // The keys with this prefix that a group has, from what its nodes report.
 class StoredKeys : public record::Listener {
  public:
-  template <class World>
-  StoredKeys(RunIn<World>& run, std::string prefix) : prefix_(std::move(prefix)) {
+  StoredKeys(SystemRun& run, std::string prefix) : prefix_(std::move(prefix)) {
     run.world.add_listener(this);
   }
   void on_name(record::NameId, std::string_view) override {}
@@ -66,31 +64,18 @@ TEST(Shop, ItsGatewayIsNotMistakenForTheLimitsOfRealClients) {
 
 TEST(Shop, IsHealthy) { EXPECT_TRUE(SystemRun(template_system("shop")).is_healthy(5s)); }
 
-// What the shop does under faults, it does over real sockets too.
-template <class World>
-class ShopIn : public testing::Test {};
-using Worlds = testing::Types<world::SimulatedWorld, world::LoopbackWorld>;
-TYPED_TEST_SUITE(ShopIn, Worlds);
-
 // A shared machine can stall for longer than a timeout.
-template <class World>
-constexpr double kExcusedShare = std::is_same_v<World, world::LoopbackWorld> ? 0.2 : 0;
+double excused_share() { return OnLoopback::is_on ? 0.2 : 0; }
 
-world::System shop_without_files(const std::vector<std::string>& settings = {}) {
-  world::System shop = template_system("shop", settings);
-  shop.disk.files = false;
-  return shop;
-}
-
-TYPED_TEST(ShopIn, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) {
-  RunIn<TypeParam> run(shop_without_files());
+TEST_IN_BOTH_WORLDS(Shop, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) {
+  SystemRun run(template_system("shop"));
   StoredKeys reserved(run, "reserved:"), orders(run, "order:");
   run.run_for(3s);
   run.apply("crash payment");
   const auto endpoints = run.measure(4s).endpoints();
   EXPECT_EQ(endpoints.at("checkout").served, 0u);
   EXPECT_TRUE(endpoints.at("checkout").main_reason().starts_with("`payment`"));
-  EXPECT_LE(endpoints.at("browse").failed_share(), kExcusedShare<TypeParam>);
+  EXPECT_LE(endpoints.at("browse").failed_share(), excused_share());
   run.apply("load off");
   run.run_for(8s);
   EXPECT_GT(run.metric("orders", "service_compensations_total"), 50);
@@ -98,7 +83,7 @@ TYPED_TEST(ShopIn, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsReleased) 
   EXPECT_EQ(reserved.ids, orders.ids);
 }
 
-TEST(Shop, BrowsingFallsBackWithoutRecommendations) {
+TEST_IN_BOTH_WORLDS(Shop, BrowsingFallsBackWithoutRecommendations) {
   SystemRun run(template_system("shop"));
   run.run_for(2s);
   run.apply("crash recommendations");
@@ -107,9 +92,9 @@ TEST(Shop, BrowsingFallsBackWithoutRecommendations) {
 }
 
 // The orders without a mail, after the log was down and the order services crashed meanwhile.
-template <class World>
 std::size_t orders_without_mail(const std::string& publish, bool checkouts_succeed) {
-  RunIn<World> run(shop_without_files(
+  SystemRun run(template_system(
+      "shop",
       {"mail.on.events.placed=memory.put mail:{id}",
        "orders.on.checkout=inventory.reserve & payment.charge; order-store.put order:{id}; " +
            publish}));
@@ -117,7 +102,7 @@ std::size_t orders_without_mail(const std::string& publish, bool checkouts_succe
   run.run_for(3s);
   run.apply("crash events");
   const double failed = run.measure(2s).endpoints().at("checkout").failed_share();
-  EXPECT_EQ(failed <= kExcusedShare<World>, checkouts_succeed) << failed;
+  EXPECT_EQ(failed <= excused_share(), checkouts_succeed) << failed;
   for (const char* command : {"crash orders", "load off", "restart orders", "restart events"})
     run.apply(command);
   run.run_for(12s);
@@ -126,15 +111,15 @@ std::size_t orders_without_mail(const std::string& publish, bool checkouts_succe
   return orders.ids.size() - mails.ids.size();
 }
 
-TYPED_TEST(ShopIn, WithAnOutboxEveryMailFollows) {
-  EXPECT_EQ(orders_without_mail<TypeParam>("events.publish placed via outbox", true), 0u);
+TEST_IN_BOTH_WORLDS(Shop, WithAnOutboxEveryMailFollows) {
+  EXPECT_EQ(orders_without_mail("events.publish placed via outbox", true), 0u);
 }
 
-TYPED_TEST(ShopIn, WithoutAnOutboxMailsAreLost) {
-  EXPECT_GT(orders_without_mail<TypeParam>("events.publish placed", false), 0u);
+TEST_IN_BOTH_WORLDS(Shop, WithoutAnOutboxMailsAreLost) {
+  EXPECT_GT(orders_without_mail("events.publish placed", false), 0u);
 }
 
-TEST(Shop, TheStreamsTotalsEqualTheStoresThroughCrashes) {
+TEST_IN_BOTH_WORLDS(Shop, TheStreamsTotalsEqualTheStoresThroughCrashes) {
   SystemRun run(template_system("shop", {"users.request.browse=0", "users.rate=50"}));
   StoredKeys orders(run, "order:"), windows(run, "k");
   for (const char* command :
@@ -156,7 +141,8 @@ TEST(Shop, TheStreamsTotalsEqualTheStoresThroughCrashes) {
 // The trace of one checkout, sent by hand after this command.
 struct TracedCheckout {
   explicit TracedCheckout(const std::string& command) {
-    world::SimulatedWorld world(template_system("shop", {"users.active=false"}), 1);
+    SystemRun run(template_system("shop", {"users.active=false"}));
+    world::World& world = run.world;
     record::RunHeader header;
     header.nodes = world.nodes();
     record::Recording recording(header);
@@ -165,6 +151,7 @@ struct TracedCheckout {
     world.apply(command);
     world.apply("send users call checkout");
     world.run_for(2s);
+    world.remove_listener(&recording);
     timeline::Timeline line(recording);
     while (!line.catch_up(1s)) {}
     requests::RequestIndex index;
@@ -177,7 +164,7 @@ struct TracedCheckout {
   std::set<std::string> edges;
 };
 
-TEST(Shop, ACheckoutsTraceHasEveryHop) {
+TEST_IN_BOTH_WORLDS(Shop, ACheckoutsTraceHasEveryHop) {
   const TracedCheckout checkout("mark nothing");
   for (const char* edge : {"users>gateway", "gateway>orders", "orders>inventory", "inventory>stock",
                            "orders>payment", "orders>order-store", "orders>events", "events>mail"})
@@ -220,7 +207,7 @@ TEST(Templates, EachKeepsItsGuaranteesUnderFaults) {
   }
 }
 
-TEST(NightlyJob, RunsOnceEachNightAlthoughASchedulerCrashes) {
+TEST_IN_BOTH_WORLDS(NightlyJob, RunsOnceEachNightAlthoughASchedulerCrashes) {
   SystemRun run(template_system("nightly-job"));
   StoredKeys nights(run, "night:");
   run.run_for(7s);

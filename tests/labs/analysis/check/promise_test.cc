@@ -287,6 +287,42 @@ TEST(Durability, ReadsAfterTheMarkSeeWhatWasAcknowledgedBeforeIt) {
   EXPECT_EQ(answer("1 w x a; 2 r x -"), Answer::unknown);
 }
 
+// --- Publication
+
+TEST(Publication, ARowThatWasWrittenNeedsItsMessage) {
+  using core::Function, core::Outcome;
+  struct Call {
+    Function function;
+    Outcome outcome;
+    std::optional<std::string> result{};
+  };
+  const auto answer = [](std::initializer_list<Call> before, std::initializer_list<Call> after) {
+    check::History history;
+    std::uint64_t id = 0;
+    const auto add = [&](const Call& call) {
+      ++id;
+      const bool is_put = call.function == Function::put;
+      history.begin({id, id, call.function, call.function == Function::send ? "message" : "row",
+                     is_put ? "v" : "", is_put ? "message" : ""});
+      history.end({id, call.outcome, call.result});
+    };
+    std::ranges::for_each(before, add);
+    history.mark_quiescent();
+    std::ranges::for_each(after, add);
+    return check::check_promise(history, Promise::published, Model::kv).answer;
+  };
+  const Call put{Function::put, Outcome::ok}, unsure{Function::put, Outcome::unknown};
+  const Call sent{Function::send, Outcome::ok}, unsent{Function::send, Outcome::unknown};
+  EXPECT_EQ(answer({put, sent}, {}), Answer::kept);
+  EXPECT_EQ(answer({put}, {}), Answer::broken);
+  EXPECT_EQ(answer({put, unsent}, {}), Answer::broken);
+  EXPECT_EQ(answer({put, unsent}, {unsent}), Answer::kept) << "it is still trying";
+  EXPECT_EQ(answer({{Function::put, Outcome::failed}}, {}), Answer::kept);
+  EXPECT_EQ(answer({unsure}, {{Function::get, Outcome::ok}}), Answer::kept);
+  EXPECT_EQ(answer({unsure}, {{Function::get, Outcome::ok, "v"}}), Answer::broken);
+  EXPECT_EQ(answer({}, {put}), Answer::kept) << "there was no time for its message";
+}
+
 // --- Convergence
 
 TEST(Convergence, AfterTheMarkAllReadersMustAgree) {
