@@ -116,6 +116,8 @@ json encode_json(const Preferences& p) {
           {"left", p.left},
           {"right", p.right},
           {"bottom", p.bottom},
+          {"lesson_plots", p.lesson_plots},
+          {"all_panels", p.all_panels},
           {"stop_at_violation", p.stop_at_violation},
           {"slow_down", p.slow_down},
           {"run_limit", p.run_limit},
@@ -140,6 +142,8 @@ Preferences preferences_from_json(const json& j) {
   p.left = bounded("left", p.left, 0, 0.9f);
   p.right = bounded("right", p.right, 0, 0.9f);
   p.bottom = bounded("bottom", p.bottom, 0, 0.9f);
+  p.lesson_plots = bounded("lesson_plots", p.lesson_plots, 0, 0.9f);
+  p.all_panels = json_member_or<bool>(j, "all_panels", p.all_panels);
   p.stop_at_violation = json_member_or<bool>(j, "stop_at_violation", p.stop_at_violation);
   p.slow_down = json_member_or<bool>(j, "slow_down", p.slow_down);
   p.run_limit = json_member_or<std::uint64_t>(j, "run_limit", p.run_limit);

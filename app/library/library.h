@@ -83,6 +83,8 @@ struct Preferences {
   int width = 1600, height = 1000;
   bool maximized = false;
   float left = 0.206f, right = 0.325f, bottom = 0.40f;  // Panel sizes, as fractions of the window.
+  float lesson_plots = 0.28f;  // Likewise, below the stage while a lab directs the window.
+  bool all_panels = false;     // Even if it does.
   bool stop_at_violation = true;
   bool slow_down = true;                        // Automatically, at decisive moments.
   std::uint64_t run_limit = 0;                  // Maximum bytes per run file; 0: unlimited.

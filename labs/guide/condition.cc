@@ -4,6 +4,7 @@
 #include <cmath>
 #include <span>
 
+#include "labs/guide/direction.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/text.h"
 
@@ -188,6 +189,7 @@ bool value_of(const Condition::Operand& o, const RunStats& facts, double& value)
 
 Condition parse_condition_line(std::string_view line, int number) {
   Condition c;
+  std::tie(line, c.goal) = split_off_words(line);
   c.text = line;
   c.line = number;
   std::vector<std::string> tokens = core::split_words(line);

@@ -1,5 +1,5 @@
 // What a lab waits for, evaluated only from the recording. In a step that asks for an action,
-// counting starts with its first command.
+// counting starts with its first command. After a condition, ` # WORDS` gives its goal.
 //
 //   TERM OP VALUE [for DURATION]
 //       OP: == != < <= > >=    VALUE: a number, a duration, or another TERM
@@ -74,7 +74,8 @@ struct Condition {
     core::Outcome outcome{};  // For ops.
   };
 
-  std::string text;  // As it was written.
+  std::string text;  // As it was written, without the goal.
+  std::string goal;  // The author's words for it. Empty: it is a part of the goal before it.
   int line = 0;
   Kind kind{};
   bool negated = false;  // `no violation`, `not causal`, `is not`.

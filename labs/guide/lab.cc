@@ -226,7 +226,8 @@ void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
 void parse_code_block(const CodeBlock& block, ParseState& reading) {
   Lab& lab = reading.lab;
   if (!lab.challenges.empty()) return read_challenge_block(block, lab.challenges.back());
-  const std::vector<std::string> in_lab{"lab", "system"}, in_step{"do", "until", "ask", "hint"};
+  const std::vector<std::string> in_lab{"lab", "system"},
+      in_step{"do", "until", "ask", "hint", "show"};
   const bool top = lab.steps.empty();
   const int fence = block.first_line - 1;
   const bool blank = block.text.find_first_not_of(" \t\r\n") == std::string::npos;
@@ -241,8 +242,9 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
   }
   if (!top && std::find(in_step.begin(), in_step.end(), block.info) != in_step.end()) {
     if (blank) throw_lab_error(fence, "this " + block.info + " block is empty");
-    check_block_phase(block.info, fence, reading.moment);
     LabStep& step = lab.steps.back();
+    if (block.info == "show") return read_direction(block.text, block.first_line, step.show);
+    check_block_phase(block.info, fence, reading.moment);
     if (block.info == "do") return read_commands(block.text, block.first_line, step.commands);
     if (block.info == "until") return read_conditions(block.text, block.first_line, step.until);
     if (block.info == "ask")
@@ -298,8 +300,10 @@ void begin_section(std::string_view title, int line, ParseState& reading) {
   if (!lab.challenges.empty()) throw_lab_error(line, "steps must come before challenges");
   if (lab.steps.size() == kMaxSteps) throw_lab_error(line, "a lab has at most 100 steps");
   if (title.empty()) throw_lab_error(line, "a step must begin with its title, `## ...`");
+  const Direction inherited = lab.steps.empty() ? Direction{} : lab.steps.back().show;
   lab.steps.emplace_back();
   lab.steps.back().title = title;
+  lab.steps.back().show = inherited;
   reading.moment = StepPhase::situation;
 }
 
@@ -391,6 +395,7 @@ Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds)
   validate_without_list(reading);
   for (const Challenge& challenge : reading.lab.challenges) check_challenge(reading.lab, challenge);
   validate_condition_names(reading.lab);
+  for (const LabStep& step : reading.lab.steps) validate_direction(step.show, reading.lab.system);
   return std::move(reading.lab);
 }
 

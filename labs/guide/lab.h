@@ -4,6 +4,7 @@
 //   # Title              prose, then at most one ```lab and exactly one ```system block
 //   ## Step              the situation, in a sentence or two that don't give the answer away. Then
 //                        up to four moments, in order:
+//   ```show              what the window shows, from this step on (direction.h)
 //   ### Predict
 //   ```ask               the question, then `[ ] choice` or `[x] the right one`, each followed by
 //                        indented lines that explain it
@@ -29,6 +30,7 @@
 #include "labs/engine/world/command.h"
 #include "labs/guide/challenge.h"
 #include "labs/guide/condition.h"
+#include "labs/guide/direction.h"
 #include "labs/guide/system_toml.h"
 
 namespace guide {
@@ -50,6 +52,7 @@ struct LabStep {
   std::vector<Condition> until;
   std::vector<Question> asks;
   std::string hint;
+  Direction show;
 };
 
 enum class Difficulty : std::uint8_t { beginner, intermediate, advanced };

@@ -238,8 +238,15 @@ void Shell::handle_action(const WindowAction& action) {
                  },
                  [&](const RecordReview& w) { progress_.record_review(w); },
                  [&](const SkipLab& w) { progress_.record_skip(w); },
-                 [&](const ShowPanel& w) { run_.workbench.show_panel(w.panel); },
-                 [&](const AddPlot& w) { run_.workbench.plots.add_plot(w.metric); },
+                 [&](const ShowPanel& w) {
+                   run_.workbench.show_panel(w.panel);
+                   if (w.panel == "plots") preferences.all_panels = true;
+                 },
+                 [&](const ToggleAllPanels&) { preferences.all_panels = !preferences.all_panels; },
+                 [&](const AddPlot& w) {
+                   run_.workbench.plots.add_plot(w.metric);
+                   preferences.all_panels = true;
+                 },
                  [&](const FocusEventFilter&) {
                    run_.workbench.show_panel("events");
                    run_.workbench.events.focus_filter();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "app/window/panels/guide/condition_text.h"
 #include "labs/engine/session/lesson.h"
 
 namespace window {
@@ -76,18 +75,10 @@ bool condition_matches(const Condition& c, const record::Event& event, std::stri
   return event.kind == EventKind::metric && type == subject;
 }
 
-// Beside its node, `1 node is the leader` is better said as `S5 is the leader`.
-std::string cue_caption(const guide::Lab& lab, const StepMilestone& moment,
-                        const record::NodeInfo* node) {
-  Condition c = lab.steps[moment.step].until[moment.condition];
-  const bool single = c.kind == Condition::Kind::compare && c.left.term == Condition::Term::count &&
-                      c.right.value == 1 &&
-                      (c.op == Condition::Op::eq || c.op == Condition::Op::ge);
-  if (!single || node == nullptr) return describe_milestone(lab, moment);
-  c.kind = Condition::Kind::is_role;
-  c.node = node->name;
-  c.what = c.left.what;
-  return describe_condition(lab, c);
+// Empty for a condition that is only a part of a goal.
+std::string words_of(const guide::LabStep& step, std::size_t condition) {
+  const Condition& c = step.until[condition];
+  return c.goal.empty() && step.until[0].goal.empty() ? c.text : c.goal;
 }
 
 core::NodeId violating_node(const record::Recording& run, core::Time at) {
@@ -112,9 +103,10 @@ std::vector<SlowMotionCue> slow_motion_cues(const guide::Lab& lab, const session
     if (moment.at == commanded || moment.at <= after ||
         !is_decisive(lab.steps[moment.step], moment))
       continue;
+    const std::string text = words_of(lab.steps[moment.step], moment.condition);
+    if (text.empty()) continue;
     const std::size_t row = milestone_event(lab, moment, run);
     const core::NodeId node = row == timeline::kNone ? core::kNobody : run.at(row).event.node;
-    const std::string text = cue_caption(lab, moment, run.node(node));
     cues.push_back({moment.at, SlowMotion::kBefore, "next: " + text, text, node});
   }
   if (status.violated && *status.violated > after)
@@ -125,9 +117,9 @@ std::vector<SlowMotionCue> slow_motion_cues(const guide::Lab& lab, const session
 
 std::string describe_milestone(const guide::Lab& lab, const StepMilestone& moment) {
   if (moment.kind == StepMilestone::Kind::command) return moment.command;
-  const Condition& condition = lab.steps[moment.step].until[moment.condition];
-  return moment.kind == StepMilestone::Kind::first ? describe_first_event(lab, condition.left)
-                                                   : describe_condition(lab, condition);
+  const std::string words = words_of(lab.steps[moment.step], moment.condition);
+  return moment.kind == StepMilestone::Kind::first && !words.empty() ? "It begins: " + words
+                                                                     : words;
 }
 
 std::size_t milestone_event(const guide::Lab& lab, const StepMilestone& moment,

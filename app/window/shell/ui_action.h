@@ -208,6 +208,7 @@ struct SetTheme {
   std::string name;
 };  // A name, or the path of a theme file.
 struct ToggleFullScreen {};
+struct ToggleAllPanels {};  // Instead of those that the step names.
 struct Quit {};
 
 // Actions on the current run.
@@ -226,7 +227,8 @@ using WindowAction =
                  ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns, RunWhatIf, ShrinkRun,
                  RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast, CopyText, CopyCommands,
                  FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime, PanTime, FitTime,
-                 ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen, Quit>;
+                 ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen,
+                 ToggleAllPanels, Quit>;
 
 template <class... Groups>
 struct VariantConcat;

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "app/window/shell/slow_motion_chip.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -30,43 +31,9 @@ constexpr float kBoth = 720;    // Below this height, plots do not fit above the
 constexpr float kLow = 480;
 constexpr float kMinLeft = 240, kMinRight = 220, kMinStage = 400;
 
-// Begins a child region with its own background. Returns false if it is not visible.
-bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
-                  bool scrolls = false) {
-  ImGui::SetCursorScreenPos(at);
-  ImGui::PushStyleColor(ImGuiCol_ChildBg, ground);
-  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, padding);
-  const bool visible = ImGui::BeginChild(
-      id, size, false,
-      ImGuiWindowFlags_AlwaysUseWindowPadding |
-          (scrolls ? 0 : ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse));
-  ImGui::PopStyleVar();
-  ImGui::PopStyleColor();
-  return visible;
-}
-
 // In place of a panel that could tell the answer to an open prediction.
 void draw_spoiler_placeholder(const std::string& subject) {
   window::empty(subject + " shown after your prediction. Lock it in, or skip it.");
-}
-
-// A draggable splitter between two regions. `part`: the region's fraction of the whole.
-void draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole, float sign,
-                   float& part) {
-  const float grip = px(6);
-  ImGui::SetCursorScreenPos(upright ? ImVec2(at.x - grip / 2, at.y)
-                                    : ImVec2(at.x, at.y - grip / 2));
-  invisible_button(id, upright ? ImVec2(grip, size.y) : ImVec2(size.x, grip));
-  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
-  if (active || hovered)
-    ImGui::SetMouseCursor(upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
-  if (active)
-    part = std::clamp(
-        part + sign * (upright ? ImGui::GetIO().MouseDelta.x : ImGui::GetIO().MouseDelta.y) / whole,
-        0.12f, 0.6f);
-  const ImVec2 end = upright ? ImVec2(at.x, at.y + size.y) : ImVec2(at.x + size.x, at.y);
-  ImGui::GetWindowDrawList()->AddLine(at, end, active || hovered ? theme().accent : theme().line,
-                                      active ? px(2) : 1);
 }
 
 // The side columns' widths as dragged, reduced if the stage needs the space. The right column
@@ -87,6 +54,44 @@ ColumnWidths column_widths(float width, const library::Preferences& preferences,
 
 }  // namespace
 
+bool Workbench::begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
+                             bool scrolls) {
+  ImGui::SetCursorScreenPos(at);
+  ImGui::PushStyleColor(ImGuiCol_ChildBg, ground);
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, padding);
+  const bool visible = ImGui::BeginChild(
+      id, size, false,
+      ImGuiWindowFlags_AlwaysUseWindowPadding |
+          (scrolls ? 0 : ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse));
+  ImGui::PopStyleVar();
+  ImGui::PopStyleColor();
+  return visible;
+}
+
+void Workbench::draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole,
+                              float sign, float& part) {
+  const float grip = px(6);
+  ImGui::SetCursorScreenPos(upright ? ImVec2(at.x - grip / 2, at.y)
+                                    : ImVec2(at.x, at.y - grip / 2));
+  invisible_button(id, upright ? ImVec2(grip, size.y) : ImVec2(size.x, grip));
+  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
+  if (active || hovered)
+    ImGui::SetMouseCursor(upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
+  if (active)
+    part = std::clamp(
+        part + sign * (upright ? ImGui::GetIO().MouseDelta.x : ImGui::GetIO().MouseDelta.y) / whole,
+        0.12f, 0.6f);
+  const ImVec2 end = upright ? ImVec2(at.x, at.y + size.y) : ImVec2(at.x + size.x, at.y);
+  ImGui::GetWindowDrawList()->AddLine(at, end, active || hovered ? theme().accent : theme().line,
+                                      active ? px(2) : 1);
+}
+
+std::size_t Workbench::tab_named(std::string_view panel) {
+  constexpr std::array kNames{"space-time", "requests", "events", "checks", "bookmarks", "sql"};
+  const auto found = std::ranges::find(kNames, panel);
+  return found == kNames.end() ? kNoTab : static_cast<std::size_t>(found - kNames.begin());
+}
+
 void Workbench::draw(const RunView& view, const library::LabProgress& progress,
                      library::Preferences& preferences, Selection& selection,
                      ActionQueue& actions) {
@@ -104,9 +109,22 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
   const float bottom = low_ ? size.y - strip : wanted;
   const float top = size.y - bottom - strip;
 
+  // A small window shows one panel at a time anyway.
+  const guide::Direction* const show =
+      preferences.all_panels || narrow_ || size.y < px(kLow) ? nullptr : direction_of(view);
+  topology.messages.types = space_time.messages.types =
+      show != nullptr ? show->messages : std::vector<guide::Direction::Item>{};
+
   if (begin_region("left", at, {left, size.y}, theme().ground, {0, 0}))
-    draw_left(view, progress, selection, actions);
+    draw_left(view, progress, show != nullptr, selection, actions);
   ImGui::EndChild();
+  if (show != nullptr) {
+    draw_lesson(view, *show, preferences, selection, actions, {at.x + left, at.y},
+                {size.x - left, size.y});
+    return draw_splitter("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1,
+                         preferences.left);
+  }
+  requested_view_.reset();
   if (!low_)
     draw_topology(view, selection, actions, {at.x + left, at.y}, {size.x - left - right, top});
   if (!narrow_) {
@@ -118,10 +136,8 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
                    {0, 0}))
     draw_bottom(view, selection, actions);
   ImGui::EndChild();
-  if (begin_region("scrubber", {at.x + left, at.y + size.y - strip}, {size.x - left, strip},
-                   theme().ground, px(20, 6)))
-    scrubber.draw(view, selection, actions);
-  ImGui::EndChild();
+  draw_scrubber(view, selection, actions, {at.x + left, at.y + size.y - strip},
+                {size.x - left, strip});
   draw_splitter("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1, preferences.left);
   if (!narrow_)
     draw_splitter("right edge", {at.x + size.x - right, at.y}, {0, top}, true, size.x, -1,
@@ -131,15 +147,33 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
                   preferences.bottom);
 }
 
+void Workbench::draw_scrubber(const RunView& view, Selection& selection, ActionQueue& actions,
+                              ImVec2 at, ImVec2 size) {
+  if (begin_region("scrubber", at, size, theme().ground, px(20, 6)))
+    scrubber.draw(view, selection, actions);
+  ImGui::EndChild();
+}
+
 void Workbench::draw_left(const RunView& view, const library::LabProgress& progress,
-                          Selection& selection, ActionQueue& actions) {
+                          bool is_directed, Selection& selection, ActionQueue& actions) {
+  guide.draw_controls = [&] {
+    const guide::Direction* const show = direction_of(view);
+    if (show == nullptr || show->controls.empty()) return;
+    gap(8);
+    settings.draw_controls(show->controls, view, actions);
+    gap(4);
+  };
   guide.draw(view, progress, selection, actions, [&] {
     gateways.draw(view, actions);
+    if (is_directed && flat_button(all_settings_ ? "Fewer settings" : "All settings"))
+      all_settings_ = !all_settings_;
+    if (is_directed && !all_settings_) return;
     if (button("Edit system", {}, "Open this system on the canvas  Ctrl+Shift+E"))
       actions.enqueue(OpenDialog{"edit"});
     gap(12);
     settings.draw(view, selection, actions);
   });
+  guide.draw_controls = nullptr;
 }
 
 void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQueue& actions,
@@ -254,24 +288,31 @@ void Workbench::draw_bottom(const RunView& view, Selection& selection, ActionQue
     }
   }
   if (low_) ImGui::PopStyleVar();
+  if (!narrow_ && direction_of(view) != nullptr) {
+    ImGui::SameLine();
+    draw_layout_switch("Show only the lesson", actions);
+  }
   const float head = px(44);
   if (cluster)
     return draw_topology(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
-  if (begin_region("tab", {at.x, at.y + head}, {size.x, size.y - head}, theme().ground, {0, 0})) {
-    if (tab_ != kRequests) selection.way.clear();
-    if (tab_ == kSpaceTime) space_time.draw(view, selection, actions);
+  draw_tab(tab_, view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+}
+
+void Workbench::draw_tab(std::size_t tab, const RunView& view, Selection& selection,
+                         ActionQueue& actions, ImVec2 at, ImVec2 size) {
+  if (begin_region("tab", at, size, theme().ground, {0, 0})) {
+    if (tab != kRequests) selection.way.clear();
+    if (tab == kSpaceTime) space_time.draw(view, selection, actions);
     const bool waits =
-        veiled_ && (tab_ == kRequests || tab_ == kEvents || tab_ == kChecks || tab_ == kAsk);
+        veiled_ && (tab == kRequests || tab == kEvents || tab == kChecks || tab == kAsk);
     if (waits) draw_spoiler_placeholder("This tab is");
-    if (tab_ == kRequests && !waits) requests.draw(view, selection, actions);
-    if (tab_ == kEvents && !waits) events.draw(view, selection, actions);
-    if (tab_ == kChecks && !waits) checks.draw(view, selection, actions);
-    if (tab_ == kBookmarks) bookmarks.draw(view, actions);
-    if (tab_ == kAsk && !waits) questions.draw(view, actions);
-    if (tab_ == kPlots)
-      draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
-    if (tab_ == kInspector)
-      draw_inspector(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+    if (tab == kRequests && !waits) requests.draw(view, selection, actions);
+    if (tab == kEvents && !waits) events.draw(view, selection, actions);
+    if (tab == kChecks && !waits) checks.draw(view, selection, actions);
+    if (tab == kBookmarks) bookmarks.draw(view, actions);
+    if (tab == kAsk && !waits) questions.draw(view, actions);
+    if (tab == kPlots) draw_plots(view, selection, actions, at, size);
+    if (tab == kInspector) draw_inspector(view, selection, actions, at, size);
   }
   ImGui::EndChild();
 }
@@ -306,13 +347,10 @@ bool Workbench::show_panel(const std::string& panel) {
     legend.open();
     return cluster_ = true;
   }
-  if (panel == "space-time") tab_ = kSpaceTime;
-  else if (panel == "requests") tab_ = kRequests;
-  else if (panel == "events") tab_ = kEvents;
-  else if (panel == "checks") tab_ = kChecks;
-  else if (panel == "bookmarks") tab_ = kBookmarks;
-  else if (panel == "sql") tab_ = kAsk;
-  else if (panel == "plots") {
+  if (const std::size_t tab = tab_named(panel); tab != kNoTab) {
+    tab_ = tab;
+    requested_view_ = panel;
+  } else if (panel == "plots") {
     right_tab_ = 0;
     tab_ = narrow_ ? std::size_t{kPlots} : tab_;
   } else if (panel == "inspector") {
@@ -336,6 +374,9 @@ void Workbench::clear_state() {
   questions = {};
   requests = {};
   scrubber = {};
+  lesson_plots_ = {};
+  lesson_step_.reset();
+  all_settings_ = false;
 }
 
 }  // namespace window

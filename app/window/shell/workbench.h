@@ -1,5 +1,8 @@
-// The Workbench page: all panels for one run, separated by draggable splitters.
+// The Workbench page: the panels for one run, separated by draggable splitters. A lab may direct
+// which of them are shown: see lesson_layout.cc.
 #pragma once
+#include <array>
+#include <optional>
 #include <string>
 
 #include "app/window/panels/bookmarks.h"
@@ -47,7 +50,28 @@ class Workbench {
   Scrubber scrubber;
 
  private:
-  void draw_left(const RunView&, const library::LabProgress&, Selection&, ActionQueue&);
+  // Begins a child region with its own background. Returns false if it is not visible.
+  static bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
+                           bool scrolls = false);
+  // A draggable splitter between two regions. `part`: the region's fraction of the whole.
+  static void draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole,
+                            float sign, float& part);
+  static std::size_t tab_named(std::string_view panel);
+
+  // lesson_layout.cc
+  static const guide::Direction* direction_of(const RunView&);  // Null if the lab gives none.
+  void draw_lesson(const RunView&, const guide::Direction&, library::Preferences&, Selection&,
+                   ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_lesson_plots(const RunView&, const guide::Direction&, Selection&, ActionQueue&,
+                         ImVec2 at, ImVec2 size, bool stacked);
+  void draw_lesson_footer(const RunView&, ActionQueue&, ImVec2 at, ImVec2 size);
+  static void draw_layout_switch(const std::string& label, ActionQueue&);
+
+  // workbench.cc
+  void draw_left(const RunView&, const library::LabProgress&, bool is_directed, Selection&,
+                 ActionQueue&);
+  void draw_tab(std::size_t tab, const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_scrubber(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
   void draw_right(const RunView&, Selection&, ActionQueue&);
   void draw_topology(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
   bool draw_cluster_tab();
@@ -71,6 +95,12 @@ class Workbench {
   bool veiled_ = false;      // A prediction is open.
   InspectorSubject picked_;  // In the previous frame.
   std::string only_;
+
+  std::array<PlotsPanel, 2> lesson_plots_;
+  std::optional<std::size_t> lesson_step_;     // In the previous frame.
+  std::string lesson_view_;                    // The panel below the stage; empty: the plots.
+  std::optional<std::string> requested_view_;  // By the user, for the next frame.
+  bool all_settings_ = false;
 };
 
 }  // namespace window

@@ -5,6 +5,7 @@
 
 #include "app/window/platform/headless_shell.h"
 #include "tests/app/window/letters.h"
+#include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 
 namespace window {
@@ -80,8 +81,11 @@ TEST_P(Legible, EveryLetterOfTheWorkbench) {
   for (const Broken& scene : scenes) {
     screen.shell().show_only_panel("");
     screen.shell().open(broken(scene.lab, scene.commands));
-    screen.draw_until_idle();
-    EXPECT_EQ(faults_in(screen.stage()), "") << scene.lab << ", " << GetParam();
+    for (const bool all_panels : {false, true}) {
+      screen.shell().preferences.all_panels = all_panels;
+      screen.draw_until_idle();
+      EXPECT_EQ(faults_in(screen.stage()), "") << scene.lab << ", " << GetParam();
+    }
   }
 }
 
@@ -129,6 +133,7 @@ TEST_P(Legible, EveryLetterOfTheLargeInsidesTheKeyHistoryAndTheCanvas) {
   click("picture:key:N1:", 1);
   screen.stage().input.move(0, 0);
   screen.draw_until_idle();
+  save_picture(screen.stage(), "key-history");
   ASSERT_NE(screen.stage().find("button:Back to the request"), nullptr);
   EXPECT_EQ(faults_in(screen.stage()), "") << "insides and key history, " << GetParam();
   screen.shell().enqueue(OpenDialog{"edit"});

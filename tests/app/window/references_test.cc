@@ -143,6 +143,7 @@ struct Drawn {
           setup.outside.program = "faultline test";
           return setup;
         }()) {
+    screen.shell().preferences.all_panels = true;
     screen.shell().open(played(moment));
   }
   Blocks at(const WindowSize& size) {

@@ -60,8 +60,8 @@ loss C1 -> S1 99%
 Look at `user_latency_ms`.
 
 ```until
-dropped(loss) > 5
-gained(user_errors_total) >= 1
+dropped(loss) > 5 # Messages are lost
+gained(user_errors_total) >= 1 # A request fails
 elapsed > 500ms
 ```
 
@@ -100,8 +100,7 @@ TEST(StepMoments, TimeSlowsDownBeforeWhatTheStepWaitsFor) {
   play.run_to(1s);
   play.want(IssueCommand{"loss C1 -> S1 99%"});
   const auto first = slowed_for(play, [&] { return !play.view().slowed.empty(); });
-  EXPECT_EQ(first,
-            std::vector<std::string>{"1/20 speed \u00b7 next: first message lost on the network"});
+  EXPECT_EQ(first, std::vector<std::string>{"1/20 speed \u00b7 next: Messages are lost"});
   const RunView view = play.view();
   const std::size_t drop = milestone_event(view.lab, view.status.guide.moments.at(1), view.run);
   ASSERT_NE(drop, timeline::kNone);
@@ -110,8 +109,8 @@ TEST(StepMoments, TimeSlowsDownBeforeWhatTheStepWaitsFor) {
   auto rest = slowed_for(
       play, [&] { return play.view().status.guide.step_done && play.view().slowed.empty(); });
   std::erase_if(rest, [](const std::string& words) { return words.find("next: ") != words.npos; });
-  EXPECT_EQ(rest, (std::vector<std::string>{"1/20 speed \u00b7 first message lost on the network",
-                                            "1/20 speed \u00b7 requests that failed: at least 1"}));
+  EXPECT_EQ(rest, (std::vector<std::string>{"1/20 speed \u00b7 Messages are lost",
+                                            "1/20 speed \u00b7 A request fails"}));
 }
 
 TEST(StepMoments, ABranchKeepsThoseOfEarlierSteps) {
@@ -210,7 +209,7 @@ TEST(StepMoments, TheMomentIsNamedBesideTheNodeWhereItHappens) {
   whole.want(SetSlowMotion{true});
   whole.want(IssueCommand{"loss C1 -> S1 99%"});
   whole.want(Play{true});
-  const std::string name = "moment at C1:first message lost on the network";
+  const std::string name = "moment at C1:Messages are lost";
   ASSERT_TRUE(whole.until([&] { return whole.sees(name); })) << whole.all();
   whole.want(Play{false});
   ASSERT_TRUE(whole.sees(name)) << "it stays while one takes a closer look";
@@ -268,8 +267,8 @@ TEST(StepMoments, TheExplanationLinksToTheEventsOfThisRun) {
       follow(world::command_text(whole.view().lab.steps[0].commands[0].command));
   EXPECT_EQ(command.kind, record::EventKind::command);
   EXPECT_EQ(command.at, core::kStart + 1s);
-  const record::Event first = follow("First message lost on the network"),
-                      sixth = follow("More than 5 messages are lost on the network");
+  const record::Event first = follow("It begins: Messages are lost"),
+                      sixth = follow("Messages are lost");
   EXPECT_EQ(first.kind, record::EventKind::drop);
   EXPECT_EQ(sixth.kind, record::EventKind::drop);
   EXPECT_LT(first.at, sixth.at);

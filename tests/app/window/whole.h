@@ -17,7 +17,11 @@ namespace window {
 
 class Whole {
  public:
-  Whole() { window().draw_until_stable(); }
+  // With all panels, whichever of them a lab's step names.
+  Whole() {
+    shell().preferences.all_panels = true;
+    window().draw_until_stable();
+  }
 
   // Draws frames until the condition holds, giving other threads time to run.
   bool until(const std::function<bool()>& is_so) {

@@ -15,6 +15,7 @@ namespace {
 
 struct OpenWorkbench {
   OpenWorkbench(int width, int height, float scale = 1) : screen(setup(width, height, scale)) {
+    screen.shell().preferences.all_panels = true;
     screen.draw_until_idle();
   }
   static HeadlessShell::Setup setup(int width, int height, float scale) {

@@ -2,21 +2,9 @@
 #include <algorithm>
 
 #include "app/window/pages/gallery/gallery.h"
-#include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
 namespace window {
-namespace {
-
-bool matches_search(const guide::Lab& lab, const std::vector<std::string>& terms) {
-  const std::string haystack =
-      strings::to_lower(lab.title + " " + lab.summary + " " + lab.family + " " + lab.name);
-  return std::all_of(terms.begin(), terms.end(), [&](const std::string& word) {
-    return haystack.find(strings::to_lower(word)) != std::string::npos;
-  });
-}
-
-}  // namespace
 
 std::string duration_and_level_text(const guide::Lab& lab) {
   const std::string level(names(lab.level)[static_cast<std::size_t>(lab.level)]);
@@ -24,14 +12,7 @@ std::string duration_and_level_text(const guide::Lab& lab) {
 }
 
 std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
-                               const std::map<std::string, library::LabProgress>& progress,
-                               const std::string& search) {
-  std::vector<std::string> terms;
-  for (std::size_t i = 0; i < search.size();) {
-    const std::size_t end = std::min(search.find(' ', i), search.size());
-    if (end > i) terms.push_back(search.substr(i, end - i));
-    i = end + 1;
-  }
+                               const std::map<std::string, library::LabProgress>& progress) {
   std::vector<LabCard> cards;
   std::vector<std::string> families;
   for (const auto& lab : labs)
@@ -42,7 +23,7 @@ std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
     newcomer = newcomer && lab_progress.steps_done == 0;
   for (const auto& family : families)
     for (const auto& lab : labs) {
-      if (lab.family != family || !matches_search(lab, terms)) continue;
+      if (lab.family != family) continue;
       LabCard& card = cards.emplace_back();
       card.name = lab.name;
       card.title = lab.title;
@@ -61,6 +42,15 @@ std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
       card.begun = !card.finished && (card.done > 0 || !it->second.answers.empty());
     }
   return cards;
+}
+
+std::vector<LabCard> found_cards(const std::vector<LabCard>& cards,
+                                 const std::vector<std::string>& names) {
+  std::vector<LabCard> found;
+  for (const std::string& name : names)
+    if (const auto card = std::ranges::find(cards, name, &LabCard::name); card != cards.end())
+      found.emplace_back(*card).family = "best matches first";
+  return found;
 }
 
 std::size_t CardGrid::neighbor_index(std::size_t from, int right, int down) const {

@@ -9,8 +9,11 @@
 #include "app/window/pages/gallery/course_map.h"
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/card.h"
+#include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/labs.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -90,6 +93,16 @@ void draw_crash_notice(const std::string& report, ActionQueue& actions) {
   gap(12);
 }
 
+void draw_definition(const guide::Term& term) {
+  {
+    const Card card;
+    text(term.name, theme().text, ui().fonts.strong);
+    add_test_probe("definition:" + term.name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+    draw_markdown(term.text);
+  }
+  gap(12);
+}
+
 // Offers from the previous session: an interrupted run, or the last view.
 void draw_startup_notices(const std::vector<library::RunEntry>& runs, const StartupNotices& offers,
                           ActionQueue& actions) {
@@ -125,7 +138,8 @@ void Gallery::draw(const std::vector<guide::Lab>& labs,
                    const std::map<std::string, library::LabProgress>& progress,
                    const std::vector<library::RunEntry>& runs, ActionQueue& actions,
                    const StartupNotices& offers) {
-  const auto cards = lab_cards(labs, progress, search_);
+  std::vector<LabCard> cards = lab_cards(labs, progress);
+  if (!strings::trim(search_).empty()) cards = found_cards(cards, index_.find(labs, search_));
   const float width = ImGui::GetContentRegionAvail().x;
   const bool beside = width > px(kCardLeast + kSide + 60);
   draw_startup_notices(runs, offers, actions);
@@ -199,7 +213,7 @@ void Gallery::draw_header(ActionQueue& actions) {
     text(label, theme().faint);
   }
   ImGui::SetCursorPos({at.x + width - fresh - table - search - px(10), at.y});
-  if (text_field("search labs", search_, "Find a lab", search)) focused_ = 0;
+  if (text_field("search labs", search_, "Subject, product or question", search)) focused_ = 0;
   ImGui::SameLine(0, px(10));
   if (table > 0) {
     if (button("Transaction desk", {}, "Run transactions step by step, at each isolation level"))
@@ -211,6 +225,8 @@ void Gallery::draw_header(ActionQueue& actions) {
 }
 
 void Gallery::draw_labs(const std::vector<LabCard>& cards, ActionQueue& actions) {
+  if (const guide::Term* const term = guide::find_term(catalog::glossary(), strings::trim(search_)))
+    draw_definition(*term);
   if (cards.empty())
     return muted_text(search_.empty() ? "No lab is installed." : "No lab matches.");
   const float width = ImGui::GetContentRegionAvail().x - px(4), between = px(kBetween);

@@ -8,6 +8,7 @@
 #include "app/library/library.h"
 #include "app/library/progress.h"
 #include "app/window/pages/gallery/emblem.h"
+#include "app/window/pages/gallery/lab_search.h"
 #include "app/window/shell/view.h"
 #include "app/window/widgets/ui_context.h"
 
@@ -24,10 +25,12 @@ struct LabCard {
   std::vector<EmblemShape> emblem;
 };
 std::string duration_and_level_text(const guide::Lab& lab);
-// The labs that match every search word, grouped by family.
+// Grouped by family.
 std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
-                               const std::map<std::string, library::LabProgress>& progress,
-                               const std::string& search);
+                               const std::map<std::string, library::LabProgress>& progress);
+// Those with these names, in that order.
+std::vector<LabCard> found_cards(const std::vector<LabCard>& cards,
+                                 const std::vector<std::string>& names);
 // Each card's row in its family's grid. Moving up or down keeps the column if possible.
 struct CardGrid {
   std::size_t columns = 1;
@@ -72,6 +75,7 @@ struct Gallery {
                          ActionQueue& actions);
 
   std::string search_;
+  LabSearch index_;
   std::size_t view_ = 0;  // Cards, or the map.
   // The prediction under review, the current choice, and whether it was dismissed for this session.
   std::optional<library::DueReview> review_;

@@ -24,11 +24,17 @@ const guide::Challenge* current_challenge(const RunView& view) {
   return it == view.lab.challenges.end() ? nullptr : &*it;
 }
 
-std::string describe_scoring_rule(const guide::Lab& lab, const guide::ScoringRule& score) {
+std::string describe_scoring_rule(const guide::ScoringRule& score) {
   if (score.kind == guide::ScoringRule::Kind::commands) return "Fewest commands";
   if (score.kind == guide::ScoringRule::Kind::time) return "Shortest time";
-  return (score.most ? "Highest is best: " : "Lowest is best: ") +
-         describe_operand(lab, score.value);
+  using Term = guide::Condition::Term;
+  const guide::Condition::Operand& value = score.value;
+  if (value.what.empty()) return strings::capitalize(score.text);
+  return (score.most ? "Highest " : "Lowest ") + metric_display_name(value.what) +
+         (value.node.empty() ? "" : " at " + value.node) +
+         (value.term == Term::p99   ? ", slowest 1 %"
+          : value.term == Term::p50 ? ", median"
+                                    : "");
 }
 
 // A name on the left, the amount used on the right, and a bar.
@@ -133,8 +139,7 @@ void GuidePanel::draw_rules(const RunView& view, const guide::Challenge& challen
   line("", describe_permissions(challenge.allowed, "You may ", "and"));
   line("", describe_permissions(challenge.forbidden, "You may not ", "or"));
   const std::string best = format_best_score(challenge, progress);
-  line("Score: ",
-       describe_scoring_rule(view.lab, challenge.score) + (best.empty() ? "" : " \u00b7 " + best));
+  line("Score: ", describe_scoring_rule(challenge.score) + (best.empty() ? "" : " \u00b7 " + best));
   const auto it = progress.challenges.find(challenge.title);
   const bool failed = it != progress.challenges.end() && !it->second.won && it->second.tries > 0;
   if (!failed || challenge.hint.empty()) return;

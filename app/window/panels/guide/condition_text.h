@@ -1,26 +1,19 @@
-// Translates a lab condition into plain English. Metrics are described by their own help and unit,
-// which the lab's kinds declare. The exact text stays available in a tooltip, for use in custom
-// labs.
+// The figures beside a goal. Its words are the lab author's (guide::Condition::goal).
 #pragma once
+#include <optional>
 #include <string>
 
 #include "labs/guide/lab.h"
 
 namespace window {
 
-// `count(leader) == 2 for 500ms` -> `2 nodes are leaders`. The hold time is shown separately, as it
-// elapses.
-std::string describe_condition(const guide::Lab& lab, const guide::Condition& condition);
-// What a condition is about, without the outcome that it waits for: `how many nodes are leaders`.
-std::string describe_condition_topic(const guide::Lab& lab, const guide::Condition& condition);
-// A condition's current value (guide::ConditionState::now) with its unit: `now 12.5 ms`.
-std::string describe_current_value(const guide::Lab& lab, const guide::Condition& condition,
-                                   const std::string& now);
-// The measured quantity, as the subject of a sentence.
-std::string describe_operand(const guide::Lab& lab, const guide::Condition::Operand& operand);
-// The first of the events that an operand counts: `dropped(partition)` ->
-// `first message lost at a partition`
-std::string describe_first_event(const guide::Lab& lab, const guide::Condition::Operand& operand);
+// How far a condition has come, from its current value (guide::ConditionState::now).
+struct ConditionProgress {
+  std::string text;              // `10 of 12`, `now 12.5 ms`; empty: there is nothing to say.
+  std::optional<double> part{};  // Of the way, if it counts up to a number.
+};
+ConditionProgress condition_progress(const guide::Lab& lab, const guide::Condition& condition,
+                                     const std::string& now);
 // `consensus_leader_elections_total` -> `consensus leader elections`
 std::string metric_display_name(const std::string& metric);
 // Without trailing zeros: `3 s`, `1.5 s`, `250 ms`.

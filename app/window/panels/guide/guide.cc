@@ -4,13 +4,11 @@
 #include <cmath>
 #include <utility>
 
-#include "app/window/panels/guide/condition_text.h"
 #include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
-#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -118,10 +116,8 @@ void draw_prediction_result(const GuidePage::Question& q) {
   gap(8);
   const Color color = !q.answered ? theme().accent : q.right ? theme().good : theme().warn;
   const Card card({.edge = color});
-  if (!q.answered) {
-    paragraph(q.ask->question, theme().muted, ui().fonts.body);
-    gap(4);  // The user has not seen it.
-  }
+  paragraph(q.ask->question, theme().muted, ui().fonts.body);
+  gap(4);
   text(!q.answered ? "What happened"
        : q.right   ? "You were right"
                    : "Not what happened",
@@ -213,7 +209,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
   if (entered) {
     last_step_ = view.status.guide.step;
     memory_.reading.reset();
-    commands_shown_ = task_again_ = paused_for_prediction_ = memory_.goals_asked = false;
+    commands_shown_ = task_again_ = paused_for_prediction_ = false;
     picked_.reset();
     best_.reset();  // It described the run before a step restart.
   }
@@ -398,6 +394,8 @@ void GuidePanel::draw_step(const GuidePage& page, const RunView& view, Selection
     gap(4);
     draw_markdown(page.watch, theme().text);
   }
+  const bool has_controls = draw_controls && page.under_way && !page.veiled;
+  if (has_controls && page.moment != GuidePhase::explain) draw_controls();
   if (recalled) {
     gap(4);
     draw_markdown(page.prose);
@@ -414,6 +412,7 @@ void GuidePanel::draw_step(const GuidePage& page, const RunView& view, Selection
     gap(10);
     draw_markdown(page.explain, theme().text);
   }
+  if (has_controls) draw_controls();
   draw_step_milestones(page, view, selection, actions);
   for (const auto& question : page.questions) draw_other_answers(question);
 }
@@ -423,15 +422,14 @@ void GuidePanel::draw_step_milestones(const GuidePage& page, const RunView& view
                                       Selection& selection, ActionQueue& actions) {
   int id = 0;
   for (const session::StepMilestone& moment : view.status.guide.moments) {
-    if (moment.step != page.step) continue;
+    const std::string text = describe_milestone(view.lab, moment);
+    if (moment.step != page.step || text.empty()) continue;
     if (id == 0) {
       gap(10);
       section_heading("In your run");
     }
     const bool command = moment.kind == session::StepMilestone::Kind::command;
-    const std::string text = command ? moment.command
-                                     : strings::capitalize(describe_milestone(view.lab, moment)),
-                      time = strings::format_time(moment.at);
+    const std::string time = strings::format_time(moment.at);
     ImFont *const font = command ? ui().fonts.small_mono : ui().fonts.small, *const mono =
                                                                                  ui().fonts
                                                                                      .small_mono;

@@ -19,6 +19,8 @@ struct GuidePanel {
             ActionQueue& actions, const std::function<void()>& below = {});
   SpoilerMask spoiler_mask(const RunView& view, const library::LabProgress& progress) const;
 
+  std::function<void()> draw_controls;  // The step's own, right after its instructions.
+
  private:
   // challenge.cc
   void draw_challenge(const RunView& view, const library::LabProgress& progress,
@@ -48,11 +50,9 @@ struct GuidePanel {
   void draw_task(const GuidePage& page, const RunView& view, ActionQueue& actions);
   void draw_start_button(const RunView& view);
   void draw_next_lab(const RunView& view, ActionQueue& actions);
-  void draw_step_goals(const GuidePage& page);
   void draw_question(const GuidePage& page, const GuidePage::Question& question,
                      const RunView& view, ActionQueue& actions);
-  void draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title = "Done when",
-                  bool topics_only = false);
+  void draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title = "Watch for");
   void draw_hint_controls(const GuidePage& page, ActionQueue& actions);
   void draw_watch_phase(const GuidePage& page, const RunView& view, ActionQueue& actions);
   void draw_next_button(const GuidePage& page, const RunView& view, ActionQueue& actions);

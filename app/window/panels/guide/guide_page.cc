@@ -54,27 +54,31 @@ bool outcome_may_be_visible(const GuideStatus& status, const GuideAnswers& memor
   return status.acted || (status.step == 0 && memory.started);
 }
 
-GuidePage::Goal goal_row(const guide::Lab& lab, const guide::Condition& condition,
-                         const guide::StepProgress::GoalStatus* line) {
-  GuidePage::Goal goal;
-  goal.words = strings::capitalize(describe_condition(lab, condition));
-  goal.topic = strings::capitalize(describe_condition_topic(lab, condition));
-  goal.exact = condition.text;
-  if (line == nullptr) return goal;
-  goal.now = describe_current_value(lab, condition, line->now);
-  goal.state = line->done    ? GuidePage::Goal::State::done
-               : line->holds ? GuidePage::Goal::State::holding
-                             : GuidePage::Goal::State::waits;
-  if (line->needed <= core::Duration{}) return goal;
-  const core::Duration held_for = std::min(line->held, line->needed);
-  goal.part = static_cast<double>(held_for.count()) / static_cast<double>(line->needed.count());
-  if (goal.state == GuidePage::Goal::State::done)
-    goal.held = "held for " + describe_duration(line->needed);
-  else if (goal.state == GuidePage::Goal::State::holding)
-    goal.held = "holding for " + strings::format_duration(held_for) + " of " +
-                describe_duration(line->needed);
-  else goal.held = "must hold for " + describe_duration(line->needed);
-  return goal;
+// A goal shows the progress of the first of its conditions that is not done.
+void add_condition(GuidePage::Goal& goal, const guide::Lab& lab, const guide::Condition& condition,
+                   const guide::StepProgress::GoalStatus* line) {
+  using State = GuidePage::Goal::State;
+  goal.conditions.push_back(condition.text);
+  const State state = line == nullptr ? State::waits
+                      : line->done    ? State::done
+                      : line->holds   ? State::holding
+                                      : State::waits;
+  if (state >= goal.state) return;
+  goal.state = state;
+  goal.progress.clear();
+  goal.part.reset();
+  if (line == nullptr) return;
+  if (state == State::holding && line->needed > core::Duration{}) {
+    const core::Duration held = std::min(line->held, line->needed);
+    goal.part = static_cast<double>(held.count()) / static_cast<double>(line->needed.count());
+    goal.progress =
+        "for " + strings::format_duration(held) + " of " + describe_duration(line->needed);
+    return;
+  }
+  // The figure of a condition without words would be taken for that of the goal.
+  const ConditionProgress progress = condition_progress(lab, condition, line->now);
+  if (goal.conditions.size() == 1) goal.progress = progress.text;
+  goal.part = progress.part;
 }
 
 // A command as the author wrote it, to match the prose: `isolate leader`, not
@@ -172,8 +176,8 @@ void build_step(GuidePage& page, const guide::Lab& lab, const GuideStatus& statu
   page.doing = page.under_way && status.doing;
   const bool predicted = std::any_of(page.questions.begin(), page.questions.end(),
                                      [](const auto& q) { return q.answered; });
-  page.goals_wait = page.under_way && predicted && !memory.goals_asked;
   page.moment = pending_phase(page, step, status);
+  page.goals_wait = predicted && page.moment == GuidePhase::act;
   page.has = {!step.asks.empty(), !step.commands.empty(), !step.until.empty(), true};
   for (const auto& line : step.commands) {
     if (line.wait > core::Duration{}) page.commands.push_back("wait " + core::text(line.wait));
@@ -231,8 +235,15 @@ std::vector<GuidePage::Goal> goal_rows(const guide::Lab& lab,
                                        const std::vector<guide::Condition>& conditions,
                                        const std::vector<guide::StepProgress::GoalStatus>& lines) {
   std::vector<GuidePage::Goal> goals;
-  for (std::size_t i = 0; i < conditions.size(); ++i)
-    goals.push_back(goal_row(lab, conditions[i], i < lines.size() ? &lines[i] : nullptr));
+  const bool has_words = !conditions.empty() && !conditions[0].goal.empty();
+  for (std::size_t i = 0; i < conditions.size(); ++i) {
+    const guide::Condition& condition = conditions[i];
+    if (!has_words || !condition.goal.empty()) {
+      goals.emplace_back().words = condition.goal.empty() ? condition.text : condition.goal;
+      goals.back().state = GuidePage::Goal::State::done;
+    }
+    add_condition(goals.back(), lab, condition, i < lines.size() ? &lines[i] : nullptr);
+  }
   return goals;
 }
 

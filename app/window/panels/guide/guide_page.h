@@ -26,8 +26,6 @@ struct GuideAnswers {
   std::uint64_t seed = 0;              // The run's seed, used to shuffle the choices.
   bool started = false;  // The run has left its start, where it waits for the first prediction.
   bool intro_read = false;
-  // The user wants to see the goals of this step, although they tell the answer.
-  bool goals_asked = false;
 };
 
 // A step's phases, shown one at a time.
@@ -49,11 +47,10 @@ struct GuidePage {
   };
   struct Goal {
     enum class State : std::uint8_t { waits, holding, done } state{};
-    std::string words, exact;  // In plain words, and as written in the lab file.
-    std::string topic;         // What it is about, without the outcome.
-    std::string now;           // `now 12 ms`; empty if there is none.
-    double part = 0;           // Fraction of the required hold time elapsed.
-    std::string held;          // `holding for 1.8 s of 3 s`; empty if no hold is required.
+    std::string words;
+    std::vector<std::string> conditions;  // As written in the lab file.
+    std::string progress;                 // `10 of 12`, `holding for 1.8 s of 3 s`; may be empty.
+    std::optional<double> part;           // Of the way, or of the time for which it must hold.
   };
   struct LabSummary {  // All steps are done.
     std::size_t steps = 0, hints = 0, right = 0, asked = 0;
@@ -85,7 +82,7 @@ struct GuidePage {
   bool passed_over = false;
   // A later step that is read ahead. It has a question, so only its situation is shown.
   bool unopened = false;
-  // They would tell how the prediction turns out. Each is shown when it is met.
+  // Until the act, since they would tell how the prediction turns out.
   bool goals_wait = false;
   std::vector<Goal> goals;
   bool done = false;  // All goals are met.
@@ -116,7 +113,7 @@ struct SpoilerMask {
 SpoilerMask make_spoiler_mask(const guide::Lab& lab, const session::GuideStatus& status,
                               const library::LabProgress& progress, const GuideAnswers& memory);
 
-// The conditions and their status, as the panel lists them. `lines` is shorter if they have not
+// The goals and their status, as the panel lists them. `lines` is shorter if they have not
 // been evaluated yet.
 std::vector<GuidePage::Goal> goal_rows(const guide::Lab& lab,
                                        const std::vector<guide::Condition>& conditions,

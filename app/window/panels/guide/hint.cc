@@ -35,16 +35,18 @@ std::string link_menu_hint(const world::LinkFaultCommand& disturb) {
   return "Right-click " + link + " and look for *" + fault + "*.";
 }
 
-std::string settings_hint(const world::SetCommand& set) {
+std::string settings_hint(const world::SetCommand& set, const guide::Direction& show) {
+  for (const guide::Direction::Item& control : show.controls)
+    if (control.what.ends_with("." + set.name)) return "Use *" + control.words + "*.";
   if (set.name.find("flaw.") != std::string::npos)
-    return "Scroll down in this panel and open *known bugs to switch on*.";
-  const std::string where = "croll down in this panel to *Settings* and look for `" +
-                            set.name.substr(set.name.rfind('.') + 1) + "`.";
+    return "Open *All settings*, and then *known bugs to switch on*.";
+  const std::string where =
+      "pen *All settings* and look for `" + set.name.substr(set.name.rfind('.') + 1) + "`.";
   const bool one_node = set.who.size() == 1 && set.who[0][0] >= 'A' && set.who[0][0] <= 'Z';
-  return one_node ? "Click " + describe_target(set.who) + ", then s" + where : "S" + where;
+  return one_node ? "Click " + describe_target(set.who) + ", then o" + where : "O" + where;
 }
 
-std::string command_hint(const world::Command& command) {
+std::string command_hint(const world::Command& command, const guide::Direction& show) {
   using std::string;
   return std::visit(
       charts::Overloaded{
@@ -59,7 +61,7 @@ std::string command_hint(const world::Command& command) {
           [](const world::DiskCommand& c) { return node_menu_hint(c.who, "Disk"); },
           [](const world::LieCommand& c) { return node_menu_hint(c.who, "Lies"); },
           [](const world::NodeCommand& c) { return node_menu_hint(c.who, "Send a command"); },
-          [](const world::SetCommand& c) { return settings_hint(c); },
+          [&](const world::SetCommand& c) { return settings_hint(c, show); },
           [](const world::CompositeFault& c) -> string {
             if (c.pattern == world::FaultPattern::flap)
               return node_menu_hint(c.groups.front(), "Life");
@@ -86,9 +88,9 @@ std::string default_hint(const guide::LabStep& step) {
   for (const auto& line : step.commands) {
     // Labs end with a mark to let time pass.
     if (std::holds_alternative<world::MarkCommand>(line.command) && !places.empty()) continue;
-    const std::string place = command_hint(line.command);
+    const std::string place = command_hint(line.command, step.show);
     // The other settings are next to the first one.
-    if (place.find("*Settings*") != std::string::npos && std::exchange(setting_named, true))
+    if (place.find("*All settings*") != std::string::npos && std::exchange(setting_named, true))
       continue;
     if (places.size() < kMaxPlaces &&
         std::find(places.begin(), places.end(), place) == places.end())

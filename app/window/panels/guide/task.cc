@@ -8,6 +8,7 @@
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -34,6 +35,24 @@ bool inline_link(std::string_view label, std::string_view tip) {
   ImGui::SameLine(0, px(12));
   ImGui::SetCursorPosY(ImGui::GetCursorPosY() + std::floor(lower));
   return flat_button(label, tip);
+}
+
+// A bar and a figure, on one line.
+void draw_goal_progress(const GuidePage::Goal& goal) {
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  ImFont* const font = ui().fonts.small;
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const float room = ImGui::GetContentRegionAvail().x, bar = goal.part ? room * 0.45f : 0;
+  const float y = std::floor(at.y + font->FontSize / 2), text_left = goal.part ? bar + px(8) : 0;
+  if (goal.part) {
+    const float filled = bar * static_cast<float>(std::clamp(*goal.part, 0.0, 1.0));
+    list.AddRectFilled({at.x, y - px(2)}, {at.x + bar, y + px(2)}, theme().raised, px(2));
+    list.AddRectFilled({at.x, y - px(2)}, {at.x + filled, y + px(2)}, theme().accent, px(2));
+  }
+  draw_text(list, {at.x + text_left, at.y},
+            ellipsize_to_width(goal.progress, room - text_left, font), theme().muted, font);
+  add_test_probe("progress:" + goal.progress, at, {at.x + room, at.y + font->FontSize});
+  ImGui::Dummy({room, font->FontSize - px(2)});
 }
 
 }  // namespace
@@ -80,7 +99,7 @@ void GuidePanel::draw_task(const GuidePage& page, const RunView& view, ActionQue
   } else if (page.moment == GuidePhase::explain) {
     draw_next_button(page, view, actions);
   } else {
-    draw_step_goals(page);
+    if (!page.goals_wait) draw_goals(page.goals);
     if (page.moment == GuidePhase::act) draw_hint_controls(page, actions);
     else draw_watch_phase(page, view, actions);
   }
@@ -140,17 +159,8 @@ void GuidePanel::draw_question(const GuidePage& page, const GuidePage::Question&
   ImGui::PopID();
 }
 
-// After a prediction, the goals would say how it turns out. Until the act nothing is said about
-// them, and then only their topics.
-void GuidePanel::draw_step_goals(const GuidePage& page) {
-  if (!page.goals_wait) return draw_goals(page.goals);
-  if (page.moment == GuidePhase::watch) draw_goals(page.goals, "What to watch", true);
-}
-
-// Each goal takes the same space in every state. With `topics_only`, a goal's outcome is shown once
-// it is reached.
-void GuidePanel::draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title,
-                            bool topics_only) {
+// Each goal takes the same space in every state.
+void GuidePanel::draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title) {
   if (goals.empty()) return;
   section_heading(title);
   for (const auto& goal : goals) {
@@ -162,35 +172,22 @@ void GuidePanel::draw_goals(const std::vector<GuidePage::Goal>& goals, std::stri
                      done      ? StatusIcon::check
                      : holding ? StatusIcon::filling
                                : StatusIcon::open,
-                     goal.part);
+                     goal.part.value_or(0));
     ImGui::Indent(px(26));
-    const bool hidden = topics_only && !done;
-    const float wrap = ImGui::GetContentRegionAvail().x, y = ImGui::GetCursorPosY();
-    const auto height = [&](const std::string& text) {
-      return ImGui::CalcTextSize(text.c_str(), nullptr, false, wrap).y;
-    };
-    const float tall = std::max(height(goal.words), topics_only ? height(goal.topic) : 0);
-    paragraph(hidden ? goal.topic : goal.words, done || holding ? theme().text : theme().muted);
-    std::string state = done ? "" : goal.now;
-    if (!goal.held.empty()) state += (state.empty() ? "" : " \u00b7 ") + goal.held;
+    paragraph(goal.words, done ? theme().muted : theme().text);
     ImGui::SetCursorPosY(ImGui::GetCursorPosY() - px(4));
-    fitted_text(state, ImGui::GetContentRegionAvail().x, theme().faint, ui().fonts.small);
-    ImGui::SetCursorPosY(y + tall + ui().fonts.small->FontSize +
-                         2 * ImGui::GetStyle().ItemSpacing.y - px(2));
+    draw_goal_progress(goal);
     ImGui::Unindent(px(26));
-    const ImVec2 end{top.x + ImGui::GetContentRegionAvail().x,
-                     ImGui::GetCursorScreenPos().y - px(6)};
-    add_test_probe("goal:" + goal.exact +
+    const ImVec2 below = ImGui::GetCursorScreenPos();
+    const ImVec2 end{top.x + ImGui::GetContentRegionAvail().x, below.y - px(6)};
+    add_test_probe("goal:" + goal.conditions[0] +
                        (done      ? ":done"
                         : holding ? ":holding"
                                   : ":waits"),
                    top, end);
-    const ImVec2 below = ImGui::GetCursorScreenPos();
     ImGui::SetCursorScreenPos(top);
     ImGui::Dummy({end.x - top.x, end.y - top.y});
-    if (!hidden)
-      tooltip(goal.exact + (goal.now.empty() ? "" : "\n" + goal.now) +
-              (goal.held.empty() ? "" : "\n" + goal.held));
+    tooltip(strings::join(goal.conditions, "\n"));
     ImGui::SetCursorScreenPos(below);
   }
   gap(4);
@@ -240,12 +237,8 @@ void GuidePanel::draw_watch_phase(const GuidePage& page, const RunView& view,
   ImGui::SameLine(0, px(8));
   if (button("Next event", {}, "Advance by one event"))
     actions.enqueue(StepForward{session::Session::StepUnit::event});
-  const bool hidden = page.goals_wait && !page.goals.empty();
-  if (hidden && flat_button("Show the goals", "What this step waits for. That tells the answer."))
-    memory_.goals_asked = true;
   if (page.commands.empty()) return;
   const std::string_view again = task_again_ ? "Hide the task" : "Show the task again";
-  if (hidden) same_line_if_it_fits(again);
   if (flat_button(again)) task_again_ = !task_again_;
   if (task_again_) draw_hint_controls(page, actions);
 }

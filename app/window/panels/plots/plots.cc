@@ -91,7 +91,8 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
   for (const OverlaidRun& overlay : view.overlays)
     if (overlay.line != nullptr)
       frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
-  frame.area = {std::floor(least.x + px(kGutter)), std::floor(least.y + px(kPlotHead)),
+  frame.area = {std::floor(least.x + px(kGutter)),
+                std::floor(least.y + px(is_single() ? 8 : kPlotHead)),
                 std::floor(greatest.x - px(kRightEdge)), greatest.y};
   frame.time = {visible_range(selection), frame.area.left,
                 std::max(frame.area.left + 8, frame.area.right)};
@@ -103,13 +104,13 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
 
 void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
   choose_default_plots(view);
-  if (view.line.rows() == 0)
+  if (view.line.rows() == 0 && !is_single())
     return empty("Nothing has happened yet. Press Play to see the metrics of this run.");
   follow_playhead(view, selection);
   faults_.catch_up(view.line);
   FrameContext frame = begin_frame(view, selection, actions);
   over_area_ = false;
-  draw_header(frame);
+  if (!is_single()) draw_header(frame);
   draw_time_axis(frame);
   draw_list(frame);
   handle_wheel(frame);
@@ -122,6 +123,15 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
   hovers_ = over_area_;
   if (hovers_) hovered_ = frame.time.time_at(ImGui::GetIO().MousePos.x);
   columns_.end_frame();
+}
+
+void PlotsPanel::draw_one(const PlotSpec& spec, const std::string& title, const RunView& view,
+                          Selection& selection, ActionQueue& actions) {
+  if (plots.size() != 1 || plots[0].spec.name != spec.name || title != single_title_)
+    plots = {{spec, {}, 0, {}, {}, {}}};
+  by_hand_ = true;
+  single_title_ = title;
+  draw(view, selection, actions);
 }
 
 // The visible duration, and the controls that apply to all plots.
@@ -230,8 +240,9 @@ void PlotsPanel::draw_list(FrameContext& frame) {
   const float top = frame.area.top + px(kLane);
   ImGui::SetCursorScreenPos({least.x, top});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
-  ImGui::BeginChild("plots list", {greatest.x - least.x, std::max(1.0f, greatest.y - top)}, false,
-                    ImGuiWindowFlags_NoScrollWithMouse);
+  ImGui::BeginChild(
+      "plots list", {greatest.x - least.x, std::max(1.0f, greatest.y - top)}, false,
+      ImGuiWindowFlags_NoScrollWithMouse | (is_single() ? ImGuiWindowFlags_NoScrollbar : 0));
   ImGui::PopStyleVar();
   if (scroll_ != 0) ImGui::SetScrollY(ImGui::GetScrollY() + std::exchange(scroll_, 0.0f));
   if (plots.empty()) {

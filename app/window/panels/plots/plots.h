@@ -19,6 +19,10 @@ void follow_playhead(const RunView& view, Selection& selection);
 struct PlotsPanel {
   void draw(const RunView& view, Selection& selection, ActionQueue& actions);
 
+  // Only this plot, under this title, as large as the region.
+  void draw_one(const PlotSpec& spec, const std::string& title, const RunView& view,
+                Selection& selection, ActionQueue& actions);
+
   // The visible plots, one line each (charts/spec.h), or "none" if the user removed them all. Empty
   // while the lab's defaults apply.
   std::vector<std::string> plot_spec_lines() const;
@@ -81,11 +85,14 @@ struct PlotsPanel {
   void handle_wheel(FrameContext& frame);
   void draw_add_menu(FrameContext& frame);  // Defined in menus.cc
   void draw_menu(FrameContext& frame);
+  bool is_single() const { return !single_title_.empty(); }
   bool is_customized() { return by_hand_ = true; }
 
   static constexpr std::size_t kNoPlot = static_cast<std::size_t>(-1), kNoMarker = kNoPlot;
-  bool by_hand_ = false;    // The user chose the plots, so defaults do not apply.
-  std::uint64_t line_ = 0;  // The timeline that the defaults and metrics came from.
+  std::string single_title_;  // Set by draw_one(),
+  float legend_height_ = 0;   // whose plot leaves this much for its legend.
+  bool by_hand_ = false;      // The user chose the plots, so defaults do not apply.
+  std::uint64_t line_ = 0;    // The timeline that the defaults and metrics came from.
   std::size_t chosen_at_ = static_cast<std::size_t>(-1);  // The number of series known then.
   int chosen_seconds_ = -1;                               // and seconds.
   std::vector<MetricInfo> metrics_;

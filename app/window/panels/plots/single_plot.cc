@@ -26,20 +26,25 @@ void PlotsPanel::draw_plot(FrameContext& frame, std::size_t i) {
   const MetricInfo* const info = plot_state.spec.what == PlotSpec::Kind::metric
                                      ? find_metric(metrics_, plot_state.spec.name)
                                      : nullptr;
+  const float lines = is_single()
+                          ? std::max(px(30), region_max().y - top - px(kTitle) - legend_height_)
+                          : px(kLines) * static_cast<float>(plot_state.spec.tall);
   if (info != nullptr && veiled.contains(info->name)) draw_spoiler_placeholder(frame, i);
   else if (plot_state.spec.what == PlotSpec::Kind::roles ||
            (info != nullptr && !info->states.empty()))
     draw_role_strips(frame, i, top, info);
   else
-    draw_metric(
-        frame, i,
-        {frame.area.left, top + px(kTitle), frame.area.right,
-         top + px(kTitle) + std::floor(px(kLines) * static_cast<float>(plot_state.spec.tall))});
+    draw_metric(frame, i,
+                {frame.area.left, top + px(kTitle), frame.area.right,
+                 top + px(kTitle) + std::floor(lines)});
   plot_state.height = plot_state.whole.bottom - top;
+  legend_height_ = std::clamp(plot_state.whole.bottom - plot_state.area.bottom,
+                              px(kEntry + kBelow + 4), px(3 * kEntry + kBelow + 4));
 }
 
-void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::string& title,
+void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::string& usual_title,
                             const std::string& unit, const std::string& tip) {
+  const std::string& title = is_single() ? single_title_ : usual_title;
   const PlotState& plot_state = plots[i];
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float y = plot_state.whole.top + px(5), side = ImGui::GetFrameHeight();
@@ -56,6 +61,7 @@ void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::strin
   if (unit_fits)
     draw_text(list, {right - side - px(2), y + std::round(lower * 0.75f)}, unit, theme().faint,
               ui().fonts.small, 1);
+  if (is_single()) return;
   ImGui::SetCursorScreenPos({right - side + px(6), y - px(5)});
   if (icon_button(Icon::more, "more " + title, {}, "Log scale, CSV, picture, size, remove\u2026")) {
     open_menu_ = true;
@@ -72,7 +78,7 @@ void PlotsPanel::draw_spoiler_placeholder(FrameContext& frame, std::size_t i) {
   plot_state.folded = {};
   draw_title(frame, i, title, "", "");
   const ImVec2 least{plot_state.whole.left + px(18), plot_state.whole.top + px(kTitle)},
-      greatest{frame.area.right, least.y + px(kLines)};
+      greatest{frame.area.right, is_single() ? region_max().y - px(12) : least.y + px(kLines)};
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled(least, greatest, theme().sunken, px(6));
   draw_text(list,
@@ -112,10 +118,10 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
                                .log = plot_state.spec.log,
                                .hues = hues});
   if (std::isnan(folded.least)) {
-    const std::string text = info == nullptr
-                                 ? "This run has no metric " + plot_state.spec.name + "."
-                             : plot_state.hidden.empty() ? "no samples in this time span"
-                                                         : "all lines are hidden";
+    const std::string text =
+        info == nullptr             ? "This run has no metric " + plot_state.spec.name + "."
+        : plot_state.hidden.empty() ? is_single() ? "none so far" : "no samples in this time span"
+                                    : "all lines are hidden";
     draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, text,
               theme().faint, ui().fonts.small, 0.5f);
   }
@@ -279,8 +285,11 @@ void PlotsPanel::draw_role_strips(FrameContext& frame, std::size_t i, float top,
         plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown,
                   frame.area.right - frame.area.left, px(4.5f), plot_state.hidden, columns_);
   plot_state.folded.title = title_of(plot_state.spec, metrics_);
-  const float row = std::floor(px(kRow) * static_cast<float>(plot_state.spec.tall)),
-              gap_below = px(kRowGap);
+  const float gap_below = px(kRowGap);
+  const float share = (region_max().y - top - px(kTitle + kBelow)) /
+                      static_cast<float>(std::max<std::size_t>(rows.size(), 1));
+  const float row = std::floor(is_single() ? std::clamp(share - gap_below, px(11), px(2 * kRow))
+                                           : px(kRow) * static_cast<float>(plot_state.spec.tall));
   plot_state.area = {frame.area.left, top + px(kTitle), frame.area.right,
                      top + px(kTitle) + static_cast<float>(rows.size()) * (row + gap_below)};
   draw_title(frame, i, plot_state.folded.title, "",

@@ -202,7 +202,7 @@ void draw_section_heading_if_new(const SettingInfo& info, std::string& part) {
 
 std::optional<std::string> setting_control(const SettingInfo& info, const ControlOptions& how,
                                            ActiveEdit& holding) {
-  ControlRow row{setting_label(info.name),
+  ControlRow row{how.label.empty() ? setting_label(info.name) : std::string(how.label),
                  display_value(info, how.value),
                  setting_tooltip(info, how),
                  how.changed,

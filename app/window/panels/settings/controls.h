@@ -28,6 +28,7 @@ struct ControlOptions {
                         std::string_view value) = nullptr;
   const void* who = nullptr;
   std::string_view first{};  // The reset value; empty: the default.
+  std::string_view label{};  // Empty: from the setting's name.
 };
 // Draws a heading if the setting belongs to a different part than `part`, and updates `part`.
 void draw_section_heading_if_new(const core::SettingInfo& info, std::string& part);

@@ -110,6 +110,23 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
   if (search_.empty()) draw_world_settings(view, actions);
 }
 
+void SettingsPanel::draw_controls(const std::vector<guide::Direction::Item>& controls,
+                                  const RunView& view, ActionQueue& actions) {
+  const auto& values = tracker_.settings_at(view);
+  std::vector<TargetGroup> parts = target_groups(view, {});
+  for (const record::NodeInfo& node : view.run.header().nodes)
+    if (const world::Kind* const kind = kind_of_node(view, node))
+      parts.push_back({node.name, kind, {node.id}, ""});
+  for (const guide::Direction::Item& control : controls)
+    for (const TargetGroup& part : parts) {
+      if (!control.what.starts_with(part.name + ".")) continue;
+      const std::vector<SettingInfo>& settings = part.kind->settings;
+      const auto info = std::ranges::find(settings, control.what.substr(part.name.size() + 1),
+                                          &SettingInfo::name);
+      if (info != settings.end()) draw_setting(part, *info, values, actions, control.words);
+    }
+}
+
 void SettingsPanel::draw_scope_selector(const RunView& view, const Selection& selection) {
   const record::NodeInfo* const info = view.run.node(selection.node);
   if (info == nullptr) return;
@@ -175,13 +192,14 @@ void SettingsPanel::draw_group_settings(const RunView& view, const TargetGroup& 
 }
 
 void SettingsPanel::draw_setting(const TargetGroup& part, const SettingInfo& info,
-                                 const std::vector<NodeSettings>& values, ActionQueue& actions) {
+                                 const std::vector<NodeSettings>& values, ActionQueue& actions,
+                                 std::string_view label) {
   const GroupSettingValue now = group_value(info, values, part.nodes);
-  const std::string key = part.name + "." + info.name;
+  const std::string key = (label.empty() ? "" : "step:") + part.name + "." + info.name;
   const std::string& back = lab_value(part, info);
   const ControlOptions how{
       key,       now.value, now.mixed, now.mixed || now.value != back, validate_kind_setting,
-      part.kind, back};
+      part.kind, back,      label};
   if (const auto value = setting_control(info, how, holding_))
     actions.issue_command(world::command_text(world::SetCommand{{part.name}, info.name, *value}));
 }

@@ -13,6 +13,9 @@ namespace window {
 
 struct SettingsPanel {
   void draw(const RunView& view, Selection& selection, ActionQueue& actions);
+  // Only these, under their own labels.
+  void draw_controls(const std::vector<guide::Direction::Item>& controls, const RunView& view,
+                     ActionQueue& actions);
 
  private:
   struct TargetGroup {  // A group, or its selected node.
@@ -29,7 +32,8 @@ struct SettingsPanel {
                            const std::vector<NodeSettings>& values, ActionQueue& actions);
   const std::string& lab_value(const TargetGroup& part, const core::SettingInfo& info) const;
   void draw_setting(const TargetGroup& part, const core::SettingInfo& info,
-                    const std::vector<NodeSettings>& values, ActionQueue& actions);
+                    const std::vector<NodeSettings>& values, ActionQueue& actions,
+                    std::string_view label = {});
   void draw_link_settings(const RunView& view, const std::vector<NodeSettings>& values,
                           ActionQueue& actions);
   void draw_flaw_toggles(const std::vector<TargetGroup>& parts,

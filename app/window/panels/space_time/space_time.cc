@@ -89,7 +89,10 @@ void SpaceTimePanel::highlight_causes(const RunView& view, const Selection& sele
 void SpaceTimePanel::build_shapes(const RunView& view, const Selection& selection,
                                   const PanelLayout&) {
   highlight_causes(view, selection);
-  SpaceTimeQuery ask{view.line, lanes_, time_, nullptr, &hidden_, {}};
+  std::set<record::NameId> hidden = hidden_;
+  for (record::NameId id = 1; !messages.types.empty() && id < view.run.names(); ++id)
+    if (!messages.shows(view.run.name(id))) hidden.insert(id);
+  SpaceTimeQuery ask{view.line, lanes_, time_, nullptr, &hidden, {}};
   ask.scale = ui().scale;
   // In a narrow view, the same number of arrows would form a solid block.
   ask.most =

@@ -8,6 +8,7 @@
 #include "app/window/panels/events/filter_box.h"
 #include "app/window/shell/view.h"
 #include "app/window/widgets/charts.h"
+#include "app/window/widgets/message_filter.h"
 #include "imgui.h"
 #include "labs/output/charts/state_bands.h"
 
@@ -17,6 +18,8 @@ struct SpaceTimePanel {
   void draw(const RunView& view, Selection& selection, ActionQueue& actions);
   // The selectable shapes, identified by their row in the recording.
   const SpaceTimeShapes& shapes() const { return shapes_; }
+
+  MessageFilter messages;
 
  private:
   // Layout in screen pixels.

@@ -145,7 +145,7 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
                                               [](const auto& flow) { return flow.both; });
   for (std::size_t id = 1; id < names.size() && !out.paths; ++id) {
     const NameEntry& name = names.at(static_cast<record::NameId>(id));
-    if (name.message && name.sent)
+    if (name.message && name.sent && (lens.messages == nullptr || lens.messages->shows(name.text)))
       out.legend.push_back({static_cast<record::NameId>(id), name.text,
                             lens.hidden != nullptr && lens.hidden->count(name.text) != 0});
   }

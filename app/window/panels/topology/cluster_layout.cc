@@ -248,28 +248,24 @@ bool stays_between_columns(const Box& a, const Box& b, const std::vector<Box>& o
          });
 }
 
-void add_detours(ClusterLayout& places) {
-  std::map<std::size_t, Box> outlines;  // By group.
-  for (const NodeSite& site : places.sites) {
-    const Point half{site.wide ? site.room.x : kHalfCard.x, kHalfCard.y};
-    Box& box = outlines.try_emplace(site.group, Box{site.at, site.at}).first->second;
-    box = box_around(box, grown({site.at - half, site.at + half}, 4));
-  }
-  for (const auto& [from, start] : outlines)
-    for (const auto& [to, end] : outlines) {
-      if (from >= to || !places.linked({.group = from, .at = {}}, {.group = to, .at = {}}))
-        continue;
-      std::vector<Box> obstacles;
-      for (const auto& [group, box] : outlines)
-        if (group != from && group != to) obstacles.push_back(box);
-      if (stays_between_columns(start, end, obstacles)) continue;
-      std::vector<Point> way = shortest_way(start.center(), end.center(), obstacles);
-      if (way.empty()) continue;
-      // Even a clear line from center to center needs a point, or it would be drawn from the edges.
-      if (way.size() == 2) way.insert(way.begin() + 1, (way[0] + way[1]) * 0.5f);
-      places.detours[{from, to}].assign(way.begin() + 1, way.end() - 1);
-      places.detours[{to, from}].assign(way.rbegin() + 1, way.rend() - 1);
-    }
+// The most that it covers at any zoom (box_half_size).
+Box outline_of(const NodeSite& site) {
+  const Point half = site.wide   ? Point{site.room.x + 4, kHalfCard.y + 4}
+                     : site.card ? Point{std::min(kHalfCard.x * 1.2f, site.room.x), site.room.y}
+                                 : Point{kNodeRadius, kNodeRadius};
+  return {site.at - half, site.at + half};
+}
+
+std::vector<Point> find_detour(const ClusterLayout& places, const NodeSite& a, const NodeSite& b) {
+  std::vector<Box> cards;
+  for (const NodeSite& site : places.sites)
+    if (site.card && &site != &a && &site != &b) cards.push_back(outline_of(site));
+  const bool from_edges = a.card && b.card && std::abs(a.at.x - b.at.x) > kHalfCard.x;
+  if (from_edges && stays_between_columns(outline_of(a), outline_of(b), cards)) return {};
+  std::vector<Point> way = shortest_way(a.at, b.at, cards);
+  // Even a clear line from center to center needs a point, or it would be drawn from the edges.
+  if (way.size() == 2 && from_edges) return {(a.at + b.at) * 0.5f};
+  return way.empty() ? way : std::vector<Point>(way.begin() + 1, way.end() - 1);
 }
 
 ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
@@ -319,7 +315,6 @@ ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const g
         host != places.groups.end())
       for (const auto node : companion->nodes)
         places.site_of[node - 1] = places.site_of[host->nodes.front() - 1];
-  add_detours(places);
   return places;
 }
 
@@ -332,8 +327,12 @@ ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide:
 }
 
 std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeSite& b) const {
-  const auto found = detours.find({a.group, b.group});
-  return found == detours.end() ? std::vector<Point>{} : found->second;
+  if (&a == &b || !has_cards()) return {};
+  const auto [first, second] = std::minmax({&a, &b});
+  const auto [entry, is_new] = detours.try_emplace({first - sites.data(), second - sites.data()});
+  std::vector<Point>& corners = entry->second;
+  if (is_new) corners = find_detour(*this, *first, *second);
+  return first == &a ? corners : std::vector(corners.rbegin(), corners.rend());
 }
 
 bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {

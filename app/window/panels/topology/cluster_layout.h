@@ -2,6 +2,7 @@
 // their connections, and clients are boxes on the left. Pure: the same system always gets the same
 // layout.
 #pragma once
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -53,10 +54,12 @@ struct ClusterLayout {
   // Each group is one card, where its box is on the canvas, until it is opened. A companion is a
   // part of its owner's card.
   bool is_overview = false;
-  // From one group to another, if a third is in the way: the corners of the line between them.
-  std::map<std::pair<std::size_t, std::size_t>, std::vector<Point>> detours{};
+  // The corners found so far, by the indexes of two sites.
+  mutable std::map<std::pair<std::size_t, std::size_t>, std::vector<Point>> detours{};
 
+  // Of the line from one of `sites` to another, if a card is in the way.
   std::vector<Point> corners_between(const NodeSite& a, const NodeSite& b) const;
+  bool has_cards() const { return std::ranges::any_of(groups, &GroupLayout::cards); }
   const NodeSite& site_for(core::NodeId node) const { return sites[site_of[node - 1]]; }
   const GroupLayout& group_of(core::NodeId node) const { return groups[site_for(node).group]; }
   // The node that stands for this one in lines: itself, or the first of its collapsed group.

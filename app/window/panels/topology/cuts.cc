@@ -172,10 +172,11 @@ std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vect
   for (std::size_t i = 0; i < places.sites.size(); ++i)
     for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
       const NodeSite &a = places.sites[i], &b = places.sites[j];
+      if (!places.linked(a, b)) continue;
       bool crosses = false;
       Route{a.at, b.at, places.corners_between(a, b)}.for_each_leg([&](Point from, Point to) {
-        crosses = crosses || (overlap(box_around(from, to), reach) && places.linked(a, b) &&
-                              polyline_crosses(line, from, to));
+        crosses =
+            crosses || (overlap(box_around(from, to), reach) && polyline_crosses(line, from, to));
       });
       if (!crosses) continue;
       for (const auto x : members(a))

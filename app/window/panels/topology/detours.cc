@@ -22,7 +22,7 @@ bool enters_box(Point a, Point b, const Box& box) {
          clip(a.y, b.y - a.y, box.least.y, box.greatest.y);
 }
 
-// Dijkstra's algorithm over the corners.
+// A* over the corners.
 std::vector<Point> shortest_way(Point from, Point to, const std::vector<Box>& obstacles) {
   std::vector<Point> corners{from, to};
   for (const Box& box : obstacles)
@@ -44,7 +44,8 @@ std::vector<Point> shortest_way(Point from, Point to, const std::vector<Box>& ob
     for (std::size_t next = 1; next < corners.size(); ++next) {
       const float through = length[at] + distance(corners[at], corners[next]) + kCostOfBend;
       if (through >= length[next] || is_blocked(corners[at], corners[next])) continue;
-      open[next] = length[next] = through;
+      length[next] = through;
+      open[next] = through + distance(corners[next], to);
       before[next] = at;
     }
   }

@@ -68,6 +68,7 @@ void Topology::update_viewport(const RunView& view) {
   lens_.window = {to_point(region_min()), to_point(region_max())};
   lens_.scale = ui().scale;
   lens_.hidden = &hidden_;
+  lens_.messages = &messages;
   lens_.picked = &picked_;
   lens_.insides = &small_;
   if (fitted_ && !gesture_in_progress())
@@ -84,6 +85,7 @@ void Topology::update_viewport(const RunView& view) {
 
 void Topology::move_site(std::size_t site, Point to) {
   places_.sites[site].at = to;
+  places_.detours.clear();
   moved_[{places_.sites[site].group, places_.sites[site].node}] = to;
 }
 

@@ -16,6 +16,7 @@
 #include "app/window/panels/topology/status_line.h"
 #include "app/window/panels/topology/topology_menu.h"
 #include "app/window/shell/view.h"
+#include "app/window/widgets/message_filter.h"
 
 namespace window {
 
@@ -29,6 +30,7 @@ class Topology {
   const Camera& camera() const { return lens_.camera; }
 
   bool veiled = false;  // A prediction is open: see guide_overlay.h.
+  MessageFilter messages;
 
  private:
   // The state of a mouse gesture, from press to release.

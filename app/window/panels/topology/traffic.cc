@@ -35,7 +35,7 @@ struct LinkPath {
 class LinkPaths {
  public:
   LinkPaths(const ClusterLayout& places, const Viewport& lens, const RunView& view)
-      : places_(places), lens_(lens), aside_(4.5f * lens.scale) {
+      : places_(places), lens_(lens), aside_(4.5f * lens.scale), has_cards_(places.has_cards()) {
     ends_.reserve(places.sites.size());
     for (const NodeSite& site : places.sites)
       ends_.push_back({lens.camera.to_screen(site.at),
@@ -51,7 +51,7 @@ class LinkPaths {
     if (a == b ||
         (!one.inside && !other.inside && !overlap(box_around(one.at, other.at), lens_.window)))
       return track;
-    if (one.rim < 0 && other.rim < 0) {
+    if (has_cards_ || (one.rim < 0 && other.rim < 0)) {
       Route line = link_route(places_, places_.sites[a], places_.sites[b], lens_);
       track.from = line.a + right_normal(line.a, line.b) * aside_;
       track.way = line.b - line.a;
@@ -88,6 +88,7 @@ class LinkPaths {
   const ClusterLayout& places_;
   const Viewport& lens_;
   float aside_;
+  bool has_cards_;
   std::vector<End> ends_;
   mutable std::map<std::pair<std::size_t, std::size_t>, Route> detours_;  // By their sites.
   std::set<std::pair<core::NodeId, core::NodeId>> clogged_;
@@ -125,6 +126,8 @@ void add_message_dots(const RunView& view, const NameCache& names, const Viewpor
   if (lens.hidden != nullptr)
     for (const auto& name : *lens.hidden)
       hidden[std::min(static_cast<std::size_t>(names.find(name)), names.size())] = 1;
+  for (record::NameId id = 1; lens.messages != nullptr && id < names.size(); ++id)
+    if (names.at(id).message && !lens.messages->shows(names.at(id).text)) hidden[id] = 1;
   hidden[0] = 0;
   const std::size_t nodes = view.moment.nodes.size();
   std::size_t placed = 0;
@@ -313,6 +316,7 @@ void add_flows(const RunView& view, const ClusterLayout& places, const Viewport&
     if (!track.seen) return;
     flow.a = track.from;
     flow.b = track.from + track.way;
+    if (track.detour != nullptr) static_cast<Route&>(flow) = *track.detour;
     flow.width = std::clamp(static_cast<float>(0.8 + 0.55 * std::log2(1 + flow.rate)), 1.0f, 7.0f) *
                  lens.scale;
     out.flows.push_back(flow);

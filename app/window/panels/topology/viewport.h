@@ -6,6 +6,7 @@
 
 #include "app/window/panels/insides/insides_cache.h"
 #include "app/window/panels/topology/cluster_layout.h"
+#include "app/window/widgets/message_filter.h"
 
 namespace window {
 
@@ -17,7 +18,8 @@ struct Viewport {
   Box window;       // The panel, in screen coordinates.
   float scale = 1;  // The UI scale.
   float flow = 0;   // 0: single messages; 1: flows; in between: a crossfade.
-  const std::set<std::string>* hidden = nullptr;   // Message kinds.
+  const std::set<std::string>* hidden = nullptr;  // Message kinds.
+  const MessageFilter* messages = nullptr;
   const std::set<core::NodeId>* picked = nullptr;  // By Shift-click.
   std::size_t tip_for = timeline::kNone;           // The site to build a tooltip for.
   InsidesCache* insides = nullptr;                 // Null: decode them each time.

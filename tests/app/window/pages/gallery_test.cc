@@ -50,7 +50,7 @@ library::LabProgress done(std::size_t steps) {
 }
 
 TEST(Gallery, EveryLabHasACardWithAnEmblem) {
-  const auto cards = lab_cards(all_labs(), {}, "");
+  const auto cards = lab_cards(all_labs(), {});
   EXPECT_EQ(cards.size(), catalog::lab_files().size());
   for (const auto& card : cards) EXPECT_FALSE(card.emblem.empty()) << card.name;
 }
@@ -59,24 +59,41 @@ TEST(Gallery, PointsOutTheFirstLabToNewcomersOnly) {
   const auto first = [](const auto& cards) {
     return std::count_if(cards.begin(), cards.end(), [](const auto& c) { return c.first; });
   };
-  EXPECT_EQ(first(lab_cards(all_labs(), {}, "")), 1);
-  EXPECT_EQ(first(lab_cards(all_labs(), {{"raft-elections", done(1)}}, "")), 0);
+  EXPECT_EQ(first(lab_cards(all_labs(), {})), 1);
+  EXPECT_EQ(first(lab_cards(all_labs(), {{"raft-elections", done(1)}})), 0);
 }
 
 TEST(Gallery, KnowsWhichLabsAreStartedAndFinished) {
   const auto cards =
-      lab_cards(all_labs(), {{"raft-elections", done(2)}, {"raft-losing-the-leader", done(4)}}, "");
+      lab_cards(all_labs(), {{"raft-elections", done(2)}, {"raft-losing-the-leader", done(4)}});
   for (const auto& card : cards) {
     EXPECT_EQ(card.begun, card.name == "raft-elections") << card.name;
     EXPECT_EQ(card.finished, card.name == "raft-losing-the-leader") << card.name;
   }
 }
 
-TEST(Gallery, SearchingFindsAllOfItsWordsInAnyOrderAndCase) {
+TEST(LabSearch, FindsAllOfItsWordsInAnyOrderAndCase) {
   const auto labs = all_labs();
-  ASSERT_EQ(lab_cards(labs, {}, "LEADER losing").size(), 1u);
-  EXPECT_EQ(lab_cards(labs, {}, "LEADER losing")[0].name, "raft-losing-the-leader");
-  EXPECT_TRUE(lab_cards(labs, {}, "leader xyzzy").empty());
+  LabSearch search;
+  EXPECT_EQ(search.find(labs, "LEADER losing").at(0), "raft-losing-the-leader");
+  EXPECT_TRUE(search.find(labs, "leader xyzzy").empty());
+  for (const char* syntax : {"\"", "*", "NOT", "a OR", "name:", "(", "-^"})
+    EXPECT_NO_THROW(search.find(labs, syntax));
+  EXPECT_EQ(search.find(labs, "\"losing\" (leader").at(0), "raft-losing-the-leader");
+}
+
+TEST(LabSearch, AnswersQuestionsAndKnowsProducts) {
+  const auto labs = all_labs();
+  LabSearch search;
+  for (const auto& [query, wanted] : {std::pair{"how does Kafka lose messages", "acks-and-loss"},
+                                      {"split brain", "split-brain-and-fencing"},
+                                      {"postgres", "lost-update"},
+                                      {"why is p99 high", "cross-shard-queries"}}) {
+    std::vector<std::string> first = search.find(labs, query);
+    first.resize(3);
+    EXPECT_EQ(std::ranges::count(first, wanted), 1)
+        << query << ": " << testing::PrintToString(first);
+  }
 }
 
 TEST(Gallery, AnEmblemShowsWhatALabDoes) {
@@ -152,7 +169,7 @@ TEST(Gallery, EnterOpensTheCardSelectedWithTheArrows) {
   EXPECT_TRUE(b.opened().empty());  // Nothing is selected yet.
   b.tester.key({kRight});
   b.tester.key({kRight});
-  const auto cards = lab_cards(b.labs, {}, "");
+  const auto cards = lab_cards(b.labs, {});
   EXPECT_TRUE(b.tester.sees("focused:" + cards[1].name)) << b.tester.all();
   b.tester.key({kEnter});
   EXPECT_EQ(b.opened(), std::vector<std::string>{cards[1].name});

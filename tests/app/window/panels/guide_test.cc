@@ -72,7 +72,7 @@ Draw a line. Then `heal`.
 The others miss it.
 
 ```until
-count(leader) == 2
+count(leader) == 2 # Two servers lead
 ```
 
 ### Explain
@@ -112,12 +112,12 @@ TEST(GuidePanel, AGoalFillsWhileItHoldsAndIsCheckedWhenItHasHeldLongEnough) {
     return build_guide_page(p.scene.lab, p.scene.status.guide, true, p.progress, {}).goals.at(0);
   };
   EXPECT_EQ(goal().state, Goal::State::waits);
-  EXPECT_EQ(goal().held, "must hold for 3 s");
+  EXPECT_EQ(goal().part, std::nullopt);
   line.holds = true;
   line.held = milliseconds(1500);
   EXPECT_EQ(goal().state, Goal::State::holding);
-  EXPECT_DOUBLE_EQ(goal().part, 0.5);
-  EXPECT_EQ(goal().held, "holding for 1.50 s of 3 s");
+  EXPECT_EQ(goal().part, 0.5);
+  EXPECT_EQ(goal().progress, "for 1.50 s of 3 s");
   line.done = true;
   EXPECT_EQ(goal().state, Goal::State::done);
 }
@@ -128,7 +128,7 @@ TEST(GuidePanel, ShowsTheStepWithItsGoalsAndTheirValues) {
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("text:Two steps")) << p.tester.all();
   EXPECT_TRUE(p.tester.sees("goal:ops ok > 10:waits")) << p.tester.all();
-  EXPECT_TRUE(p.tester.sees("text:now 0"));
+  EXPECT_TRUE(p.tester.sees("progress:0 of 11"));
   EXPECT_EQ(p.tester.clipped(), "");
 }
 
@@ -161,10 +161,7 @@ TEST(GuidePanel, ShowsOnePhaseAtATimeAndHidesTheAnswerUntilItIsLockedIn) {
   p.scene.status.guide.acted = true;
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("moment:Watch")) << p.tester.all();
-  EXPECT_TRUE(p.tester.sees("text:How many nodes are leaders")) << p.tester.all();
-  EXPECT_FALSE(p.tester.sees("text:2 nodes are leaders"));
-  p.tester.click("button:Show the goals");
-  EXPECT_TRUE(p.tester.sees("text:2 nodes are leaders"));
+  EXPECT_TRUE(p.tester.sees("text:Two servers lead")) << p.tester.all();
   p.scene.status.guide.step_done = true;
   p.tester.frame();
   EXPECT_TRUE(p.tester.sees("moment:Explain"));
@@ -348,9 +345,9 @@ TEST(GuidePanel, SaysWhereToLookForACommandButNotItsValue) {
   EXPECT_EQ(hint("skew N2 -2s\nheal"),
             "Right-click N2 and look under *Clock*. Click *Heal* on a cut.");
   EXPECT_EQ(hint("set users.to.servers.retry.jitter=full\nset users.active=on"),
-            "Scroll down in this panel to *Settings* and look for `jitter`.");
+            "Open *All settings* and look for `jitter`.");
   EXPECT_EQ(hint("set raft.flaw.forget_log=on"),
-            "Scroll down in this panel and open *known bugs to switch on*.");
+            "Open *All settings*, and then *known bugs to switch on*.");
 }
 
 TEST(GuidePanel, EveryActOfEveryLabHasAHint) {

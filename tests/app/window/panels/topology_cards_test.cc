@@ -1,6 +1,7 @@
 // Nodes that serve requests: the stage shows a newcomer what is wrong, and where.
 #include "app/window/panels/topology/detours.h"
 #include "app/window/panels/topology/topology.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/guide/system_toml.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/playing.h"
@@ -41,6 +42,42 @@ struct TopologyCards : testing::Test {
   }
 };
 
+// Returns whether any line has a corner.
+bool expect_no_line_through_a_card(Playing& playing, const std::string& name) {
+  playing.run_to(1s);
+  bool has_detour = false;
+  for (const auto& [width, height] : {std::pair{1400, 800}, std::pair{760, 480}}) {
+    HeadlessUi stage{width, height};
+    Topology panel;
+    Selection selection;
+    ActionQueue commands;
+    Tester(stage, [&] { panel.draw(playing.view(), selection, commands); }).frame(2);
+    const Drawing& drawing = panel.drawing();
+    std::vector<Route> lines(drawing.links.begin(), drawing.links.end());
+    lines.insert(lines.end(), drawing.flows.begin(), drawing.flows.end());
+    std::set<std::string> crossed;
+    for (const Route& line : lines) {
+      has_detour = has_detour || !line.corners.empty();
+      for (const DrawnNode& card : drawing.nodes)
+        line.for_each_leg([&](Point a, Point b) {
+          // The two directions run side by side, so one may graze the corner that both go around.
+          if (card.card &&
+              enters_box(a, b, grown({card.at - card.half, card.at + card.half}, -4.5f)))
+            crossed.insert(card.name);
+        });
+    }
+    EXPECT_EQ(crossed, std::set<std::string>{}) << name << " at a width of " << width;
+  }
+  return has_detour;
+}
+
+TEST(TopologyLines, RunThroughNoCardOfAnyTemplate) {
+  for (const catalog::Template& item : catalog::templates()) {
+    Playing playing{std::string(item.name)};
+    expect_no_line_through_a_card(playing, std::string(item.name));
+  }
+}
+
 TEST(TopologyOverview, NoLineRunsThroughACard) {
   // The line from `a` to `db` passes three columns.
   session::SessionConfig config;
@@ -54,21 +91,7 @@ TEST(TopologyOverview, NoLineRunsThroughACard) {
       {name = "db", kind = "raft", count = 3}])",
                                                catalog::kind_resolver());
   Playing playing(std::make_unique<session::Session>(config));
-  playing.run_to(3s);
-  HeadlessUi stage{1400, 800};
-  Topology panel;
-  Selection selection;
-  ActionQueue commands;
-  Tester(stage, [&] { panel.draw(playing.view(), selection, commands); }).frame(2);
-  const Drawing& drawing = panel.drawing();
-  std::vector<Route> lines(drawing.links.begin(), drawing.links.end());
-  lines.insert(lines.end(), drawing.flows.begin(), drawing.flows.end());
-  EXPECT_TRUE(std::ranges::any_of(lines, [](const Route& line) { return !line.corners.empty(); }));
-  for (const Route& line : lines)
-    for (const DrawnNode& card : drawing.nodes)
-      line.for_each_leg([&](Point a, Point b) {
-        EXPECT_FALSE(enters_box(a, b, {card.at - card.half, card.at + card.half})) << card.name;
-      });
+  EXPECT_TRUE(expect_no_line_through_a_card(playing, "the chain"));
 }
 
 TEST_F(TopologyCards, NothingIsRedInAHealthySystem) {

@@ -129,6 +129,12 @@ void paint_links(ImDrawList& list, const Drawing& drawing, HitResult under) {
 // mesh of thousands.
 void paint_flow(ImDrawList& list, const DrawnFlow& flow, Color color, float strength, double phase,
                 bool hovered, std::size_t flows) {
+  if (!flow.corners.empty())
+    return flow.for_each_leg([&](Point a, Point b) {
+      DrawnFlow leg = flow;
+      static_cast<Route&>(leg) = {a, b};
+      paint_flow(list, leg, color, strength, phase, hovered, flows);
+    });
   const bool many = flows > 300;
   const float lost =
       flow.rate > 0 ? static_cast<float>(std::clamp(flow.lost / flow.rate, 0.0, 1.0)) : 0;

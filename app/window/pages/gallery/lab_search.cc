@@ -1,0 +1,100 @@
+#include "app/window/pages/gallery/lab_search.h"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "labs/engine/catalog/labs.h"
+#include "labs/text/strings.h"
+
+namespace window {
+namespace {
+
+using Statement = std::unique_ptr<sqlite3_stmt, decltype(&sqlite3_finalize)>;
+
+// Returns the first column of each row. Without FTS5 there are none.
+std::vector<std::string> run_statement(sqlite3* db, const char* sql,
+                                       const std::vector<std::string>& values = {}) {
+  sqlite3_stmt* prepared = nullptr;
+  sqlite3_prepare_v2(db, sql, -1, &prepared, nullptr);
+  const Statement statement(prepared, sqlite3_finalize);
+  std::vector<std::string> rows;
+  if (statement == nullptr) return rows;
+  for (std::size_t i = 0; i < values.size(); ++i)
+    sqlite3_bind_text(prepared, static_cast<int>(i + 1), values[i].c_str(), -1, nullptr);
+  while (sqlite3_step(prepared) == SQLITE_ROW)
+    rows.emplace_back(reinterpret_cast<const char*>(sqlite3_column_text(prepared, 0)));
+  return rows;
+}
+
+std::string keywords_of(const guide::Lab& lab) {
+  std::string words = lab.family + (lab.loopback ? " loopback" : "");
+  for (const guide::Term& term : catalog::glossary())
+    if (term.lab == lab.name) words += " " + term.name;
+  for (const world::Group& group : lab.system.groups)
+    words += " " + std::string(group.kind->descriptor.products);
+  return words;
+}
+
+std::string prose_of(const guide::Lab& lab) {
+  std::string prose = lab.prose;
+  for (const guide::LabStep& step : lab.steps) {
+    prose +=
+        strings::join(std::vector{step.title, step.prose, step.act, step.watch, step.explain}, " ");
+    for (const guide::Question& ask : step.asks) prose += " " + ask.question;
+    for (const guide::Condition& condition : step.until) prose += " " + condition.goal;
+  }
+  return prose;
+}
+
+// `how does Kafka lose` -> `"kafka"* "lose"*`. Only letters and digits remain, so nothing that a
+// person types is taken for the syntax of FTS5.
+std::string match_expression(std::string query) {
+  constexpr std::array kFillers{"a",   "an",  "and", "are",  "can",  "do",  "does",
+                                "how", "i",   "in",  "is",   "it",   "my",  "of",
+                                "so",  "the", "to",  "what", "when", "why", "with"};
+  std::ranges::replace_if(
+      query, [](unsigned char c) { return c < 128 && !std::isalnum(c); }, ' ');
+  const std::string lower = strings::to_lower(query);
+  std::string meant, all;
+  for (const std::string_view word : strings::split_nonempty(lower, ' ')) {
+    const std::string term = '"' + std::string(word) + "\"* ";
+    all += term;
+    if (std::ranges::find(kFillers, word) == kFillers.end()) meant += term;
+  }
+  return meant.empty() ? all : meant;
+}
+
+}  // namespace
+
+void LabSearch::build_index(const std::vector<guide::Lab>& labs) {
+  sqlite3* db = nullptr;
+  sqlite3_open(":memory:", &db);
+  index_.reset(db, sqlite3_close);
+  run_statement(db,
+                "create virtual table labs using fts5(name, title, summary, keywords, prose, "
+                "tokenize = porter)");
+  run_statement(db, "begin");
+  for (const guide::Lab& lab : labs)
+    run_statement(db, "insert into labs values (?, ?, ?, ?, ?)",
+                  {lab.name, lab.title, lab.summary, keywords_of(lab), prose_of(lab)});
+  run_statement(db, "commit");
+}
+
+const std::vector<std::string>& LabSearch::find(const std::vector<guide::Lab>& labs,
+                                                const std::string& query) {
+  std::size_t size = 0;
+  for (const guide::Lab& lab : labs) size += lab.text.size() + lab.system.groups.size();
+  const bool is_outdated = index_ == nullptr || size != indexed_size_;
+  if (is_outdated) build_index(labs);
+  if (is_outdated || query != query_)
+    results_ = run_statement(index_.get(),
+                             "select name from labs(?) order by bm25(labs, 8, 10, 8, 4, 1), rowid",
+                             {match_expression(query)});
+  indexed_size_ = size;
+  query_ = query;
+  return results_;
+}
+
+}  // namespace window
