@@ -12,7 +12,7 @@
 namespace guide {
 namespace {
 
-constexpr std::size_t kMaxPlots = 2, kMaxControls = 4;
+constexpr std::size_t kMaxPlots = 4, kMaxControls = 4;
 
 [[noreturn]] void refuse_direction(int line, const std::string& why) {
   throw BadLab("line " + std::to_string(line) + ": " + why);

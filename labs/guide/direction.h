@@ -1,6 +1,6 @@
 // What a step wants the person to look at. Its `show` block has one of these on each line:
 //
-//   plot METRIC OPTION.. # TITLE   or `plot roles GROUP # TITLE`; at most two
+//   plot METRIC OPTION.. # TITLE   or `plot roles GROUP # TITLE`; one or two, or up to four for a dashboard
 //   view NAME                      a panel below the stage
 //   control SETTING # LABEL        GROUP.NAME or NODE.NAME; at most four
 //   messages TYPE, TYPE..          those that matter; the others are not drawn

@@ -40,16 +40,26 @@ void Workbench::draw_lesson(const RunView& view, const guide::Direction& show,
     lesson_view_ = requested_view_.value_or(show.view);
   else if (requested_view_) lesson_view_ = *requested_view_;
   requested_view_.reset();
-  const bool inspects = selection.node != core::kNobody || selection.link_from != core::kNobody ||
-                        selection.row != timeline::kNone;
-  // The plots stand beside the stage if another panel has the room below it.
-  const bool has_view = !lesson_view_.empty();
+  const bool is_picked = selection.node != core::kNobody || selection.link_from != core::kNobody ||
+                         selection.row != timeline::kNone;
+  // The inspector takes room from the stage, which must not move during a drag or a double-click.
+  const ImGuiIO& io = ImGui::GetIO();
+  if (!io.MouseDown[0] &&
+      ImGui::GetTime() - io.MouseClickedTime[0] > static_cast<double>(io.MouseDoubleClickTime))
+    inspects_ = is_picked;
+  is_settling_ = inspects_ != is_picked;
+  const bool inspects = inspects_;
+  // The plots stand beside the stage if another panel has the room below it, or if they are many.
+  const bool has_view = !lesson_view_.empty(), is_dashboard = show.plots.size() > 2;
   const float strip = px(46) + Scrubber::branches_height(view), footer = px(kFooter);
   const float below =
-      std::floor(has_view ? std::clamp(size.y * preferences.bottom - px(44), px(170), size.y * 0.6f)
-                          : std::clamp(size.y * preferences.lesson_plots, px(150), size.y * 0.6f));
+      has_view
+          ? std::floor(std::clamp(size.y * preferences.bottom - px(44), px(170), size.y * 0.6f))
+      : is_dashboard
+          ? 0
+          : std::floor(std::clamp(size.y * preferences.lesson_plots, px(150), size.y * 0.6f));
   const float top = size.y - below - strip - footer;
-  const bool has_side = inspects || (has_view && !show.plots.empty());
+  const bool has_side = inspects || is_dashboard || (has_view && !show.plots.empty());
   const float side =
       has_side ? std::floor(std::clamp(size.x * preferences.right * 1.2f, px(220), size.x / 2)) : 0;
 
@@ -59,14 +69,16 @@ void Workbench::draw_lesson(const RunView& view, const guide::Direction& show,
   else if (has_side) draw_lesson_plots(view, show, selection, actions, side_at, {side, top}, true);
   if (has_view)
     draw_tab(tab_named(lesson_view_), view, selection, actions, below_at, {size.x, below});
-  else draw_lesson_plots(view, show, selection, actions, below_at, {size.x, below}, false);
+  else if (!is_dashboard)
+    draw_lesson_plots(view, show, selection, actions, below_at, {size.x, below}, false);
   if (!has_view) selection.way.clear();
   draw_scrubber(view, selection, actions, {at.x, at.y + top + below}, {size.x, strip});
   draw_lesson_footer(view, actions, {at.x, at.y + size.y - footer}, {size.x, footer});
   if (has_side)
     draw_splitter("right edge", side_at, {0, top}, true, size.x * 1.2f, -1, preferences.right);
-  draw_splitter("bottom edge", below_at, {size.x, 0}, false, size.y, -1,
-                has_view ? preferences.bottom : preferences.lesson_plots);
+  if (below > 0)
+    draw_splitter("bottom edge", below_at, {size.x, 0}, false, size.y, -1,
+                  has_view ? preferences.bottom : preferences.lesson_plots);
 }
 
 void Workbench::draw_lesson_plots(const RunView& view, const guide::Direction& show,
@@ -77,7 +89,7 @@ void Workbench::draw_lesson_plots(const RunView& view, const guide::Direction& s
                               : ImVec2(std::floor(size.x / count), size.y);
   for (std::size_t i = 0; i < std::min(show.plots.size(), lesson_plots_.size()); ++i) {
     lesson_plots_[i].veiled = plots.veiled;
-    if (begin_region(i == 0 ? "first plot" : "second plot", at, each, theme().ground, {0, 0}))
+    if (begin_region(("plot " + std::to_string(i)).c_str(), at, each, theme().ground, {0, 0}))
       lesson_plots_[i].draw_one(plot_spec_of(show.plots[i]), show.plots[i].words, view, selection,
                                 actions);
     ImGui::EndChild();

@@ -36,6 +36,9 @@ class Player {
   RunView view() const;
   bool busy() const;  // Playing or loading, so another frame is needed soon.
   std::size_t branch_count() const { return branches_.size(); }
+  const session::Session& session_of(std::size_t branch) const {
+    return *branches_[branch].session;
+  }
   const session::Session& session() const { return *current_branch().session; }
 
  private:

@@ -226,7 +226,9 @@ void Shell::handle_action(const WindowAction& action) {
                  [&](const RunWhatIf& w) { rerun_.start_what_if(w.what); },
                  [&](const ShrinkRun&) { rerun_.start_shrink(); },
                  [&](const GoToPage& w) { pages_.go_to(w.place); },
-                 [&](const CompareRuns& w) { pages_.compare_files(w.paths); },
+                 [&](const CompareRuns& w) {
+                   w.paths.empty() ? pages_.compare_current_run() : pages_.compare_files(w.paths);
+                 },
                  [&](const DismissCrashReport&) { pages_.dismiss_crash_report(); },
                  [&](const OpenDialog& w) { open_dialog(w.dialog); },
                  [&](const ExportRun& w) { dialogs_.open_export(w.path); },

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include <span>
 #include <utility>
 
 #include "app/window/shell/recording_indicator.h"
@@ -14,11 +15,9 @@ namespace {
 
 using session::Session;
 
-constexpr float kTop = 8;       // The top offset of the bar's content.
-constexpr float kRoomy = 1340;  // From this width, everything has text labels.
-// Below these widths, icons replace text, and then the name is hidden.
-constexpr float kWide = 1480;  // From this width, the controls can stand near the middle.
-constexpr float kCompact = 1000, kTiny = 820;
+constexpr float kTop = 8;         // The top offset of the bar's content.
+constexpr float kRoomy = 1560;    // From this width, everything has text labels.
+constexpr float kTiny = 820;      // Below this width, the name is hidden.
 constexpr double kFastest = 128;  // The slider's end; above 100 means as fast as possible.
 
 std::string speed_text(double speed) {
@@ -86,11 +85,6 @@ void draw_speed_slider(const RunView& view, ActionQueue& actions) {
 }
 
 void draw_branch_menu(const RunView& view, ActionQueue& actions) {
-  const std::string& name = view.branches[view.branch].name;
-  if (view.branches.size() > 1) {
-    if (button(name, {}, "The branches of this run")) ImGui::OpenPopup("branches");
-    ImGui::SameLine(0, px(12));
-  }
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 12));
   if (ImGui::BeginPopup("branches")) {
     section_heading("branches");
@@ -111,6 +105,88 @@ void draw_branch_menu(const RunView& view, ActionQueue& actions) {
     ImGui::EndPopup();
   }
   ImGui::PopStyleVar();
+}
+
+void draw_world_menu(const RunView& view, ActionQueue& actions) {
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 12));
+  if (ImGui::BeginPopup("worlds")) {
+    section_heading("Start again in");
+    for (const bool loopback : {false, true}) {
+      if (radio(loopback ? "Loopback: real sockets" : "Simulation: repeatable",
+                view.status.live && loopback == view.loopback)) {
+        actions.enqueue(RestartLab{loopback});
+        ImGui::CloseCurrentPopup();
+      }
+    }
+    text("The code is the same. This run stays under Runs.", theme().muted, ui().fonts.small);
+    ImGui::EndPopup();
+  }
+  ImGui::PopStyleVar();
+}
+
+// A button that opens a menu, or else runs an action.
+struct RunButton {
+  std::string label, tip;
+  const char* menu = nullptr;
+  UiAction action{};
+  bool enabled = true;
+  float width() const { return text_size(label).x + px(20); }
+};
+
+std::vector<RunButton> run_buttons(const RunView& view) {
+  std::vector<RunButton> buttons;
+  if (view.branches.size() > 1)
+    buttons.push_back({strings::format_integer(view.branches.size()) + " branches",
+                       "You are in: " + view.branches[view.branch].name, "branches"});
+  buttons.push_back({!view.status.live ? "Recorded"
+                     : view.loopback   ? "Loopback"
+                                       : "Simulated",
+                     "Seed " + std::to_string(view.seed) + ". Click to switch the world.",
+                     "worlds"});
+  buttons.push_back({"What if", "Repeat this run with one change, and compare", nullptr,
+                     OpenDialog{"what if"}, !view.loopback});
+  buttons.push_back({"Compare", "With the other branch, or with the previous run of this lab",
+                     nullptr, CompareRuns{}});
+  buttons.push_back(
+      {"Export", "Export this run or a part of it  Ctrl+E", nullptr, OpenDialog{"export"}});
+  return buttons;
+}
+
+// Ends at `right`. Those that do not fit after `left` go into a menu.
+void draw_run_buttons(const RunView& view, ActionQueue& actions, float left, float right) {
+  const std::vector<RunButton> buttons = run_buttons(view);
+  const float space = px(4), more = ImGui::GetFrameHeight();
+  std::size_t shown = buttons.size();
+  float width = 0;
+  for (const RunButton& item : buttons) width += item.width() + space;
+  if (width > right - left) width += more + space;
+  while (shown > 0 && width > right - left) width -= buttons[--shown].width() + space;
+  const char* menu = nullptr;
+  const auto draw = [&](const RunButton& item, float wide) {
+    if (!button(item.label, {.enabled = item.enabled, .width = wide}, item.tip)) return false;
+    menu = item.menu;
+    if (menu == nullptr) actions.enqueue(item.action);
+    return true;
+  };
+  float x = right - width;
+  for (const RunButton& item : std::span(buttons).first(shown)) {
+    ImGui::SetCursorPos({x, px(kTop)});
+    draw(item, item.width());
+    x += item.width() + space;
+  }
+  ImGui::SetCursorPos({x, px(kTop)});
+  if (shown < buttons.size() && x >= left && icon_button(Icon::more, "More for this run"))
+    ImGui::OpenPopup("more");
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(8, 8));
+  if (ImGui::BeginPopup("more")) {
+    for (const RunButton& item : std::span(buttons).subspan(shown))
+      if (draw(item, px(120))) ImGui::CloseCurrentPopup();
+    ImGui::EndPopup();
+  }
+  ImGui::PopStyleVar();
+  if (menu != nullptr) ImGui::OpenPopup(menu);
+  draw_branch_menu(view, actions);
+  draw_world_menu(view, actions);
 }
 
 // A button with an icon that `draw` draws around its center.
@@ -200,11 +276,9 @@ void draw_search_field(ActionQueue& actions) {
 
 void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
-  const bool roomy = width >= px(kRoomy), narrow = width < px(1080), compact = width < px(kCompact);
-  if (narrow) ImGui::SameLine(0, px(18));  // Right after the place tabs.
-  ImGui::SetCursorPos(
-      {narrow ? ImGui::GetCursorPosX() : std::floor(width * (width >= px(kWide) ? 0.36f : 0.28f)),
-       px(kTop)});
+  const bool roomy = width >= px(kRoomy), narrow = width < px(1080);
+  ImGui::SameLine(0, px(18));  // Right after the place tabs.
+  ImGui::SetCursorPosY(px(kTop));
   draw_step_buttons(view, actions);
   if (!narrow) {
     ImGui::SameLine(0, px(8));
@@ -225,41 +299,26 @@ void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& 
   tooltip(view.live
               ? "The current time of the run"
               : "You are looking at the past. The run is at " + strings::format_time(view.end));
-  if (!view.live) {
-    ImGui::SameLine(0, px(4));
-    if (icon_button(Icon::live, "Back to now", {}, "Back to now  End")) actions.enqueue(GoLive{});
-  }
-  ImGui::SameLine(0, px(14));
-  const float behind_time = ImGui::GetCursorPosX();
-  // From the right: search, recording status, fork, branches.
-  float right = width - corner_buttons_width() - search_field_width() - px(roomy ? 18 : 6);
+  ImGui::SameLine(0, px(4));
+  const float left = ImGui::GetCursorPosX() + ImGui::GetFrameHeight() + px(6);
+  if (!view.live && icon_button(Icon::live, "Back to now", {}, "Back to now  End"))
+    actions.enqueue(GoLive{});
+  // From the right: search, recording status, fork, and the other buttons.
+  float right = width - corner_buttons_width() - search_field_width() - px(roomy ? 18 : 4);
   if (const RecordingIndicator sign = recording_indicator(view.status); !sign.label.empty()) {
-    const bool brief = width < px(view.branches.size() > 1 ? 1340 : 1240);
-    right -= recording_indicator_width(brief);
+    right -= recording_indicator_width(!roomy);
     ImGui::SetCursorPos({right, px(kTop)});
-    draw_recording_indicator(sign, brief);
-    right -= px(18);
+    draw_recording_indicator(sign, !roomy);
+    right -= px(roomy ? 18 : 8);
   }
-  const float fork = compact ? ImGui::GetFrameHeight() : text_size("Fork here").x + px(26);
-  const std::string fork_tip = "Starts a branch at " + strings::format_time(view.at) +
-                               ". The plots show both.  Ctrl+Shift+F";
-  right -= fork;
+  right -= ImGui::GetFrameHeight();
   ImGui::SetCursorPos({right, px(kTop)});
-  const ButtonStyle how{.enabled = !view.loopback, .width = fork};
-  if (compact ? icon_button(Icon::fork, "Fork here", how, fork_tip)
-              : button("Fork here", how, fork_tip))
+  if (icon_button(Icon::fork, "Fork here",
+                  {.enabled = !view.loopback, .width = ImGui::GetFrameHeight()},
+                  "Fork here: starts a branch at " + strings::format_time(view.at) +
+                      ". The plots show both.  Ctrl+Shift+F"))
     actions.enqueue(Fork{view.at});
-  if (view.branches.size() > 1) {
-    right -= text_size(view.branches[view.branch].name).x + px(26) + px(12);
-    ImGui::SetCursorPos({right, px(kTop)});
-    draw_branch_menu(view, actions);
-  }
-  // The world's type goes in between, if there is room.
-  const std::string world =
-      (view.status.live ? view.loopback ? "loopback" : "simulated" : "recorded") +
-      std::string(" \u00b7 seed ") + std::to_string(view.seed);
-  if (!roomy || behind_time + text_size(world).x + px(14) > right) return;
-  draw_text(list, {ImGui::GetWindowPos().x + behind_time, y}, world, theme().muted);
+  draw_run_buttons(view, actions, left, right);
 }
 
 }  // namespace window

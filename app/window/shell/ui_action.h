@@ -148,7 +148,7 @@ struct ExportRun {
   std::string path;
 };  // Asks for format and location. Empty: the current run.
 struct CompareRuns {
-  std::vector<std::string> paths;
+  std::vector<std::string> paths;  // None: the current run and the one that it is most like.
 };
 struct RunWhatIf {
   compare::WhatIf what;

@@ -100,6 +100,7 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
   SpoilerMask veil = guide.spoiler_mask(view, progress);
   topology.veiled = veiled_ = veil.on;
   plots.veiled = std::move(veil.metrics);
+  is_settling_ = false;
   narrow_ = size.x < px(kNarrow);
   const auto [left, right] = column_widths(size.x, preferences, narrow_);
   low_ = narrow_ && size.y < px(kLow);

@@ -49,6 +49,9 @@ class Workbench {
   RequestsPanel requests;
   Scrubber scrubber;
 
+  // The layout is about to change without further input.
+  bool is_settling() const { return is_settling_; }
+
  private:
   // Begins a child region with its own background. Returns false if it is not visible.
   static bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
@@ -96,11 +99,12 @@ class Workbench {
   InspectorSubject picked_;  // In the previous frame.
   std::string only_;
 
-  std::array<PlotsPanel, 2> lesson_plots_;
+  std::array<PlotsPanel, 4> lesson_plots_;
   std::optional<std::size_t> lesson_step_;     // In the previous frame.
   std::string lesson_view_;                    // The panel below the stage; empty: the plots.
   std::optional<std::string> requested_view_;  // By the user, for the next frame.
   bool all_settings_ = false;
+  bool inspects_ = false, is_settling_ = false;
 };
 
 }  // namespace window

@@ -36,6 +36,7 @@ void Lesson::begin(std::size_t step) {
   status_.step = std::min(step, lab_.steps.size());
   status_.began = facts_.now();
   status_.acted = status_.step_done = status_.over = status_.doing = false;
+  status_.detour.clear();
   begun_.emplace_back(facts_.now(), status_.step);
   progress_.reset();
   if (!in_progress()) return;
@@ -109,21 +110,24 @@ world::Command Lesson::pop_command() {
   return command;
 }
 
-void Lesson::before_command() {
-  if (!progress_ || status_.acted || lab_.steps[status_.step].commands.empty()) return;
-  reset_counters();
+Act Lesson::before_command(const world::Command& command, const world::World& world) {
+  if (!progress_) return Act::harmless;
+  const Act act = classify_act(lab_.steps[status_.step], command, world);
+  if (act == Act::asked && !status_.acted) reset_counters();
+  return act;
 }
 
-void Lesson::on_command(const world::Command& command) {
-  status_.acted = true;
+void Lesson::on_command(const world::Command& command, Act act) {
   if (!progress_ || status_.step_done) return;
+  status_.acted = status_.acted || act == Act::asked;
+  if (act == Act::detour) status_.detour = world::command_text(command);
   const auto given = [&](const StepMilestone& m) {
     return m.step == status_.step && m.kind == StepMilestone::Kind::command;
   };
   if (std::count_if(status_.moments.begin(), status_.moments.end(), given) < kMaxCommandsNoted)
     status_.moments.push_back({StepMilestone::Kind::command, status_.step, facts_.now(),
                                facts_.now(), 0, world::command_text(command)});
-  record_milestones(false);
+  if (status_.acted || lab_.steps[status_.step].commands.empty()) record_milestones(false);
 }
 
 bool Lesson::evaluate_step(bool may_be_done) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "labs/engine/session/asked_act.h"
 #include "labs/engine/session/session.h"
 
 namespace session {
@@ -34,11 +35,11 @@ class Lesson {
   std::optional<core::Time> next_command_time() const;
   world::Command pop_command();
 
-  // Call before a command is given. Goals count from a step's first command, so that events during
-  // reading do not count.
-  void before_command();
+  // Call before a command is given. Goals count from the act that the step asks for, so that
+  // events during reading do not count.
+  Act before_command(const world::Command& command, const world::World& world);
   // A command was given, by the user or by the lab.
-  void on_command(const world::Command& command);
+  void on_command(const world::Command& command, Act act);
 
   // Evaluates all conditions now. A step is done when they hold, none of its own commands is
   // pending, and the user has acted if required, unless `may_be_done` is false. Returns true if it

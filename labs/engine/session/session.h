@@ -57,10 +57,11 @@ struct GuideStatus {
   std::size_t step = 0;  // The current step; lab.steps.size(): all are done.
   core::Time began{};    // When it began.
   std::vector<guide::StepProgress::GoalStatus> lines;  // One per condition.
-  bool acted = false;                                  // A command was given in it.
-  bool step_done = false;                              // It waits for `next_lab_step`.
-  bool over = false;                                   // Its time limit has passed.
-  bool doing = false;  // `run_step_commands` still has commands to give.
+  bool acted = false;                                  // What it asks for was done.
+  std::string detour;      // The latest command that it did not ask for.
+  bool step_done = false;  // It waits for `next_lab_step`.
+  bool over = false;       // Its time limit has passed.
+  bool doing = false;      // `run_step_commands` still has commands to give.
   std::vector<std::optional<core::Time>> done_at;  // Of each step.
   std::vector<StepMilestone> moments;              // Of all steps, in order of time.
 };

@@ -300,9 +300,9 @@ void Session::Worker::apply(const world::Command& command) {
   }
   try {
     facts_->advance_time(world_->now());
-    lesson_->before_command();
+    const Act act = lesson_->before_command(command, *world_);
     world_->apply(command);
-    lesson_->on_command(command);
+    lesson_->on_command(command, act);
   } catch (const world::BadCommand& bad) {
     refused_.push_back({world_->now(), world::command_text(command), bad.what()});
   }

@@ -87,6 +87,13 @@ TEST_F(LessonLayout, OneKeyShowsAllPanelsAndMessagesAndThatIsKept) {
   EXPECT_TRUE(whole.shell().preferences.all_panels);
 }
 
+TEST_F(LessonLayout, TheTopBarSwitchesTheWorld) {
+  whole.click("button:Simulated");
+  whole.click("radio:Loopback: real sockets");
+  EXPECT_TRUE(whole.until([&] { return whole.sees("button:Loopback"); })) << whole.all();
+  EXPECT_TRUE(whole.view().loopback);
+}
+
 TEST(MessageFilters, ShowATypeWhicheverPartSendsIt) {
   const MessageFilter filter{{{"Fetch", ""}}};
   EXPECT_TRUE(filter.shows("Fetch") && filter.shows("partition 1 / Fetch"));

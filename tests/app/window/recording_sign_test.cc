@@ -45,9 +45,10 @@ TEST_F(SignOfFullDisk, AppearsImmediatelyAndClearsIfNothingIsLost) {
 TEST_F(SignOfFullDisk, SaysHowMuchIsLostAndTheTimelineShowsWhereItWas) {
   session::SessionConfig origin = recorded(folder / "a.run", disk);
   origin.memory = 4 << 20;
+  origin.lab.steps.clear();  // The run would pause after each.
   Whole whole;
   whole.shell().open(std::make_unique<session::Session>(std::move(origin)));
-  whole.want(SetSpeed{8});  // At 10 or more, it would pause after each finished step.
+  whole.want(SetSpeed{8});
   whole.want(Play{true});
   ASSERT_TRUE(whole.until([&] { return whole.sees("recording:REC"); })) << whole.all();
   const float fork = whole.window().stage().find("button:Fork here")->least.x;

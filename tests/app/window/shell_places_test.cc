@@ -195,6 +195,8 @@ TEST_F(ShellPlaces, ARunThatWasClosedIsListedAsFinished) {
   want(OpenLab{"raft-elections", {}, false, {}});
   want(Play{true});  // It waits for a prediction.
   want(SetSpeed{8});
+  ASSERT_TRUE(until([&] { return !view().playing; })) << "the first step is explained";
+  want(Play{true});
   ASSERT_TRUE(until([&] { return shell().player()->view().at > core::kStart + 2s; }));
   want(OpenLab{"raft-split-votes", {}, false, {}});
   want(GoToPage{Page::runs});
@@ -211,6 +213,8 @@ TEST_F(ShellPlaces, TheNextStartOffersToResumeWithTheSameMomentAndSelection) {
   want(OpenLab{"raft-elections", {}, false, {}});
   want(Play{true});
   want(SetSpeed{8});
+  ASSERT_TRUE(until([&] { return !view().playing; })) << "the first step is explained";
+  want(Play{true});
   ASSERT_TRUE(until([&] { return view().at > core::kStart + 3s; }));
   want(Play{false});
   want(Seek{core::kStart + 1500ms});

@@ -12,6 +12,8 @@ struct Standing : Whole {
   Standing() {
     shell().open(lab_session("raft-losing-the-leader"));
     key({kSpace});
+    EXPECT_TRUE(until([&] { return !view().playing; })) << "the first step is explained";
+    key({kSpace});
     EXPECT_TRUE(until([&] { return view().end >= core::kStart + 3s; }));
     key({kSpace});
     EXPECT_TRUE(until([&] { return !view().playing && !view().status.working; }));

@@ -248,6 +248,50 @@ TEST(StepMoments, PlotsAndChecksWaitForThePrediction) {
   save_picture(whole.window().stage(), "step-act");
 }
 
+TEST(StepMoments, TheRunWaitsAtTheExplanationWithTheWholeStepInView) {
+  Whole whole;
+  whole.shell().open(lost_requests());
+  run_whole_to(whole, 20s);
+  whole.want(IssueCommand{"loss C1 -> S1 99%"});
+  whole.want(Play{true});
+  ASSERT_TRUE(whole.until([&] { return whole.sees("moment:Explain") && !whole.view().playing; }));
+  const Selection& shown = whole.shell().selection();
+  EXPECT_LT(shown.from, core::kStart + 20s);
+  EXPECT_GT(shown.to, whole.view().at);
+  EXPECT_LT(shown.to - shown.from, 10s);
+  EXPECT_TRUE(whole.sees("button:What if \u2026"));
+  whole.click("button:Next step");
+  EXPECT_TRUE(whole.until([&] { return whole.view().playing; }));
+  EXPECT_EQ(shown.to - shown.from, 10s);
+}
+
+TEST(StepMoments, AnotherActIsNamedAndCanBeRewound) {
+  Whole whole;
+  whole.shell().open(lost_requests());
+  run_whole_to(whole, 1s);
+  whole.want(IssueCommand{"crash S1"});
+  run_whole_to(whole, 4s);
+  EXPECT_TRUE(whole.sees("moment:Act") && whole.sees("button:Play freely")) << whole.all();
+  save_picture(whole.window().stage(), "step-detour");
+  whole.click("button:Rewind");
+  EXPECT_TRUE(whole.until([&] { return !whole.sees("button:Rewind"); }));
+  EXPECT_EQ(whole.view().status.own_commands, 0u);
+  whole.click("button:Compare");
+  EXPECT_TRUE(whole.until([&] { return whole.all().find("first run") != std::string::npos; }));
+  EXPECT_FALSE(whole.sees("moment:Act")) << "the two branches are being compared";
+}
+
+TEST(StepMoments, ASecondClickOnLockItInDoesNothing) {
+  Whole whole;
+  whole.shell().open(lost_requests());
+  whole.window().draw_until_stable();
+  whole.click("radio:Yes");
+  const TestProbe lock = *whole.window().stage().find("button:Lock it in");
+  whole.click("button:Lock it in");
+  ASSERT_TRUE(whole.until([&] { return whole.sees("button:Do it for me"); })) << whole.all();
+  EXPECT_GT(whole.window().stage().find("button:Do it for me")->least.x, lock.greatest.x);
+}
+
 TEST(StepMoments, TheExplanationLinksToTheEventsOfThisRun) {
   Whole whole;
   whole.shell().open(lost_requests());

@@ -41,7 +41,7 @@ TEST(Direction, AMistakeIsRefusedWithItsLine) {
            {"plot consensus_term", "needs its words"},
            {"plot consensus_term nodes=all # Term", "no plot option `nodes=all`"},
            {"plot roles # Roles", "no group"},
-           {term + term + term, "line 14: a step has at most 2 plots"},
+           {term + term + term + term + term, "line 16: a step has at most 4 plots"},
            {"plot", "needs an argument"},
            {"plots x", "did you mean `plot`"},
            {"view sky", "no view `sky`"},

@@ -13,6 +13,18 @@
 namespace window {
 namespace {
 
+// After a step is done, so that the plots show its effect and not only the start of it.
+constexpr core::Duration kAftermath = std::chrono::milliseconds(500);
+constexpr core::Duration kShortestFrame = std::chrono::seconds(4);
+
+// Its first command, or else its start.
+core::Time step_action_time(const session::GuideStatus& status) {
+  for (const session::StepMilestone& moment : status.moments)
+    if (moment.step == status.step && moment.kind == session::StepMilestone::Kind::command)
+      return moment.at;
+  return status.began;
+}
+
 // Four labeled bars in fixed positions.
 void draw_phase_bars(const GuidePage& page) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
@@ -192,6 +204,34 @@ void GuidePanel::pause_for_prediction(const GuidePage& page, bool entered, const
   }
 }
 
+// Once a step is done, the run waits and the plots show the whole step, so that the evidence does
+// not scroll away during reading. It goes on with the next step, or with a command to try.
+void GuidePanel::pause_for_explanation(const GuidePage& page, const RunView& view,
+                                       Selection& selection, ActionQueue& actions) {
+  const session::GuideStatus& status = view.status.guide;
+  if (explaining_) {
+    const bool has_tried = view.status.own_commands != explaining_->commands;
+    if (status.step_done && !has_tried) return;
+    // A step that waits for its prediction starts the run itself.
+    if (std::exchange(explaining_->paused, false)) {
+      paused_for_prediction_ = page.veiled && page.commands.empty();
+      if (!paused_for_prediction_) actions.enqueue(Play{true});
+    }
+    if (status.step_done) return;
+    if (selection.follow) selection.to = selection.from + explaining_->span;
+    return explaining_.reset();
+  }
+  if (!page.done || !view.live || !view.slowed.empty() || view.loopback) return;
+  if (view.playing && view.at < *status.done_at[status.step] + kAftermath) return;
+  explaining_ = {view.status.own_commands, selection.to - selection.from, view.playing};
+  if (view.playing) actions.enqueue(Play{false});
+  if (!selection.follow) return;
+  const core::Duration span =
+      std::max((view.at - step_action_time(status)) * 3 / 2, kShortestFrame);
+  selection.from = std::max(core::kStart, view.at - span * 4 / 5);
+  selection.to = selection.from + span;
+}
+
 void GuidePanel::begin_section(const char* id, ImVec2 at, ImVec2 size, ImVec2 margin) {
   ImGui::SetCursorScreenPos(at);
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, margin);
@@ -209,7 +249,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
   if (entered) {
     last_step_ = view.status.guide.step;
     memory_.reading.reset();
-    commands_shown_ = task_again_ = paused_for_prediction_ = false;
+    commands_shown_ = task_again_ = paused_for_prediction_ = plays_freely_ = false;
     picked_.reset();
     best_.reset();  // It described the run before a step restart.
   }
@@ -264,6 +304,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
                                         {at.x + size.x, at.y + size.y - task}, theme().line);
   }
   pause_for_prediction(page, entered, view, progress, actions);
+  pause_for_explanation(page, view, selection, actions);
 }
 
 void GuidePanel::draw_text(const GuidePage& page, const RunView& view,
@@ -407,6 +448,9 @@ void GuidePanel::draw_step(const GuidePage& page, const RunView& view, Selection
     draw_markdown(view.lab.prose, theme().muted);
   }
   if (page.moment != GuidePhase::explain) return;
+  if (!page.detour.empty())
+    draw_markdown("Your run also had `" + page.detour + "`, so it may differ from this text.",
+                  theme().warn);
   for (const auto& question : page.questions) draw_prediction_result(question);
   if (!page.explain.empty()) {
     gap(10);

@@ -55,6 +55,7 @@ struct GuidePanel {
   void draw_goals(const std::vector<GuidePage::Goal>& goals, std::string_view title = "Watch for");
   void draw_hint_controls(const GuidePage& page, ActionQueue& actions);
   void draw_watch_phase(const GuidePage& page, const RunView& view, ActionQueue& actions);
+  void draw_detour(const GuidePage& page, const RunView& view, ActionQueue& actions);
   void draw_next_button(const GuidePage& page, const RunView& view, ActionQueue& actions);
   void draw_back_links(const GuidePage& page, const RunView& view, ActionQueue& actions);
   void draw_browsed_step_controls(const GuidePage& page, const RunView& view, ActionQueue& actions);
@@ -63,6 +64,8 @@ struct GuidePanel {
   GuideAnswers answers_for_run(const RunView& view) const;
   void pause_for_prediction(const GuidePage& page, bool entered, const RunView& view,
                             const library::LabProgress& progress, ActionQueue& actions);
+  void pause_for_explanation(const GuidePage& page, const RunView& view, Selection& selection,
+                             ActionQueue& actions);
   void draw_solution_comparison(const RunView& view);
 
   GuideAnswers memory_;
@@ -73,8 +76,15 @@ struct GuidePanel {
   bool commands_shown_ = false;
   float text_below_ = 0;  // How far the step's text reached below its room in the previous frame.
   bool read_on_ = false;  // Scroll towards its end in this frame.
-  bool paused_for_prediction_ = false;    // The run was paused for this step's prediction.
-  bool task_again_ = false;               // Show the task again during the watch phase.
+  bool paused_for_prediction_ = false;  // The run was paused for this step's prediction.
+  bool task_again_ = false;             // Show the task again during the watch phase.
+  bool plays_freely_ = false;           // In this step, after a detour.
+  struct Explaining {
+    std::size_t commands = 0;  // How many the user had given.
+    core::Duration span{};     // What the plots showed before the step was framed.
+    bool paused = false;
+  };
+  std::optional<Explaining> explaining_;  // Set once the step is done and framed.
   std::optional<std::size_t> last_step_;  // The active step in the previous frame.
   // Resets scrolling when the phase changes.
   std::optional<std::pair<std::size_t, GuidePhase>> shown_;
@@ -85,7 +95,7 @@ struct GuidePanel {
     std::size_t question = 0;
     bool hint = false, commands = false, again = false;
     std::size_t attempt = 0;  // For a challenge: the attempt's state.
-    bool intro = false, goals_wait = false;
+    bool intro = false, goals_wait = false, detour = false;
     bool operator==(const TaskState&) const = default;
   };
   TaskState task_state(const GuidePage& page) const;

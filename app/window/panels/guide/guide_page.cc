@@ -51,7 +51,7 @@ void build_questions(GuidePage& page, const guide::LabStep& step,
 
 // Whether the current step's outcome may be on the screen already.
 bool outcome_may_be_visible(const GuideStatus& status, const GuideAnswers& memory) {
-  return status.acted || (status.step == 0 && memory.started);
+  return status.acted || !status.detour.empty() || (status.step == 0 && memory.started);
 }
 
 // A goal shows the progress of the first of its conditions that is not done.
@@ -174,6 +174,7 @@ void build_step(GuidePage& page, const guide::Lab& lab, const GuideStatus& statu
   page.done = page.under_way && status.step_done;
   page.over = page.under_way && status.over && !status.step_done;
   page.doing = page.under_way && status.doing;
+  if (page.under_way) page.detour = status.detour;
   const bool predicted = std::any_of(page.questions.begin(), page.questions.end(),
                                      [](const auto& q) { return q.answered; });
   page.moment = pending_phase(page, step, status);

@@ -72,6 +72,7 @@ struct GuidePage {
   std::string heading;     // The step's title.
   std::string prose;       // The situation; for a lab without steps, its introduction.
   std::string act, watch, explain;
+  std::string detour;  // A command that the step under way did not ask for.
   GuidePhase moment{};
   std::array<bool, 4> has{};  // Which phases this step has.
   std::vector<Question> questions;

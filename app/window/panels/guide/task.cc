@@ -37,6 +37,16 @@ bool inline_link(std::string_view label, std::string_view tip) {
   return flat_button(label, tip);
 }
 
+// At the right end of the line. The buttons of the phases before and after are at the left, so a
+// second click on one of those does not land here.
+bool button_at_right(std::string_view label, const ButtonStyle& how, std::string_view tip) {
+  ButtonStyle style = how;
+  style.width = px(104);
+  ImGui::SetCursorPosX(ImGui::GetCursorPosX() +
+                       std::max(0.0f, ImGui::GetContentRegionAvail().x - style.width));
+  return button(label, style, tip);
+}
+
 // A bar and a figure, on one line.
 void draw_goal_progress(const GuidePage::Goal& goal) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
@@ -67,7 +77,8 @@ GuidePanel::TaskState GuidePanel::task_state(const GuidePage& page) const {
           task_again_,
           0,
           page.intro,
-          page.goals_wait};
+          page.goals_wait,
+          !page.detour.empty() && !plays_freely_};
 }
 
 // The height follows the content only while the mouse is elsewhere, or after a click has changed
@@ -99,6 +110,7 @@ void GuidePanel::draw_task(const GuidePage& page, const RunView& view, ActionQue
   } else if (page.moment == GuidePhase::explain) {
     draw_next_button(page, view, actions);
   } else {
+    if (!page.detour.empty()) draw_detour(page, view, actions);
     if (!page.goals_wait) draw_goals(page.goals);
     if (page.moment == GuidePhase::act) draw_hint_controls(page, actions);
     else draw_watch_phase(page, view, actions);
@@ -213,7 +225,7 @@ void GuidePanel::draw_hint_controls(const GuidePage& page, ActionQueue& actions)
     if (flat_button(show, "What to do")) commands_shown_ = !commands_shown_;
     std::string tip = "Runs these commands:";
     for (const auto& line : page.commands) tip += "\n" + line;
-    if (button(page.doing ? "Running" : "Do it for me", {.enabled = !page.doing}, tip))
+    if (button_at_right(page.doing ? "Running" : "Do it for me", {.enabled = !page.doing}, tip))
       actions.enqueue(GuideSolveStep{});
   }
   if (!page.hint.empty()) {
@@ -232,15 +244,32 @@ void GuidePanel::draw_hint_controls(const GuidePage& page, ActionQueue& actions)
 
 void GuidePanel::draw_watch_phase(const GuidePage& page, const RunView& view,
                                   ActionQueue& actions) {
-  if (button(view.playing ? "Pause" : "Resume", {.width = px(84)}, "Space"))
-    actions.enqueue(Play{!view.playing});
-  ImGui::SameLine(0, px(8));
-  if (button("Next event", {}, "Advance by one event"))
-    actions.enqueue(StepForward{session::Session::StepUnit::event});
+  if (view.playing) ImGui::Dummy({0, ImGui::GetFrameHeight()});
+  else if (button_at_right("Resume", {}, "Space")) actions.enqueue(Play{true});
   if (page.commands.empty()) return;
   const std::string_view again = task_again_ ? "Hide the task" : "Show the task again";
   if (flat_button(again)) task_again_ = !task_again_;
   if (task_again_) draw_hint_controls(page, actions);
+}
+
+void GuidePanel::draw_detour(const GuidePage& page, const RunView& view, ActionQueue& actions) {
+  if (plays_freely_) {
+    if (flat_button("Skip this step", "Goes on with the system as it is now"))
+      actions.enqueue(GuideNext{});
+    return;
+  }
+  const Card card({.edge = theme().warn});
+  draw_markdown("`" + page.detour + "` is not what this step asks for.", theme().text);
+  if (button("Rewind", {.enabled = !view.loopback},
+             "Starts a branch where this step began. This run is kept.")) {
+    actions.enqueue(GuideRestartStep{page.step});
+    actions.enqueue(Play{true});
+  }
+  ImGui::SameLine(0, px(8));
+  if (button("Play freely", {}, "Shows all panels. The step waits for you.")) {
+    plays_freely_ = true;
+    actions.enqueue(ShowPanel{"plots"});
+  }
 }
 
 void GuidePanel::draw_next_button(const GuidePage& page, const RunView& view,
@@ -256,7 +285,11 @@ void GuidePanel::draw_next_button(const GuidePage& page, const RunView& view,
     if (inline_link("See the moment", "Go back to when the step was completed"))
       actions.enqueue(Seek{*done_at[page.step]});
   }
+  if (!view.loopback &&
+      button("What if \u2026", {}, "Repeat this run with one change, and compare"))
+    actions.enqueue(OpenDialog{"what if"});
   if (!page.bug.empty() && !view.loopback) {
+    ImGui::SameLine(0, px(8));
     if (button("Try the bug", {},
                "Starts this step again in a branch, with a known bug:\n" + page.bug)) {
       actions.enqueue(GuideRestartStep{page.step});

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "app/window/panels/space_time/space_time.h"
+#include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
 
@@ -16,6 +17,22 @@ namespace {
 constexpr float kTooMuch = 5, kClear = 0.6f;
 // During playback, older decisive moments are no longer of interest.
 constexpr core::Duration kNews = std::chrono::seconds(2);
+// The guide pauses the run within this time after a step is done.
+constexpr core::Duration kJustDone = std::chrono::seconds(1);
+
+// While the run is paused for a step's explanation: the last decisive thing that the step waited
+// for, or else its end. What came before the step is not its subject.
+std::optional<TurningPoint> explained_moment(const RunView& view) {
+  const session::GuideStatus& guide = view.status.guide;
+  if (!guide.step_done || guide.step >= guide.done_at.size() || view.playing || !view.live)
+    return std::nullopt;
+  const core::Time done = guide.done_at[guide.step].value_or(view.at);
+  if (view.at - done > kJustDone) return std::nullopt;
+  const auto cues = slow_motion_cues(view.lab, view.status, view.run, guide.began);
+  if (cues.empty() || cues.back().at > view.at)
+    return TurningPoint{done, "The step is done", true, core::kNobody};
+  return TurningPoint{cues.back().at, cues.back().after, true, cues.back().node};
+}
 
 }  // namespace
 
@@ -61,6 +78,11 @@ std::optional<core::Time> SpaceTimePanel::center_time(const RunView& view,
   if (selection.row < view.line.rows()) {
     close_text_ = "the selected event";
     return view.run.at(selection.row).event.at;
+  }
+  if (const std::optional<TurningPoint> goal = explained_moment(view)) {
+    close_moment_ = goal;
+    close_text_ = goal->text;
+    return goal->at;
   }
   decisive_.catch_up(view.line);
   const TurningPoint* const last = decisive_.latest_at(view.at);

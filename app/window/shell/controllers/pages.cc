@@ -35,7 +35,8 @@ void Pages::load_saved_state() {
 
 bool Pages::busy() const {
   return compare_.busy() ||
-         (page_ == Page::workbench && (run_.workbench.checks.busy() || desk_->busy()));
+         (page_ == Page::workbench && (run_.workbench.checks.busy() || desk_->busy() ||
+                                       (!editor_in_front() && run_.workbench.is_settling())));
 }
 
 bool Pages::editor_in_front() const {
@@ -88,6 +89,28 @@ void Pages::compare_files(const std::vector<std::string>& paths) {
   std::vector<library::Comparison::RunSource> runs;
   for (const auto& path : paths) runs.push_back({path, context_.library.display_name(path)});
   show_comparison(std::move(runs), ComparePage::Align::start);
+}
+
+// With the branch that it came from, or else with the latest other run of its lab.
+void Pages::compare_current_run() {
+  if (!run_.player()) return;
+  const RunView view = run_.player()->view();
+  const auto source = [&](std::size_t branch) {
+    const session::Session& session = run_.player()->session_of(branch);
+    return library::Comparison::RunSource{session.config().path, view.branches[branch].name,
+                                          session.shared_recording()};
+  };
+  if (view.branches.size() > 1) {
+    const std::size_t other =
+        view.branch == 0 ? view.branches.size() - 1 : view.branches[view.branch].parent;
+    return show_comparison({source(other), source(view.branch)}, ComparePage::Align::parting);
+  }
+  for (const library::RunEntry& run : context_.library.runs())
+    if (run.lab == view.lab.name && run.path != run_.path() && run.trouble.empty())
+      return show_comparison({{run.path, run.name}, {run_.path(), "this run", source(0).recording}},
+                             ComparePage::Align::start);
+  context_.actions.enqueue(
+      ShowToast{"This lab has no other run yet. Try What if, or choose two runs under Runs."});
 }
 
 void Pages::show_comparison(std::vector<library::Comparison::RunSource> runs,

@@ -39,6 +39,7 @@ class Pages {
   void show_new_system();
   void edit_system();  // Of the current run.
   void show_sweep(const SweepFolder& sweep);
+  void compare_current_run();
   void compare_files(const std::vector<std::string>& paths);
   void show_comparison(std::vector<library::Comparison::RunSource> runs,
                        ComparePage::Align alignment);

@@ -279,13 +279,13 @@ TEST(GuidePanel, NothingMovesWhileAGoalFills) {
   Walking p;
   p.go_to(0);
   p.tester.frame();
-  const auto before = p.tester.center("button:Next event");
+  const auto before = p.tester.center("task");
   auto& line = p.scene.status.guide.lines[0];
   line.holds = true;
   line.held = milliseconds(1500);
   line.now = "1 of these three servers, which is S2";
   p.tester.frame();
-  EXPECT_EQ(p.tester.center("button:Next event").y, before.y);
+  EXPECT_EQ(p.tester.center("task").y, before.y);
 }
 
 TEST(GuidePanel, TheFirstAnswerIsFinal) {

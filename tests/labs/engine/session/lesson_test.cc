@@ -60,7 +60,12 @@ TEST(SessionLab, AStepWithATaskIsNotDoneBeforeTheTaskIs) {
   Status status = settled(session);
   EXPECT_TRUE(status.guide.lines.at(0).done) << "there is a leader";
   EXPECT_FALSE(status.guide.step_done) << "but nobody cut it off";
-  session.submit(world::parse_command("partition S1 | S2 S3"));
+  session.submit(world::parse_command("isolate follower"));
+  session.run_until(at(6s));
+  status = settled(session);
+  EXPECT_FALSE(status.guide.acted || status.guide.step_done) << "that was not the leader";
+  EXPECT_EQ(status.guide.detour, "partition follower | rest");
+  session.submit(world::parse_command("partition followers | leader"));
   session.run_until(at(10s));
   status = settled(session);
   EXPECT_TRUE(status.guide.acted);

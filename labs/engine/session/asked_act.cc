@@ -1,0 +1,107 @@
+#include "labs/engine/session/asked_act.h"
+
+#include <algorithm>
+#include <set>
+
+namespace session {
+namespace {
+
+using world::NodeSelector;
+using Nodes = std::set<core::NodeId>;
+
+// Empty if the command changes no setting.
+std::string setting_of(const world::Command& command) {
+  if (std::holds_alternative<world::LoadCommand>(command)) return "rate";
+  const auto* const set = std::get_if<world::SetCommand>(&command);
+  return set == nullptr ? "" : set->name;
+}
+
+// A setting may be written with its kind, its group or its node in front, or with nothing.
+bool is_same_setting(std::string_view a, std::string_view b) {
+  const auto own = [](std::string_view name) { return name.substr(name.find('.') + 1); };
+  return own(a) == own(b) || own(a) == b || a == own(b);
+}
+
+std::string verb_of(const world::Command& command) {
+  const std::string text = world::command_text(command);
+  return text.substr(0, text.find(' '));
+}
+
+Nodes select_if_any(const world::World& world, const NodeSelector& who) {
+  try {
+    const std::vector<core::NodeId> nodes = world.select(who);
+    return {nodes.begin(), nodes.end()};
+  } catch (const world::BadCommand&) {
+    return {};
+  }
+}
+
+// A partition is about its smallest sides.
+NodeSelector cut_off_by(const world::Partition& cut, const world::World& world) {
+  NodeSelector smallest;
+  std::size_t size = world.nodes().size();
+  for (const NodeSelector& side : cut.groups) {
+    const std::size_t nodes = select_if_any(world, side).size();
+    if (nodes == 0 || nodes > size || std::ranges::count(side, "rest") > 0) continue;
+    if (std::exchange(size, nodes) > nodes) smallest.clear();
+    smallest.insert(smallest.end(), side.begin(), side.end());
+  }
+  return smallest;
+}
+
+// Empty if the command is not about particular nodes.
+NodeSelector targets_of(const world::Command& command, const world::World& world) {
+  if (const auto* const cut = std::get_if<world::Partition>(&command))
+    return cut_off_by(*cut, world);
+  if (const auto* const fault = std::get_if<world::LinkFaultCommand>(&command)) {
+    NodeSelector ends = fault->where.from;
+    ends.insert(ends.end(), fault->where.to.begin(), fault->where.to.end());
+    return ends;
+  }
+  return std::visit(
+      [](const auto& any) -> NodeSelector {
+        if constexpr (requires { any.who; }) return any.who;
+        return {};
+      },
+      command);
+}
+
+Nodes nodes_meant(const guide::LabStep& step, const NodeSelector& who, const world::World& world) {
+  std::string text = step.prose + step.act + step.watch + step.explain;
+  for (const guide::Condition& condition : step.until) text += condition.text;
+  Nodes meant;
+  for (const std::string& word : who) {
+    meant.merge(select_if_any(world, {word}));
+    meant.merge(select_if_any(world, {word + "s"}));  // One follower is as good as another.
+    for (const record::NodeInfo& node : world.nodes())
+      if (node.name == word && text.find(word) == text.npos)
+        meant.merge(select_if_any(world, {node.group}));
+  }
+  return meant;
+}
+
+bool is_like(const world::Command& given, const world::Command& asked, const guide::LabStep& step,
+             const world::World& world) {
+  const std::string setting = setting_of(asked);
+  if (setting.empty() ? verb_of(given) != verb_of(asked)
+                      : !is_same_setting(setting_of(given), setting))
+    return false;
+  const Nodes meant = nodes_meant(step, targets_of(asked, world), world);
+  const NodeSelector targets = targets_of(given, world);
+  return given == asked || meant.empty() || targets.empty() ||
+         std::ranges::any_of(select_if_any(world, targets),
+                             [&](core::NodeId node) { return meant.contains(node); });
+}
+
+}  // namespace
+
+Act classify_act(const guide::LabStep& step, const world::Command& command,
+                 const world::World& world) {
+  for (const world::ScriptLine& line : step.commands)
+    if (is_like(command, line.command, step, world)) return Act::asked;
+  for (const guide::Direction::Item& control : step.show.controls)
+    if (is_same_setting(setting_of(command), control.what)) return Act::harmless;
+  return std::holds_alternative<world::MarkCommand>(command) ? Act::harmless : Act::detour;
+}
+
+}  // namespace session
