@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <regex>
 #include <set>
 
@@ -144,8 +145,8 @@ const std::set<std::string> kLabsWithNothingToTakeAway{
     "first-message", "four-fallacies", "four-more-fallacies", "how-long-to-wait",
     "address-that-was-gone", "slow-consumer", "lease-and-slow-clock",
     // The remedy is a command, not a setting: see NoStepPassesWithoutItsCommands.
-    "cascade-and-recovery", "celebrity-key", "hot-shard", "majority-is-gone",
-    "money-between-shards", "raft-membership", "replay-yesterday", "ring-versus-modulo",
+    "cascade-and-recovery", "hot-shard", "majority-is-gone", "money-between-shards",
+    "ring-versus-modulo",
     // The remedy is part of the mechanism, and has no switch.
     "clock-drift", "raft-log-repair", "replica-catches-up"};
 
@@ -165,40 +166,22 @@ TEST_P(CatalogLab, ItHasTwoToFiveSteps) {
   EXPECT_LE(lab.steps.size(), 5u);
 }
 
-bool enables_flaw(const world::ScriptLine& line) {
-  const auto* set = std::get_if<world::SetCommand>(&line.command);
-  return set != nullptr && set->name.find("flaw.") != std::string::npos && set->value == "on";
-}
-
-// In its commands, or as a clickable command in its text.
-bool offers_flaw(const guide::LabStep& step) {
-  static const std::regex command(R"(`set [^`]*flaw\.\w+=on`)");
-  return std::any_of(step.commands.begin(), step.commands.end(), enables_flaw) ||
-         std::regex_search(step.act + step.explain, command);
-}
-
-const std::set<std::string> kLabsWithoutFlaw{
-    // Basics: plain clients and servers.
-    "first-message", "first-retry", "done-twice", "late-message", "four-fallacies",
-    "four-more-fallacies", "amdahl",
-    // Bulkheads, backoff, rate limits and connection balancing have no flaws.
-    "bulkhead-holds", "jitter", "rate-limits", "rate-limit-bursts", "long-lived-connections",
-    // Nor do eviction, expiry, cache warm-up and near caches.
-    "cache-hit-rate", "expire-together", "incident-bad-value", "incident-celebrity",
-    // Nor do hashing, salting, scatter-gather and compaction.
-    "ring-versus-modulo", "salted-keys", "cross-shard-queries", "compacted-log",
-    // The mistake is in the design, and every node is correct.
-    "slow-payment", "cache-before-raft", "noisy-tenant", "three-bad-combinations",
-    "partition-cascade", "outbox", "celebrity-post", "two-hold-the-lock",
-    // These measure a correct system.
-    "staleness", "measured-staleness", "how-long-to-wait",
-    // Only reads by lease have a flaw: see raft-stale-reads.
-    "raft-safe-reads"};
-
-TEST_P(CatalogLab, ItOffersAFlawOrIsListedWithAReason) {
-  const bool listed = kLabsWithoutFlaw.contains(lab.name);
-  EXPECT_NE(std::any_of(lab.steps.begin(), lab.steps.end(), offers_flaw), listed)
-      << (listed ? "remove it from kLabsWithoutFlaw" : "add a step that switches a flaw on");
+// A bug is switched on where it is the lab's point, and it cannot be the point of many.
+TEST(Catalog, NoFlawIsAStepOfMoreThanTwoLabs) {
+  std::map<std::string, std::set<std::string>> labs_of_flaw;
+  for (const auto& file : catalog::lab_files()) {
+    const guide::Lab lab = catalog::load_lab(std::string(file.name));
+    for (const guide::LabStep& step : lab.steps)
+      for (const world::ScriptLine& line : step.commands) {
+        const auto* set = std::get_if<world::SetCommand>(&line.command);
+        const std::size_t at = set == nullptr ? std::string::npos : set->name.find("flaw.");
+        if (at != std::string::npos && set->value == "on")
+          labs_of_flaw[set->name.substr(at)].emplace(file.name);
+      }
+  }
+  EXPECT_FALSE(labs_of_flaw.empty());
+  for (const auto& [flaw, labs] : labs_of_flaw)
+    EXPECT_LE(labs.size(), 2u) << flaw << ": " << testing::PrintToString(labs);
 }
 
 TEST_P(CatalogLab, EveryAnswerHasItsOwnExplanation) {

@@ -91,8 +91,8 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
   screen.key("space");
   ASSERT_TRUE(screen.wait(
       [&](const Seen& s) { return s.number("step_done") == 1 && leader(s) != old_leader; }));
-  screen.key("space");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
+  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }))
+      << "it pauses for the explanation";
 
   // Scrub back to before the cut, and branch from there.
   const auto strip = screen.seen().boxes.at("strip");
@@ -162,12 +162,22 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
   EXPECT_GT(program::lines_of(program::text_of(out + "/events.csv")).size(), 1000u);
 }
 
+// Plays for two seconds of the run, also if it pauses to explain the first step.
+void play_two_seconds(Screen& screen) {
+  const auto is_past = [](const Seen& s) { return s.number("at") > 2e9; };
+  ASSERT_TRUE(screen.wait([&](const Seen& s) {
+    return is_past(s) || (s.number("step_done") == 1 && s.number("playing") == 0);
+  }));
+  if (screen.seen().number("playing") == 0) screen.click("button:Play");
+  ASSERT_TRUE(screen.wait([&](const Seen& s) { return is_past(s) && s.number("playing") == 1; }));
+}
+
 // Skips the lab's first question, and pauses when the cluster has settled.
 void warm_up(Screen& screen) {
   ASSERT_TRUE(
       screen.wait([](const Seen& s) { return s.has("button:Skip") || s.number("playing") == 1; }));
   if (screen.seen().has("button:Skip")) screen.click("button:Skip");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 2e9; }));
+  play_two_seconds(screen);
   screen.click("button:Pause");
   ASSERT_TRUE(screen.wait_for("button:Play"));
 }
@@ -219,8 +229,9 @@ TEST_F(Journey, ARequestAndItsKeyAreFollowedWithoutTheKeyboard) {
   screen.click("button:Back to the request");
   await(screen, "trace:");
   screen.click("button:In space-time");
-  EXPECT_TRUE(
-      screen.wait([](const Seen& s) { return s.first("trace:").empty() && s.has("button:Fit"); }));
+  EXPECT_TRUE(screen.wait([](const Seen& s) {
+    return s.first("trace:").empty() && !s.first("chip:only the request").empty();
+  }));
 }
 
 TEST_F(Journey, AKilledWindowLosesNothingAndTheNextOneOffersTheRun) {
@@ -230,7 +241,7 @@ TEST_F(Journey, AKilledWindowLosesNothingAndTheNextOneOffersTheRun) {
   {
     Screen screen({"open", "raft-elections"}, home.path());
     screen.click("button:Skip");  // Its world waits for a prediction.
-    ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 2e9; }));
+    play_two_seconds(screen);
     run = screen.seen().facts["run"];
     screen.key("space");
     ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
@@ -253,7 +264,7 @@ TEST_F(Journey, AWindowThatCrashesLeavesAReportAndTheNextOneResumes) {
   double at = 0;
   {
     Screen screen({"open", "raft-losing-the-leader"}, home.path());
-    ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9; }));
+    play_two_seconds(screen);
     run = screen.seen().facts["run"];
     screen.key("space");
     ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));

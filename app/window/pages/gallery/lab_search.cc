@@ -88,10 +88,12 @@ const std::vector<std::string>& LabSearch::find(const std::vector<guide::Lab>& l
   for (const guide::Lab& lab : labs) size += lab.text.size() + lab.system.groups.size();
   const bool is_outdated = index_ == nullptr || size != indexed_size_;
   if (is_outdated) build_index(labs);
+  // The index knows only stems, so a title with the very words that were typed is put first.
   if (is_outdated || query != query_)
     results_ = run_statement(index_.get(),
-                             "select name from labs(?) order by bm25(labs, 8, 10, 8, 4, 1), rowid",
-                             {match_expression(query)});
+                             "select name from labs(?) order by instr(lower(title), lower(?)) = 0, "
+                             "bm25(labs, 8, 10, 8, 4, 1), rowid",
+                             {match_expression(query), query});
   indexed_size_ = size;
   query_ = query;
   return results_;

@@ -210,6 +210,8 @@ void GuidePanel::pause_for_explanation(const GuidePage& page, const RunView& vie
                                        Selection& selection, ActionQueue& actions) {
   const session::GuideStatus& status = view.status.guide;
   if (explaining_) {
+    // Once the person has resumed, any later pause is theirs, and stays.
+    if (view.playing) explaining_->paused = false;
     const bool has_tried = view.status.own_commands != explaining_->commands;
     if (status.step_done && !has_tried) return;
     // A step that waits for its prediction starts the run itself.
