@@ -177,6 +177,9 @@ add_library(app STATIC ${APP_SOURCES} $<TARGET_OBJECTS:pages> ${CMAKE_BINARY_DIR
 target_compile_definitions(app PUBLIC FAULTLINE_VERSION="${PROJECT_VERSION}")
 # determinism/compare.sh compiles this code but never runs it.
 target_compile_options(app PRIVATE ${COLD} $<$<CONFIG:None>:-O0>)
+# These loop over thousands of messages in each frame.
+set_source_files_properties(app/window/panels/topology/traffic.cc app/window/widgets/painter.cc PROPERTIES
+                            COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2>;-fno-math-errno" SKIP_PRECOMPILE_HEADERS ON)
 # Suppress warnings from third-party headers.
 target_include_directories(app SYSTEM PUBLIC ${IMGUI_INCLUDE_DIRS})
 # The headers shared by all panels take two thirds of a panel's compile time.

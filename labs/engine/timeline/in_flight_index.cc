@@ -1,9 +1,27 @@
 #include "labs/engine/timeline/in_flight_index.h"
 
 #include <algorithm>
-#include <array>
+#include <span>
 
 namespace timeline {
+namespace {
+
+// The new elements, to be filled in place: building and then copying costs three times as much.
+std::span<InFlightMessage> extend(std::vector<InFlightMessage>& messages, std::size_t count,
+                                  std::size_t at_most) {
+  const std::size_t before = messages.size();
+  messages.resize(std::min(at_most, before + count));
+  return std::span(messages).subspan(before);
+}
+
+void set_fate(InFlightMessage& flight, std::size_t send, std::uint32_t word) {
+  flight.send = send;
+  flight.end = InFlightIndex::has_ended(word) ? InFlightIndex::end_row_of(send, word) : kNone;
+  flight.ends = core::Time::max();
+  flight.lost = InFlightIndex::was_lost(word);
+}
+
+}  // namespace
 
 InFlightIndex::OpenSend InFlightIndex::make_open_send(std::size_t row,
                                                       const record::Chunk& chunk) const {
@@ -15,6 +33,7 @@ InFlightIndex::OpenSend InFlightIndex::make_open_send(std::size_t row,
 void InFlightIndex::on_send(std::size_t row, const record::Chunk& chunk) {
   fates_[row] = kUnderWay;
   since_.push_back(make_open_send(row, chunk));
+  ++stretches_[row / kStretchRows].under_way;
   ++in_flight_count_;
 }
 
@@ -26,7 +45,10 @@ InFlightIndex::StateChange InFlightIndex::end(std::size_t row, std::size_t send_
   const std::uint32_t was = word;
   if (was != kUnderWay && (dropped || !was_lost(was))) return StateChange::nothing;
   word = static_cast<std::uint32_t>(row - send_row) * 2 + (dropped ? 1 : 0);
+  Stretch& stretch = stretches_[send_row / kStretchRows];
+  stretch.last_end = static_cast<std::uint32_t>(row);
   if (was == kUnderWay) {
+    --stretch.under_way;
     --in_flight_count_;
     return dropped ? StateChange::lost : StateChange::delivered;
   }
@@ -72,37 +94,65 @@ std::size_t InFlightIndex::end_row_of(std::size_t row) const {
   return row < fates_.size() && has_ended(fates_[row]) ? end_row_of(row, fates_[row]) : kNone;
 }
 
-// Construct in place, field by field: building and then copying costs three times as much.
-void InFlightIndex::append_flight(std::size_t row, std::uint32_t word,
-                                  std::vector<InFlightMessage>& messages) const {
-  const record::Chunk& chunk = chunks_.chunk_for(row);
-  const std::size_t i = index_in_chunk(row);
-  InFlightMessage& flight = messages.emplace_back();
-  flight.send = row;
-  flight.from = chunk.node.data()[i];
-  flight.to = chunk.peer.data()[i];
-  flight.type = chunk.type.data()[i];
-  flight.left = time_from_nanos(chunk.at.data()[i]);
-  end(row, word, flight);
+// Which sends are in flight is unpredictable, so they are gathered without branching.
+void InFlightIndex::append_from_checkpoint(const Checkpoint& checkpoint, std::size_t rows,
+                                           std::size_t at_most,
+                                           std::vector<InFlightMessage>& messages) const {
+  const OpenSend* found[kStretchRows];
+  const OpenSend *next = checkpoint.open.data(), *const last = next + checkpoint.open.size();
+  while (next != last && messages.size() < at_most) {
+    const std::size_t first = next->send / kStretchRows * kStretchRows;
+    const OpenSend* const stop =
+        std::ranges::lower_bound(next, last, first + kStretchRows, {}, &OpenSend::send);
+    const std::uint32_t* const words = fates_.contiguous_from(first);
+    std::size_t count = 0;
+    for (next = has_flights(first, rows) ? next : stop; next != stop; ++next) {
+      found[count] = next;
+      count += is_in_flight(next->send, words[next->send - first], rows);
+    }
+    const OpenSend* const* open = found;
+    for (InFlightMessage& flight : extend(messages, count, at_most)) {
+      const OpenSend& send = **open++;
+      flight.from = send.from;
+      flight.to = send.to;
+      flight.type = send.type;
+      flight.left = time_from_nanos(send.left);
+      set_fate(flight, send.send, words[send.send - first]);
+    }
+  }
 }
 
-void InFlightIndex::append_flight(const OpenSend& open, std::uint32_t word,
-                                  std::vector<InFlightMessage>& messages) const {
-  InFlightMessage& flight = messages.emplace_back();
-  flight.send = open.send;
-  flight.from = open.from;
-  flight.to = open.to;
-  flight.type = open.type;
-  flight.left = time_from_nanos(open.left);
-  end(open.send, word, flight);
+void InFlightIndex::append_from_rows(std::size_t row, std::size_t rows, std::size_t at_most,
+                                     std::vector<InFlightMessage>& messages) const {
+  std::uint32_t found[kStretchRows];
+  for (std::size_t stop = 0; row < rows && messages.size() < at_most; row = stop) {
+    stop = std::min(rows, (row / kStretchRows + 1) * kStretchRows);
+    if (!has_flights(row, rows)) continue;
+    const std::uint32_t* const words = fates_.contiguous_from(row);
+    std::size_t count = 0;
+    for (std::uint32_t i = 0; i < stop - row; ++i) {
+      found[count] = i;
+      count += is_in_flight(row + i, words[i], rows);
+    }
+    const record::Chunk& chunk = chunks_.chunk_for(row);
+    const std::uint32_t* offset = found;
+    for (InFlightMessage& flight : extend(messages, count, at_most)) {
+      const std::size_t i = index_in_chunk(row + *offset);
+      flight.from = chunk.node[i];
+      flight.to = chunk.peer[i];
+      flight.type = chunk.type[i];
+      flight.left = time_from_nanos(chunk.at[i]);
+      set_fate(flight, row + *offset, words[*offset]);
+      ++offset;
+    }
+  }
 }
 
-void InFlightIndex::end(std::size_t send, std::uint32_t word, InFlightMessage& flight) const {
-  flight.ends = core::Time::max();
-  if (!has_ended(word)) return;
-  flight.end = end_row_of(send, word);
-  flight.ends = time_from_nanos(chunks_.chunk_for(flight.end).at[index_in_chunk(flight.end)]);
-  flight.lost = was_lost(word);
+// In a loop of their own, the cache misses of these scattered reads overlap.
+void InFlightIndex::look_up_ends(std::vector<InFlightMessage>& messages) const {
+  for (InFlightMessage& flight : messages)
+    if (flight.end != kNone)
+      flight.ends = time_from_nanos(chunks_.chunk_for(flight.end).at[index_in_chunk(flight.end)]);
 }
 
 const InFlightIndex::Checkpoint* InFlightIndex::checkpoint_before(std::size_t rows) const {
@@ -116,31 +166,13 @@ std::vector<InFlightMessage> InFlightIndex::in_flight_at(std::size_t rows,
                                                          std::size_t at_most) const {
   std::vector<InFlightMessage> messages;
   const Checkpoint* const checkpoint = checkpoint_before(rows);
-  // About as many are in flight as at the last checkpoint.
-  if (checkpoint)
+  if (checkpoint) {
+    // About as many are in flight as then.
     messages.reserve(std::min(at_most, checkpoint->open.size() + checkpoint->open.size() / 4 + 16));
-  if (checkpoint)
-    for (const OpenSend& open : checkpoint->open) {
-      if (messages.size() >= at_most) return messages;
-      const std::uint32_t word = fates_[open.send];
-      if (is_in_flight(open.send, word, rows)) append_flight(open, word, messages);
-    }
-  // Few of the rows since then match, in an unpredictable pattern, so each block's matches are
-  // gathered without branching.
-  std::array<std::uint32_t, BlockVector<std::uint32_t>::kBlock> found;
-  for (std::size_t row = checkpoint ? checkpoint->row : 0;
-       row < rows && messages.size() < at_most;) {
-    const std::uint32_t* const run = fates_.contiguous_from(row);
-    const std::size_t stop = std::min(rows, (row / fates_.kBlock + 1) * fates_.kBlock);
-    std::size_t count = 0;
-    for (std::size_t i = 0; i < stop - row; ++i) {
-      found.data()[count] = static_cast<std::uint32_t>(i);
-      count += is_in_flight(row + i, run[i], rows);
-    }
-    for (std::size_t i = 0; i < count && messages.size() < at_most; ++i)
-      append_flight(row + found.data()[i], run[found.data()[i]], messages);
-    row = stop;
+    append_from_checkpoint(*checkpoint, rows, at_most, messages);
   }
+  append_from_rows(checkpoint ? checkpoint->row : 0, rows, at_most, messages);
+  look_up_ends(messages);
   return messages;
 }
 
@@ -160,6 +192,7 @@ std::size_t InFlightIndex::count_at(std::size_t rows) const {
 
 std::size_t InFlightIndex::memory_usage() const {
   std::size_t bytes = fates_.memory_usage() + since_.capacity() * sizeof(OpenSend) +
+                      stretches_.capacity() * sizeof(Stretch) +
                       checkpoints_.capacity() * sizeof(Checkpoint);
   for (const auto& checkpoint : checkpoints_)
     bytes += checkpoint.open.capacity() * sizeof(OpenSend);

@@ -1,6 +1,6 @@
 // The fate of every message, and which messages were in flight at any time. Each send row stores
 // how many rows later it ended. The set in flight is checkpointed periodically, and queries read
-// forward from a checkpoint.
+// forward from a checkpoint, skipping the stretches whose messages had all ended.
 #pragma once
 #include <vector>
 
@@ -18,7 +18,10 @@ class InFlightIndex {
   enum class StateChange : std::uint8_t { nothing, lost, delivered, delivered_after_all };
 
   // Adds this many rows, none marked as a send yet.
-  void add_rows(std::size_t rows) { fates_.append(rows, kNoSend); }
+  void add_rows(std::size_t rows) {
+    fates_.append(rows, kNoSend);
+    stretches_.resize(fates_.size() / kStretchRows + 1);
+  }
   void on_send(std::size_t row, const record::Chunk& chunk);
   StateChange end(std::size_t row, std::size_t send_row, bool dropped);
   void maybe_checkpoint(std::size_t rows);  // Writes a checkpoint if one is due.
@@ -53,12 +56,22 @@ class InFlightIndex {
     // The sends before `row` that ended at or after it, or have not ended.
     std::vector<OpenSend> open;
   };
+  // The sends among kStretchRows consecutive rows.
+  struct Stretch {
+    std::uint32_t under_way = 0;  // How many have not ended.
+    std::uint32_t last_end = 0;   // The row at which the last of the others did.
+  };
+  static constexpr std::size_t kStretchRows = 512;
+  bool has_flights(std::size_t row, std::size_t rows) const {
+    const Stretch& stretch = stretches_[row / kStretchRows];
+    return stretch.under_way > 0 || stretch.last_end >= rows;
+  }
+  void append_from_checkpoint(const Checkpoint& checkpoint, std::size_t rows, std::size_t at_most,
+                              std::vector<InFlightMessage>& messages) const;
+  void append_from_rows(std::size_t row, std::size_t rows, std::size_t at_most,
+                        std::vector<InFlightMessage>& messages) const;
   OpenSend make_open_send(std::size_t row, const record::Chunk& chunk) const;
-  void append_flight(std::size_t row, std::uint32_t word,
-                     std::vector<InFlightMessage>& messages) const;
-  void append_flight(const OpenSend& open, std::uint32_t word,
-                     std::vector<InFlightMessage>& messages) const;
-  void end(std::size_t send, std::uint32_t word, InFlightMessage& flight) const;
+  void look_up_ends(std::vector<InFlightMessage>& messages) const;
   void add_to_checkpoints(const OpenSend& open, std::size_t from, std::size_t to);
   const Checkpoint* checkpoint_before(std::size_t rows) const;
   // Whether an earlier row is in flight before row `rows`. A row that is not a send has word 0, so
@@ -70,6 +83,7 @@ class InFlightIndex {
 
   ChunkCache& chunks_;
   BlockVector<std::uint32_t> fates_;
+  std::vector<Stretch> stretches_;
   std::vector<Checkpoint> checkpoints_;
   std::vector<OpenSend> since_;      // The sends since the last checkpoint.
   std::size_t in_flight_count_ = 0;  // The known number of messages in flight.
