@@ -98,6 +98,7 @@ struct ScreenshotArguments {
   std::vector<std::string> settings;
   std::vector<std::string> compare;   // Run files, instead of a lab.
   std::uint64_t seed = 0, event = 0;  // Event number; 0: none.
+  std::uint64_t step = 0;             // Counted from 1; 0: none.
   bool has_seed = false;
   double scale = 1;
 };

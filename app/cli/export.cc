@@ -2,16 +2,40 @@
 #include <iostream>
 
 #include "app/cli/cli.h"
+#include "app/cli/interrupt_guard.h"
 #include "app/cli/rerun_helpers.h"
 #include "app/cli/text/progress.h"
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
+#include "app/window/platform/animation_export.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
 #include "labs/output/exports/exports.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
+namespace {
+
+int export_animation(const ExportArguments& a, std::shared_ptr<const record::Recording> recording,
+                     exports::Range range) {
+  library::ExportJobSpec job;
+  job.run = std::move(recording);
+  job.range = range;
+  job.to_path = a.out;
+  job.force = a.force;
+  const InterruptGuard interruptible;
+  const auto report_progress = make_progress_printer();
+  window::AnimationExport animation(job, charts::dark_theme(), {});
+  for (bool more = true; more;) {
+    if (interrupted) return report_error(kInterrupted, "stopped");
+    more = animation.advance();
+    if (report_progress) report_progress(animation.progress());
+  }
+  std::cout << animation.frames() << " frames written to " << escape_line(a.out) << "\n";
+  return kValid;
+}
+
+}  // namespace
 
 int export_run(const ExportArguments& a) {
   exports::ExportRequest request;
@@ -27,6 +51,8 @@ int export_run(const ExportArguments& a) {
     try {
       const auto recording = catalog::open_run(a.path);
       if (a.format == kPicture) return export_picture(a, recording);
+      if (a.format == window::kAnimationFormat.name)
+        return export_animation(a, recording, request.range);
       const auto written = exports::export_recording(*recording, request);
       std::cout << strings::format_integer(written.events, "event") << " written to "
                 << escape_line(a.out) << "\n";

@@ -25,6 +25,7 @@
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/gateways.h"
 #include "labs/guide/challenge_attempt.h"
+#include "labs/guide/postmortem.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
@@ -184,6 +185,7 @@ void serve_until_stopped(const RunArguments& a, guide::Lab& lab, guide::RunOptio
   if (a.world != "loopback")
     throw world::BadCommand("gateways need real sockets: add --world loopback");
   lab.steps.clear();
+  if (a.challenge == 0) lab.challenges.clear();
   if (a.length.empty()) options.until = std::chrono::hours(24 * 365);
 }
 
@@ -246,9 +248,22 @@ void print_goal_checklist(const std::vector<guide::StepProgress::GoalStatus>& li
               << escape_line(line.text) << "  now " << escape_line(line.now) << "\n";
 }
 
-int print_attempt(const guide::Challenge& challenge, const guide::AttemptResult& result) {
+void print_incident(const guide::Challenge& challenge, std::uint64_t seed,
+                    const guide::IncidentStatus& incident) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [at, text] : guide::incident_timeline(challenge, seed, incident))
+    rows.push_back({"  " + strings::format_seconds(at.time_since_epoch()), escape_line(text)});
+  std::cout << format_headerless_table(rows);
+  for (std::size_t i = 0; i < incident.harm.size(); ++i)
+    std::cout << "  " << escape_line(challenge.harm[i].goal) << ": "
+              << guide::harm_text(challenge.harm[i], incident.harm[i]) << "\n";
+}
+
+int print_attempt(const guide::Challenge& challenge, std::uint64_t seed,
+                  const guide::AttemptResult& result) {
   const guide::AttemptStatus& status = result.status;
   std::cout << "challenge: " << escape_line(challenge.title) << "\n";
+  if (status.incident) print_incident(challenge, seed, *status.incident);
   print_goal_checklist(status.goals, true);
   print_goal_checklist(status.limits, false);
   if (status.answer)
@@ -269,6 +284,7 @@ int execute_lab(const RunArguments& given) {
   RunArguments a = given;
   guide::Lab lab = catalog::load_lab(a.lab);
   const std::uint64_t seed = a.has_seed ? a.seed : lab.seed;
+  if (lab.is_incident() && a.challenge == 0 && a.gateways.empty()) a.challenge = 1;
   const guide::Challenge* const challenge = find_challenge(lab, a.challenge);
   if (challenge != nullptr) {
     const auto its = guide::settings_of(*challenge, seed);
@@ -322,7 +338,7 @@ int execute_lab(const RunArguments& given) {
     else result = guide::run_lab(lab, world, facts, options);
   }
   if (challenge != nullptr) {
-    const int verdict = print_attempt(*challenge, attempt),
+    const int verdict = print_attempt(*challenge, seed, attempt),
               store_status = store ? close_run_file(*store, recording) : kValid;
     return store_status != kValid ? store_status : verdict;
   }

@@ -13,6 +13,7 @@
 #include "app/window/platform/headless_shell.h"
 #include "app/window/shell/open_file.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -30,6 +31,27 @@ void wait_until_caught_up(const Session& session) {
   }
 }
 
+// Gives the step's own commands, and stops where the window would pause to explain it.
+void play_step(Session& session) {
+  constexpr core::Duration kAftermath = std::chrono::milliseconds(500);
+  constexpr core::Duration kReadingTime = std::chrono::seconds(2);
+  const auto play = [&](core::Duration time) {
+    session.run_until(session.status().now + time);
+    wait_until_caught_up(session);
+    return session.status();
+  };
+  wait_until_caught_up(session);
+  const bool acts = !session.config().lab.steps[session.config().first_step].commands.empty();
+  session::Status status = acts ? play(kReadingTime) : session.status();
+  const bool was_violated = status.violated.has_value();
+  session.pause_when_step_done(true);
+  session.run_step_commands();
+  while (!status.guide.step_done && (!status.guide.over || status.guide.doing))
+    status = play(std::chrono::seconds(1));
+  session.pause_when_step_done(false);
+  if (status.violated.has_value() == was_violated) play(kAftermath);
+}
+
 std::unique_ptr<Session> make_session(const ScreenshotArguments& a, core::Time at) {
   session::SessionConfig origin;
   origin.lab = catalog::load_lab(a.lab);
@@ -37,6 +59,10 @@ std::unique_ptr<Session> make_session(const ScreenshotArguments& a, core::Time a
   origin.seed = a.has_seed ? a.seed : origin.lab.seed;
   origin.settings = a.settings;
   origin.program = app::program_version();
+  if (a.step > origin.lab.steps.size())
+    throw world::BadCommand("this lab has " +
+                            strings::format_count(origin.lab.steps.size(), "step"));
+  if (a.step > 0) origin.first_step = a.step - 1;
   std::vector<world::ScriptLine> script;
   if (!a.script.empty()) {
     std::ifstream in(a.script, std::ios::binary);
@@ -45,6 +71,10 @@ std::unique_ptr<Session> make_session(const ScreenshotArguments& a, core::Time a
   }
   auto session = std::make_unique<Session>(std::move(origin));
   session->stop_at_violation(false);
+  if (a.step > 0) {
+    play_step(*session);
+    return session;
+  }
   core::Time when{};
   for (const auto& line : script) {
     when += line.wait;
@@ -104,6 +134,7 @@ int take_screenshot(const ScreenshotArguments& a) {
     setup.theme = a.theme;
     setup.outside.program = app::program_version();
     window::HeadlessShell screen(std::move(setup));
+    if (a.step > 0) screen.shell().preferences.stop_at_violation = false;
     const bool dialog =
         std::find(std::begin(kDialogs), std::end(kDialogs), a.panel) != std::end(kDialogs);
     if (a.panel == "runs") screen.shell().enqueue(window::GoToPage{window::Page::runs});
@@ -119,6 +150,7 @@ int take_screenshot(const ScreenshotArguments& a) {
     if (!a.compare.empty()) screen.shell().enqueue(window::CompareRuns{a.compare});
     apply_view_options(a, from, to, screen.shell());
     screen.draw_until_idle();
+    if (a.step > 0) screen.shell().enqueue(window::GoLive{});  // Past any earlier violation.
     // Some dialogs depend on the open run.
     if (dialog) screen.shell().enqueue(window::OpenDialog{a.panel});
     screen.draw_until_idle();

@@ -5,6 +5,7 @@
 
 #include "app/cli/text/terminal_escape.h"
 #include "app/cli/usage.h"
+#include "app/window/platform/animation_export.h"
 #include "app/window/widgets/theme_file.h"
 #include "labs/analysis/desk/run_script.h"
 #include "labs/engine/record/run_store.h"
@@ -142,6 +143,7 @@ void add_export_subcommand(CLI::App& app, ExportArguments& a) {
   std::vector<std::string> format_names;
   for (const auto& format : exports::formats()) format_names.emplace_back(format.name);
   format_names.emplace_back(kPicture);
+  format_names.emplace_back(window::kAnimationFormat.name);
   auto* out = add_subcommand(app, "export", "Export a run for use in other tools.",
                              "faultline export /tmp/a.run --format json --out /tmp/a.jsonl");
   out->add_option("run", a.path, "A run file")->type_name("")->required();
@@ -484,6 +486,10 @@ void add_window_options(CLI::App& app, CommandLine& w) {
       ->type_name("");
   shot->add_option("--script", a.script, "Read commands from this file")->type_name("FILE");
   shot->add_option("--at", a.at, "The time to show, such as 12s")->type_name("TIME");
+  shot->add_option("--step", a.step, "Play the lab up to the explanation of this step")
+      ->type_name("N")
+      ->check(number_validator<std::uint64_t>("a positive integer", 1))
+      ->excludes("--script", "--at");
   shot->add_option("--panel", a.panel,
                    "Draw only one panel, such as topology, or open a dialog, such as palette")
       ->type_name("NAME")

@@ -11,13 +11,18 @@ namespace library {
 
 namespace fs = std::filesystem;
 
-ExportResult run_export(const ExportJobSpec& job, Task& task) {
+ExportResult check_export_target(const ExportJobSpec& job) {
   std::error_code ignored;
   const fs::path folder = fs::path(job.to_path).parent_path();
   if (!fs::is_directory(folder, ignored))
     return {.error = "No such folder: " + folder.string() + "."};
   if (!job.force && fs::exists(fs::symlink_status(job.to_path, ignored)))
     return {.error = job.to_path + " already exists.", .exists = true};
+  return {};
+}
+
+ExportResult run_export(const ExportJobSpec& job, Task& task) {
+  if (ExportResult refused = check_export_target(job); !refused.error.empty()) return refused;
   exports::ExportRequest request{job.format, job.to_path, job.force, job.range};
   request.metric = job.metric;
   request.progress = [&](double part) {
@@ -29,7 +34,7 @@ ExportResult run_export(const ExportJobSpec& job, Task& task) {
     const auto written = exports::export_recording(*run, request);
     return {.events = written.events, .warning = written.warning};
   } catch (const exports::ExportCanceled&) {
-    return {.error = "Export cancelled. Nothing was written."};
+    return {.error = kExportCanceled};
   } catch (const std::exception& why) {
     return {.error = why.what()};
   }

@@ -26,6 +26,10 @@ struct ExportResult {
   bool exists = false;    // The target exists and `force` was not set.
 };
 
+inline constexpr const char* kExportCanceled = "Export cancelled. Nothing was written.";
+
+// Its error is empty if the target may be written.
+ExportResult check_export_target(const ExportJobSpec& job);
 // Reports a failure or a cancellation in the result.
 ExportResult run_export(const ExportJobSpec& job, Task& task);
 

@@ -23,7 +23,6 @@ json encode_json(const LabProgress& p) {
                  {"answers", std::move(answers)},
                  {"right_answers", p.right_answers},
                  {"when", p.when}};
-  if (p.skipped) object["skipped"] = true;
   for (const auto& [question, review] : p.reviews)
     object["reviews"].push_back(
         {question.first, question.second, review.when, review.right ? 1 : 0});
@@ -68,7 +67,6 @@ LabProgress progress_from_json(const json& j) {
   p.hints = json_member_or<std::size_t>(j, "hints", 0);
   p.right_answers = json_member_or<std::size_t>(j, "right_answers", 0);
   p.when = json_member_or<std::int64_t>(j, "when", 0);
-  p.skipped = json_member_or<bool>(j, "skipped", false);
   read_reviews(j, p);
   read_challenges(j, p);
   for (const json& answer : json_member_or<json>(j, "answers", json::array())) {
@@ -118,6 +116,10 @@ json encode_json(const Preferences& p) {
           {"bottom", p.bottom},
           {"lesson_plots", p.lesson_plots},
           {"all_panels", p.all_panels},
+          {"inspector", p.inspector},
+          {"first_plot", p.first_plot},
+          {"hidden_panels", p.hidden_panels},
+          {"enlarged_panel", p.enlarged_panel},
           {"stop_at_violation", p.stop_at_violation},
           {"slow_down", p.slow_down},
           {"run_limit", p.run_limit},
@@ -144,6 +146,10 @@ Preferences preferences_from_json(const json& j) {
   p.bottom = bounded("bottom", p.bottom, 0, 0.9f);
   p.lesson_plots = bounded("lesson_plots", p.lesson_plots, 0, 0.9f);
   p.all_panels = json_member_or<bool>(j, "all_panels", p.all_panels);
+  p.inspector = bounded("inspector", p.inspector, 0, 0.9f);
+  p.first_plot = bounded("first_plot", p.first_plot, 0, 0.9f);
+  p.hidden_panels = json_member_or<std::vector<std::string>>(j, "hidden_panels", {});
+  p.enlarged_panel = json_member_or<std::string>(j, "enlarged_panel", "");
   p.stop_at_violation = json_member_or<bool>(j, "stop_at_violation", p.stop_at_violation);
   p.slow_down = json_member_or<bool>(j, "slow_down", p.slow_down);
   p.run_limit = json_member_or<std::uint64_t>(j, "run_limit", p.run_limit);

@@ -448,9 +448,7 @@ void Library::save_progress(const std::string& lab, const LabProgress& progress)
     return;
   LabProgress saved = progress;
   // Reviewing old questions does not count as working on the lab.
-  if (const LabProgress& before = in.labs[lab];
-      before.reviews == saved.reviews && before.skipped == saved.skipped)
-    saved.when = in.clock();
+  if (in.labs[lab].reviews == saved.reviews) saved.when = in.clock();
   in.labs[lab] = saved;
   in.progress.update([&](json& document) { document[lab] = encode_json(saved); });
   in.collect_notices(in.progress);

@@ -56,7 +56,6 @@ struct ReviewResult {
 
 struct LabProgress {
   std::size_t steps_done = 0, steps = 0;
-  bool skipped = false;   // The user already knows this topic.
   std::size_t hints = 0;  // Steps whose hint was opened.
   // (step, question) -> choice, on the first try.
   std::map<std::pair<std::size_t, std::size_t>, std::size_t> answers;
@@ -85,6 +84,10 @@ struct Preferences {
   float left = 0.206f, right = 0.325f, bottom = 0.40f;  // Panel sizes, as fractions of the window.
   float lesson_plots = 0.28f;  // Likewise, below the stage while a lab directs the window.
   bool all_panels = false;     // Even if it does.
+  float inspector = 0.5f;      // Its share of the column that it has with the plots.
+  float first_plot = 0.5f;     // The share of the first of a step's two plots.
+  std::vector<std::string> hidden_panels;
+  std::string enlarged_panel;  // It fills the workbench. Empty: none does.
   bool stop_at_violation = true;
   bool slow_down = true;                        // Automatically, at decisive moments.
   std::uint64_t run_limit = 0;                  // Maximum bytes per run file; 0: unlimited.

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,6 +15,7 @@
 #include <optional>
 #include <system_error>
 
+#include "app/library/process.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 
@@ -33,44 +33,6 @@ std::string library_display_name(const std::string& name) {
 bool is_in_source_tree(const catalog::Library& candidate) {
   return std::filesystem::path(candidate.path).parent_path() ==
          std::filesystem::path(catalog::engine_library_folder()) / "families";
-}
-
-// Starts a process that reads nothing and writes everything to `output`. Throws std::system_error.
-pid_t spawn_build(std::vector<std::string> arguments, int output, bool own_group) {
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
-  // It must not hold our ports and locks.
-  ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  posix_spawnattr_t attributes;
-  ::posix_spawnattr_init(&attributes);
-  sigset_t defaults;
-  ::sigemptyset(&defaults);
-  ::sigaddset(&defaults, SIGPIPE);
-  ::sigaddset(&defaults, SIGTERM);
-  ::posix_spawnattr_setsigdefault(&attributes, &defaults);
-  ::posix_spawnattr_setflags(&attributes, own_group ? POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP
-                                                    : POSIX_SPAWN_SETSIGDEF);
-  std::vector<char*> argv;
-  for (std::string& argument : arguments) argv.push_back(argument.data());
-  argv.push_back(nullptr);
-  pid_t process = 0;
-  const int error = ::posix_spawnp(&process, argv[0], &files, &attributes, argv.data(), environ);
-  ::posix_spawnattr_destroy(&attributes);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (error != 0)
-    throw std::system_error(error, std::generic_category(), "cannot run " + arguments[0]);
-  return process;
-}
-
-// 128 + the signal's number if it was killed, as in a shell.
-int wait_for_exit_code(pid_t process) {
-  int status = 0;
-  while (::waitpid(process, &status, 0) < 0)
-    if (errno != EINTR) return 1;
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 // SIGTERM comes first, because ninja's compilers are in groups of their own, which only ninja can
@@ -103,7 +65,7 @@ std::string build_in_foreground(const std::string& command, const std::string& n
   std::fprintf(stderr, "Building %s, which are needed for the first time.\n",
                library_display_name(name).c_str());
   try {
-    const int code = wait_for_exit_code(spawn_build({command, name}, STDERR_FILENO, false));
+    const int code = wait_for_exit_code(spawn_process({command, name}, STDERR_FILENO, false));
     if (code == 128 + SIGINT)
       return "the build of " + library_display_name(name) +
              " was interrupted; run this again to resume";
@@ -234,7 +196,7 @@ BuildStatus BackgroundBuilder::run_build_process(const std::string& name) {
   pid_t process = 0;
   std::string output;
   try {
-    process = spawn_build({"nice", "-n", "19", command_, name}, ends[1], true);
+    process = spawn_process({"nice", "-n", "19", command_, name}, ends[1], true);
   } catch (const std::system_error& error) {
     output = error.what();
   }

@@ -19,7 +19,8 @@ std::vector<QuestionId> wrong_answers(const guide::Lab& lab, const LabProgress& 
 }
 
 std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
-                                   const std::map<std::string, LabProgress>& progress) {
+                                   const std::map<std::string, LabProgress>& progress,
+                                   std::size_t labs_between) {
   std::vector<std::pair<std::int64_t, DueReview>> due;
   for (std::size_t i = 0; i < labs.size(); ++i) {
     const auto it = progress.find(labs[i].name);
@@ -32,7 +33,7 @@ std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
         return other.first != labs[i].name && other.second.steps_done > 0 &&
                other.second.when > asked;
       });
-      if (static_cast<std::size_t>(since) >= kLabsBetween) due.push_back({asked, {i, question}});
+      if (static_cast<std::size_t>(since) >= labs_between) due.push_back({asked, {i, question}});
     }
   }
   std::stable_sort(due.begin(), due.end(),
@@ -40,6 +41,11 @@ std::vector<DueReview> reviews_due(const std::vector<guide::Lab>& labs,
   std::vector<DueReview> reviews;
   for (const auto& entry : due) reviews.push_back(entry.second);
   return reviews;
+}
+
+bool has_won(const guide::Challenge& challenge, const LabProgress& progress) {
+  const auto it = progress.challenges.find(challenge.title);
+  return it != progress.challenges.end() && it->second.won;
 }
 
 }  // namespace library

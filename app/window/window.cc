@@ -10,6 +10,7 @@
 
 #include "app/crash_report.h"
 #include "app/library/atomic_file.h"
+#include "app/library/process.h"
 #include "app/version.h"
 #include "app/window/platform/native_window.h"
 #include "app/window/platform/state_file.h"
@@ -98,6 +99,7 @@ class MainLoop {
     out.program = app::program_version();
     out.folders = library::standard_folders();
     out.build_command = library::build_command();
+    out.open_externally = library::open_externally;
     return out;
   }
 

@@ -6,11 +6,15 @@
 
 #include "labs/guide/system_toml.h"
 #include "labs/guide/toml_parsing.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/text.h"
 
 namespace guide {
 namespace {
+
+// From an incident's last fault to the remedy, in its solution.
+constexpr core::Duration kTimeToDiagnose = std::chrono::seconds(10);
 
 [[noreturn]] void throw_bad_lab(int line, const std::string& why) {
   throw BadLab("line " + std::to_string(line) + ": " + why);
@@ -59,6 +63,40 @@ ScoringRule parse_scoring_rule(const std::string& text, int line) {
   return score;
 }
 
+// `COMMAND; COMMAND`, as lines of a script.
+std::vector<world::ScriptLine> parse_inline_script(std::string_view text, int line) {
+  try {
+    return world::parse_script(strings::replace_all(std::string(text), ";", "\n"), line);
+  } catch (const world::BadCommand& bad) {
+    const std::string why = bad.what();
+    throw_bad_lab(line, why.substr(why.find(": ") + 2));
+  }
+}
+
+Bug parse_bug(std::string_view cause, std::string_view text, int line) {
+  Bug bug;
+  bug.text = text;
+  if (cause.starts_with("at ")) bug.faults = parse_inline_script(cause, line);
+  else bug.setting = cause;
+  return bug;
+}
+
+void validate_incident(const Challenge& incident) {
+  const auto require = [&](bool holds, const std::string& what) {
+    if (!holds) throw_bad_lab(incident.line, "the incident `" + incident.title + "` needs " + what);
+  };
+  require(!incident.bugs.empty() && !incident.alerts.empty() && !incident.until.empty(),
+          "a bugs, an alerts and an until block");
+  require(incident.solution.empty(), "no do block: each cause names its remedy");
+  for (const Condition& alert : incident.alerts)
+    require(!alert.goal.empty(), "words for each alert, after ` # `");
+  for (const Bug& bug : incident.bugs) {
+    require(!bug.faults.empty(), "a fault for each cause, such as `[at 5s crash S1]`");
+    require(std::ranges::count(incident.actions, bug.remedy, &IncidentAction::label) == 1,
+            "a `fix` line that names one of its actions for `" + bug.text + "`");
+  }
+}
+
 }  // namespace
 
 // Reshuffled for each round, so that repeated attempts meet all of them.
@@ -74,9 +112,23 @@ std::size_t bug_for_seed(const Challenge& challenge, std::uint64_t seed) {
 
 std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t seed) {
   std::vector<std::string> settings = challenge.settings;
-  if (!challenge.bugs.empty())
+  if (!challenge.bugs.empty() && !challenge.is_incident())
     settings.push_back(challenge.bugs[bug_for_seed(challenge, seed)].setting);
   return settings;
+}
+
+std::vector<world::ScriptLine> solution_of(const Challenge& challenge, std::uint64_t seed) {
+  if (!challenge.is_incident()) return challenge.solution;
+  const Bug& cause = challenge.bugs[bug_for_seed(challenge, seed)];
+  core::Duration wait = kTimeToDiagnose;
+  for (const world::ScriptLine& fault : cause.faults) wait += fault.wait;
+  return {{.wait = wait, .command = world::MarkCommand{cause.remedy}, .line = challenge.line}};
+}
+
+std::uint64_t next_seed(const Challenge& challenge, std::uint64_t seed) {
+  const std::size_t bug = bug_for_seed(challenge, seed);
+  while (challenge.bugs.size() > 1 && bug_for_seed(challenge, seed) == bug) ++seed;
+  return seed;
 }
 
 //   time = "60s"             in run time; then the attempt is over
@@ -115,7 +167,7 @@ void parse_challenge_rules(std::string_view toml, int first_line, Challenge& cha
 }
 
 // The question, and then each bug: `[SETTING] answer`, with indented lines that explain it. One of
-// them may be `see CONDITION`.
+// them may be `see CONDITION`. An incident has `[at TIME COMMAND; ..] cause`, and `fix ACTION`.
 void parse_bugs_block(std::string_view text, int first_line, Challenge& challenge) {
   int number = first_line - 1;
   while (!text.empty()) {
@@ -131,13 +183,14 @@ void parse_bugs_block(std::string_view text, int first_line, Challenge& challeng
         throw_bad_lab(number,
                       "a bugs block needs a question followed by bugs, such as "
                       "`[raft.flaw.forget_vote=on] Votes are forgotten`");
-      challenge.bugs.push_back(
-          {std::string(line.substr(1, end - 1)), std::string(line.substr(end + 2)), "", {}});
+      challenge.bugs.push_back(parse_bug(line.substr(1, end - 1), line.substr(end + 2), number));
     } else if (challenge.bugs.empty()) {
       challenge.question += (challenge.question.empty() ? "" : " ") + std::string(line);
     } else if (Bug& bug = challenge.bugs.back();
                line.starts_with("see ") && !bug.seen && bug.explanation.empty()) {
       bug.seen = parse_condition_line(line.substr(4), number);
+    } else if (line.starts_with("fix ") && bug.explanation.empty()) {
+      bug.remedy = line.substr(4);
     } else {
       bug.explanation += (bug.explanation.empty() ? "" : " ") + std::string(line);
     }
@@ -149,8 +202,45 @@ void parse_bugs_block(std::string_view text, int first_line, Challenge& challeng
       throw_bad_lab(first_line - 1, "the bug `" + bug.text + "` has no explanation");
 }
 
+// Each action is a label, followed by an indented line with its script.
+void parse_actions_block(std::string_view text, int first_line, Challenge& challenge) {
+  std::vector<IncidentAction>& actions = challenge.actions;
+  int number = first_line - 1;
+  for (const std::string_view line : strings::split(text, '\n')) {
+    ++number;
+    if (strings::trim(line).empty()) continue;
+    if (!line.starts_with(' ')) {
+      actions.push_back({.label = strings::join(core::split_words(line), " "), .script = {}});
+      continue;
+    }
+    if (actions.empty()) throw_bad_lab(number, "an action must begin with its label");
+    for (const auto& command : parse_inline_script(line, number))
+      actions.back().script.push_back(command);
+  }
+  for (const IncidentAction& action : actions)
+    if (action.script.empty())
+      throw_bad_lab(first_line - 1, "the action `" + action.label + "` has no commands");
+}
+
+void parse_harm_block(std::string_view text, int first_line, Challenge& challenge) {
+  int number = first_line - 1;
+  for (const std::string_view line : strings::split(text, '\n')) {
+    ++number;
+    const auto [term, words] = split_off_words(line);
+    if (term.empty()) continue;
+    if (words.empty())
+      throw_bad_lab(number, "expected a term and its words: `ops failed # Errors`");
+    challenge.harm.push_back(
+        parse_condition_line(std::string(term) + " >= 0 # " + std::string(words), number));
+  }
+}
+
 void validate_challenge(const Challenge& challenge) {
+  if (challenge.is_incident()) return validate_incident(challenge);
   const std::string name = "the challenge `" + challenge.title + "` ";
+  if (!challenge.alerts.empty() || !challenge.harm.empty() || !challenge.postmortem.empty() ||
+      std::ranges::any_of(challenge.bugs, [](const Bug& bug) { return bug.setting.empty(); }))
+    throw_bad_lab(challenge.line, name + "needs an actions block to be an incident");
   if (challenge.until.empty() == challenge.bugs.empty())
     throw_bad_lab(challenge.line, name + "needs either an until or a bugs block");
   if (challenge.solution.empty())

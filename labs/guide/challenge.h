@@ -8,6 +8,15 @@
 //                          must identify it
 //   ```do                  a solution, used only by the tests
 //   ```hint                shown after a failed attempt
+//   ```show                what the window shows (direction.h)
+//
+// A challenge with actions is an incident. Each of its `bugs` is a fault that happens by itself,
+// `until` says when the system has recovered, and there is no `do`.
+//
+//   ```alerts              conditions with words; the first one that holds pages the user
+//   ```actions             all that the user can do: a label, then an indented script
+//   ```harm                `TERM # WORDS`: what the incident has cost
+//   ```postmortem          shown afterwards, whatever the cause was
 #pragma once
 #include <optional>
 #include <string>
@@ -16,6 +25,7 @@
 
 #include "labs/engine/world/command.h"
 #include "labs/guide/condition.h"
+#include "labs/guide/direction.h"
 
 namespace guide {
 
@@ -34,6 +44,15 @@ struct Bug {
   std::string text, explanation;
   // What reveals it when the solution is played; nullopt: the absence of all the others.
   std::optional<Condition> seen;
+  // In an incident, instead of the setting: what goes wrong, and the action that ends it.
+  std::vector<world::ScriptLine> faults{};
+  std::string remedy{};
+};
+
+// The command `mark LABEL` starts it.
+struct IncidentAction {
+  std::string label;
+  std::vector<world::ScriptLine> script;
 };
 
 struct Challenge {
@@ -48,17 +67,30 @@ struct Challenge {
   std::vector<Bug> bugs;
   std::vector<world::ScriptLine> solution;
   std::string hint;
+  Direction show;
+  std::vector<Condition> alerts;
+  std::vector<Condition> harm;  // Only their left sides and their words matter.
+  std::vector<IncidentAction> actions;
+  std::string postmortem;
   int line = 0;
+
+  bool is_incident() const { return !actions.empty(); }
 };
 
 // The index of the bug that is switched on; 0 if the challenge has none.
 std::size_t bug_for_seed(const Challenge& challenge, std::uint64_t seed);
 // All of its setting overrides, including the bug's.
 std::vector<std::string> settings_of(const Challenge& challenge, std::uint64_t seed);
+// Its `do` block or, for an incident, the remedy a few seconds after the fault.
+std::vector<world::ScriptLine> solution_of(const Challenge& challenge, std::uint64_t seed);
+// The first seed after this one that chooses another bug; the same one if there are no bugs.
+std::uint64_t next_seed(const Challenge& challenge, std::uint64_t seed);
 
 // Parsers for a lab file; all throw BadLab, with the line number.
 void parse_challenge_rules(std::string_view toml, int first_line, Challenge& challenge);
 void parse_bugs_block(std::string_view text, int first_line, Challenge& challenge);
+void parse_actions_block(std::string_view text, int first_line, Challenge& challenge);
+void parse_harm_block(std::string_view text, int first_line, Challenge& challenge);
 void validate_challenge(const Challenge& challenge);
 
 }  // namespace guide

@@ -1,9 +1,30 @@
 // One attempt at a challenge: the remaining goals and budget, and whether it is won. It only
-// observes the run.
+// observes the run: its owner gives the commands of an incident when they are due.
 #pragma once
+#include <map>
+
 #include "labs/guide/runner.h"
 
 namespace guide {
+
+struct IncidentStatus {
+  struct Alert {
+    std::optional<core::Time> fired;  // For the first time.
+    bool firing = false;
+  };
+  struct TakenAction {
+    std::size_t action = 0;
+    core::Time began{}, ends{};
+  };
+  std::optional<core::Time> paged;  // When the first alert fired.
+  std::vector<Alert> alerts;        // One for each of the challenge's,
+  std::vector<double> harm;         // and likewise.
+  std::vector<TakenAction> taken;
+};
+
+// Why no action can be started now; empty if one can.
+std::string why_no_action(const Challenge& challenge, const IncidentStatus& incident,
+                          core::Time now);
 
 struct AttemptStatus {
   enum class State : std::uint8_t { open, won, lost } state{};
@@ -15,6 +36,9 @@ struct AttemptStatus {
   core::Time ended{};                            // When it was won or lost.
   std::optional<double> score;        // The current or final score; nullopt: not measured yet.
   std::optional<std::size_t> answer;  // The bug that the user chose.
+  std::optional<IncidentStatus> incident;
+
+  bool is_open_incident() const { return incident && state == State::open; }
 };
 
 class ChallengeAttempt {
@@ -33,13 +57,24 @@ class ChallengeAttempt {
   void guess_bug(std::size_t bug, const RunStats& facts);
   const AttemptStatus& status() const { return status_; }
 
+  // The user gave this command, which may start an incident's action.
+  void on_command(const world::Command& command, core::Time now);
+  // When the next command of the fault or of an action is due; nullopt if there is none.
+  std::optional<core::Time> next_command_time() const;
+  world::Command pop_command();
+
  private:
+  // Returns the time of its last command.
+  core::Time schedule(const std::vector<world::ScriptLine>& script, core::Time from);
+  void update_incident(const RunStats& facts);
   void end(State state, std::string why, const RunStats& facts);
 
   Challenge challenge_;
   std::size_t bug_ = 0;  // The one that is switched on.
   StepProgress goal_;
   std::vector<StepProgress> never_;  // One per condition: any of them fails the attempt.
+  std::vector<StepProgress> alerts_;
+  std::multimap<core::Time, world::Command> scheduled_;
   AttemptStatus status_;
 };
 

@@ -84,6 +84,8 @@ void validate_condition_names(const Lab& lab) {
   for (const auto& challenge : lab.challenges) {
     check_all(challenge.until);
     check_all(challenge.never);
+    check_all(challenge.alerts);
+    check_all(challenge.harm);
     for (const auto& bug : challenge.bugs)
       if (bug.seen) check_all({*bug.seen});
     if (challenge.score.kind != ScoringRule::Kind::value) continue;

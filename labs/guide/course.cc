@@ -14,28 +14,6 @@ const Lab* find_lab(const std::vector<Lab>& labs, const std::string& name) {
 
 }  // namespace
 
-std::vector<std::size_t> prerequisite_depths(const std::vector<Lab>& labs) {
-  std::map<std::string, std::size_t> depths;
-  for (const Lab& lab : labs) depths[lab.name] = 0;
-  // Each round settles at least one more lab, unless there is a cycle.
-  for (std::size_t round = 0; round < labs.size(); ++round) {
-    bool changed = false;
-    for (const Lab& lab : labs)
-      for (const auto& name : lab.builds_on) {
-        const auto cached = depths.find(name);
-        if (cached == depths.end() || cached->second < depths[lab.name] ||
-            cached->second + 1 >= labs.size())
-          continue;
-        depths[lab.name] = cached->second + 1;
-        changed = true;
-      }
-    if (!changed) break;
-  }
-  std::vector<std::size_t> result;
-  for (const Lab& lab : labs) result.push_back(depths[lab.name]);
-  return result;
-}
-
 std::set<std::string> all_prerequisites(const std::vector<Lab>& labs, const std::string& name) {
   std::set<std::string> names;
   std::vector<std::string> open{name};

@@ -8,9 +8,6 @@
 
 namespace guide {
 
-// Each lab's depth: the longest chain of `builds_on` behind it. Unknown names and cycles are
-// ignored.
-std::vector<std::size_t> prerequisite_depths(const std::vector<Lab>& labs);
 // Everything that a lab builds on, transitively. Includes the lab itself only if there is a cycle.
 std::set<std::string> all_prerequisites(const std::vector<Lab>& labs, const std::string& name);
 // The problems with the course, one sentence each.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "labs/analysis/subject/subject.h"
 #include "labs/engine/world/node_name_prefix.h"
 #include "labs/guide/system_toml.h"
 #include "labs/text/format.h"
@@ -12,7 +13,7 @@
 namespace guide {
 namespace {
 
-constexpr std::size_t kMaxPlots = 4, kMaxControls = 4;
+constexpr std::size_t kMaxPlots = 4, kMaxControls = 4, kMaxSubjects = 2;
 
 [[noreturn]] void refuse_direction(int line, const std::string& why) {
   throw BadLab("line " + std::to_string(line) + ": " + why);
@@ -52,6 +53,16 @@ void validate_plot(const Direction::Item& plot, const world::System& system) {
                      plot.line);
 }
 
+void validate_subject(const Direction::Item& item, const world::System& system) {
+  const subject::Subject parsed = subject::parse_subject(item.what);
+  require_one_of(parsed.word, subject::words(), "subject", item.line);
+  if (parsed.groups.empty())
+    refuse_direction(item.line, "a subject needs its nodes: `subject " + parsed.word + " GROUP`");
+  std::vector<std::string> groups;
+  for (const world::Group& group : system.groups) groups.push_back(group.name);
+  for (const std::string& group : parsed.groups) require_one_of(group, groups, "group", item.line);
+}
+
 void validate_control(const Direction::Item& control, const world::System& system) {
   std::vector<std::string> settings;
   for (const world::Group& group : system.groups) {
@@ -83,7 +94,7 @@ void read_direction(std::string_view text, int first_line, Direction& direction)
     if (command.empty()) continue;
     const std::string word(command.substr(0, command.find(' ')));
     const std::string what(strings::trim(command.substr(word.size())));
-    require_one_of(word, {"plot", "view", "control", "messages"}, "direction", number);
+    require_one_of(word, {"plot", "subject", "view", "control", "messages"}, "direction", number);
     if (what.empty()) refuse_direction(number, "`" + word + "` needs an argument, or `none`");
     if (word == "view") {
       if (what != "none") require_one_of(what, {kViews.begin(), kViews.end()}, "view", number);
@@ -92,12 +103,15 @@ void read_direction(std::string_view text, int first_line, Direction& direction)
     }
     auto& items = word == "plot"      ? direction.plots
                   : word == "control" ? direction.controls
+                  : word == "subject" ? direction.subjects
                                       : direction.messages;
     if (used.insert(word).second) items.clear();
     if (what == "none") continue;
     if (word != "messages")
       add_labeled_item(items, {what, std::string(words), number}, word,
-                       word == "plot" ? kMaxPlots : kMaxControls);
+                       word == "plot"      ? kMaxPlots
+                       : word == "subject" ? kMaxSubjects
+                                           : kMaxControls);
     else
       for (const std::string& type : strings::split<std::string>(what, ','))
         items.push_back({std::string(strings::trim(type)), "", number});
@@ -107,6 +121,7 @@ void read_direction(std::string_view text, int first_line, Direction& direction)
 void validate_direction(const Direction& direction, const world::System& system) {
   for (const Direction::Item& plot : direction.plots) validate_plot(plot, system);
   for (const Direction::Item& control : direction.controls) validate_control(control, system);
+  for (const Direction::Item& item : direction.subjects) validate_subject(item, system);
   std::vector<std::string> messages;
   for (const world::Group& group : system.groups)
     for (const std::string& type : group.kind->messages)

@@ -1,11 +1,12 @@
 // What a step wants the person to look at. Its `show` block has one of these on each line:
 //
 //   plot METRIC OPTION.. # TITLE   or `plot roles GROUP # TITLE`; one or two, or up to four for a dashboard
+//   subject WORD GROUP.. # TITLE   a board on the stage (labs/analysis/subject); at most two
 //   view NAME                      a panel below the stage
 //   control SETTING # LABEL        GROUP.NAME or NODE.NAME; at most four
 //   messages TYPE, TYPE..          those that matter; the others are not drawn
 //
-// A step keeps what the step before it had, for each of the four words that it does not use. The
+// A step keeps what the step before it had, for each of the five words that it does not use. The
 // argument `none` clears one.
 #pragma once
 #include <array>
@@ -29,10 +30,10 @@ struct Direction {
     int line = 0;
     friend bool operator==(const Item&, const Item&) = default;
   };
-  std::vector<Item> plots, controls, messages;
+  std::vector<Item> plots, controls, messages, subjects;
   std::string view;
 
-  bool empty() const { return plots.empty() && view.empty(); }
+  bool empty() const { return plots.empty() && view.empty() && subjects.empty(); }
 };
 
 // `TEXT # WORDS`, both trimmed. The words may be missing.

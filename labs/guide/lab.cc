@@ -160,6 +160,17 @@ void read_commands(std::string_view text, int first_line,
   }
 }
 
+// A step's commands, after any number of lines `any GROUP`.
+void read_act(std::string_view text, int first_line, LabStep& step) {
+  LineReader lines{text, first_line};
+  std::string_view line;
+  while (lines.rest.starts_with("any ") && lines.next(line))
+    step.any_of.emplace_back(strings::trim(line.substr(4)));
+  read_commands(lines.rest, lines.number, step.commands);
+  if (step.commands.empty() && !step.any_of.empty())
+    throw_lab_error(first_line, "`any` must be followed by commands");
+}
+
 struct CodeBlock {
   std::string info, text;
   int first_line = 0;
@@ -210,7 +221,9 @@ void check_block_phase(const std::string& info, int fence, StepPhase moment) {
 }
 
 void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
-  const std::vector<std::string> valid_keys{"challenge", "until", "never", "bugs", "do", "hint"};
+  const std::vector<std::string> valid_keys{"challenge", "until", "never",     "bugs",
+                                            "do",        "hint",  "show",      "alerts",
+                                            "actions",   "harm",  "postmortem"};
   if (block.info == "challenge")
     return parse_challenge_rules(block.text, block.first_line, challenge);
   if (block.info == "until") return read_conditions(block.text, block.first_line, challenge.until);
@@ -218,6 +231,12 @@ void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
   if (block.info == "bugs") return parse_bugs_block(block.text, block.first_line, challenge);
   if (block.info == "do") return read_commands(block.text, block.first_line, challenge.solution);
   if (block.info == "hint") return void(challenge.hint += block.text);
+  if (block.info == "show") return read_direction(block.text, block.first_line, challenge.show);
+  if (block.info == "alerts")
+    return read_conditions(block.text, block.first_line, challenge.alerts);
+  if (block.info == "actions") return parse_actions_block(block.text, block.first_line, challenge);
+  if (block.info == "harm") return parse_harm_block(block.text, block.first_line, challenge);
+  if (block.info == "postmortem") return void(challenge.postmortem += block.text);
   const std::string near = core::closest_match(block.info, valid_keys);
   throw_lab_error(block.first_line - 1, "a challenge has no `" + block.info + "` block" +
                                             (near.empty() ? "" : ", did you mean `" + near + "`?"));
@@ -245,7 +264,7 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
     LabStep& step = lab.steps.back();
     if (block.info == "show") return read_direction(block.text, block.first_line, step.show);
     check_block_phase(block.info, fence, reading.moment);
-    if (block.info == "do") return read_commands(block.text, block.first_line, step.commands);
+    if (block.info == "do") return read_act(block.text, block.first_line, step);
     if (block.info == "until") return read_conditions(block.text, block.first_line, step.until);
     if (block.info == "ask")
       return step.asks.push_back(read_question(block.text, block.first_line));
@@ -309,8 +328,10 @@ void begin_section(std::string_view title, int line, ParseState& reading) {
 
 void check_challenge(const Lab& lab, const Challenge& challenge) {
   validate_challenge(challenge);
+  validate_direction(challenge.show, lab.system);
   std::vector<std::vector<std::string>> variants{challenge.settings};
-  for (const auto& bug : challenge.bugs) variants.push_back({bug.setting});
+  for (const auto& bug : challenge.bugs)
+    if (!bug.setting.empty()) variants.push_back({bug.setting});
   for (const auto& settings : variants) {
     world::System trial = lab.system;
     try {
@@ -319,6 +340,13 @@ void check_challenge(const Lab& lab, const Challenge& challenge) {
       throw_lab_error(challenge.line, "in the challenge `" + challenge.title + "`: " + bad.what());
     }
   }
+}
+
+void validate_any_groups(const Lab& lab) {
+  for (const LabStep& step : lab.steps)
+    for (const std::string& group : step.any_of)
+      if (std::ranges::count(lab.system.groups, group, &world::Group::name) == 0)
+        throw_lab_error(step.commands.front().line, "in `any`: there is no group `" + group + "`");
 }
 
 void validate_without_list(const ParseState& reading) {
@@ -393,6 +421,7 @@ bool checks_promises(const Lab& lab) {
 Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds) {
   ParseState reading = parse_lab(std::move(name), text, &kinds);
   validate_without_list(reading);
+  validate_any_groups(reading.lab);
   for (const Challenge& challenge : reading.lab.challenges) check_challenge(reading.lab, challenge);
   validate_condition_names(reading.lab);
   for (const LabStep& step : reading.lab.steps) validate_direction(step.show, reading.lab.system);

@@ -53,6 +53,8 @@ struct LabStep {
   std::vector<Question> asks;
   std::string hint;
   Direction show;
+  // From `any GROUP` in `do`: where a command names a node of these groups, another will do.
+  std::vector<std::string> any_of;
 };
 
 enum class Difficulty : std::uint8_t { beginner, intermediate, advanced };
@@ -79,6 +81,11 @@ struct Lab {
   world::System system;
   std::vector<LabStep> steps;
   std::vector<Challenge> challenges;
+
+  // It has no steps, and opens with its first challenge.
+  bool is_incident() const {
+    return steps.empty() && !challenges.empty() && challenges.front().is_incident();
+  }
 };
 
 // Whether any step's condition checks a promise to clients, in which case all operations must be

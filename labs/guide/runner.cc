@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "labs/guide/challenge_attempt.h"
+
 namespace guide {
 
 StepProgress::StepProgress(const LabStep& step, RunStats& facts)
@@ -114,9 +116,23 @@ class ScriptPlayer {
   LabResult& result_;
 };
 
+LabResult run_incident(const Lab& lab, world::World& world, RunStats& facts,
+                       const RunOptions& options) {
+  const AttemptResult attempt =
+      run_challenge(lab.challenges.front(), options.seed.value_or(lab.seed), world, facts, options);
+  return {.steps = {{.title = attempt.status.title,
+                     .done = attempt.won(),
+                     .ended = world.now(),
+                     .lines = attempt.status.goals}},
+          .violation = facts.violation(),
+          .refused = attempt.refused,
+          .stopped = attempt.stopped};
+}
+
 }  // namespace
 
 LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options) {
+  if (lab.is_incident()) return run_incident(lab, world, facts, options);
   LabResult result;
   world.run_until(world.now());  // Start the nodes, or they would all appear to be down.
   ScriptPlayer walk(world, facts, options, result);

@@ -65,9 +65,11 @@ struct RunOptions {
   std::function<bool(const RunStats&)> watch;  // Called after each slice; false stops.
   // Why a command is not allowed; empty if it is.
   std::function<std::string(const world::Command&)> refuse;
+  std::optional<std::uint64_t> seed;  // Chooses the cause of an incident. Empty: the lab's own.
 };
 
-// The world must not have been started; `facts` must be listening to it.
+// The world must not have been started; `facts` must be listening to it. An incident counts as one
+// step.
 LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options);
 
 }  // namespace guide

@@ -117,6 +117,7 @@ struct PeerView {
 // A node's clock correction and its remaining error bound.
 struct ClockCorrection {
   Duration correction{}, error{};
+  Duration wait{};  // How long its last commit waited for that error to pass.
 };
 
 // The top left corner of a search tree, level by level from the root. A node with n keys has n + 1
@@ -128,7 +129,8 @@ struct Tree {
   FIELDS(Tree, keys, levels)
 };
 
-// A row of a lock table. Each holder or waiter is a name and a mode: `T12 X`.
+// A row of a lock table. Each holder or waiter is a name and a mode, such as `T12 X`, or
+// empty for the node itself.
 struct LockRow {
   std::string key;  // Empty: the lock on all keys.
   std::vector<std::string> held, waiting;
@@ -171,6 +173,43 @@ struct ErrorBar {
   std::string unit;
 };
 
+// What a key holds now, such as an account's balance.
+struct StoredValue {
+  std::string key, text;
+};
+
+// A node's part in a transaction over several nodes.
+enum class CommitStage : std::uint8_t { running, in_doubt, precommitted, committed, aborted };
+constexpr auto names(CommitStage) {
+  return std::array<std::string_view, 5>{"running", "in_doubt", "precommitted", "committed",
+                                         "aborted"};
+}
+struct CommitState {
+  std::uint64_t id{};  // Later transactions have higher ones.
+  NodeId coordinator{};
+  CommitStage stage{};
+  FIELDS(CommitState, id, coordinator, stage)
+};
+
+// A node's copy of a range, shard or partition.
+enum class CopyRole : std::uint8_t { leader, owner, follower, leaderless, lagging, arriving };
+constexpr auto names(CopyRole) {
+  return std::array<std::string_view, 6>{"leader",     "owner",   "follower",
+                                         "leaderless", "lagging", "arriving"};
+}
+struct ShardCopy {
+  static constexpr std::size_t kMaxShown = 48;  // By one node.
+  std::uint64_t id{};
+  CopyRole role{};
+  std::string first_key{};  // If keys are kept in order.
+  std::uint32_t load{};     // Requests per second, if they are counted.
+  FIELDS(ShardCopy, id, role, first_key, load)
+};
+struct ShardCopies {
+  std::string noun{};  // `range`
+  std::vector<ShardCopy> copies{};
+};
+
 struct Picture {
   std::optional<WorkerStats> workers{};
   std::optional<LogTail> log{};
@@ -187,6 +226,9 @@ struct Picture {
   std::vector<LogOverview> strips{};
   std::optional<TimeWindows> windows{};
   std::optional<ErrorBar> estimate{};
+  std::vector<StoredValue> values{};
+  std::vector<CommitState> commits{};  // The open ones, and the latest that have ended.
+  ShardCopies placement{};
 };
 
 }  // namespace core

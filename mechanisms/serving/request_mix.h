@@ -30,6 +30,9 @@ class RequestMix {
       core::AdminCommand{"put-many COUNT BYTES",
                          "Write COUNT keys of BYTES each in one transaction."},
       core::AdminCommand{"scan FROM UNTIL", "Read all keys in a range."},
+      core::AdminCommand{"surge RATE KEY ..",
+                         "Make RATE more requests per second, for these keys or else the usual "
+                         "ones. With `put` before the keys, all are writes. `surge off` stops."},
       core::AdminCommand{
           "flood NODE RATE",
           "Send one node RATE requests per second, ignoring its answers. `flood off` stops."});

@@ -11,6 +11,7 @@ namespace serving {
 namespace {
 
 constexpr std::uint64_t kFlooding = 1;  // Key of TimerKind::arrival: the next request of a flood.
+constexpr std::uint64_t kSurging = 2;   // Likewise, of a surge.
 
 // No checker supports these.
 bool is_search(Function function) {
@@ -82,6 +83,8 @@ void Users::on_timer(Step& step, core::Timer<TimerKind> timer) {
     if (settings_.active && timer.key < settings_.sessions && !session.open &&
         (settings_.rate <= 0 || session.looks_back))
       begin(step, timer.key, draw(step, session));
+  } else if (timer.key == kSurging) {
+    begin_surge_request(step);
   } else if (timer.key == kFlooding) {
     send_flood_request(step);
   } else {
@@ -154,6 +157,7 @@ clients::KvOperation Users::draw(Step& step, Session& session) {
 std::string Users::on_admin_command(Step& step, std::string_view line) {
   const auto words = core::split_words(line);
   if (!words.empty() && words[0] == "flood") return set_flood(step, words);
+  if (!words.empty() && words[0] == "surge") return set_surge(step, words);
   clients::KvOperation wants;
   const std::string error = mix_.parse(words, wants);
   if (error.empty() && has_room(step)) begin(step, allocate_extra_session(), std::move(wants));
@@ -317,6 +321,41 @@ void Users::record_staleness(Step& step, const Session& session, const Reply& re
   if (newest_versions_.size() >= kMaxVersions) newest_versions_.clear();
   std::uint64_t& newest = newest_versions_[session.wants.key];
   newest = std::max(newest, reply.version);
+}
+
+// --- A surge.
+
+void Users::begin_surge_request(Step& step) {
+  if (surge_.rate <= 0) return;
+  step.set_timer(TimerKind::arrival, kSurging, clients::next_arrival_delay(*step.rng, surge_.rate));
+  if (!has_room(step)) return;
+  const std::size_t slot = allocate_extra_session();
+  clients::KvOperation wants = draw(step, sessions_[slot]);
+  if (wants.function == Function::get && surge_.only_puts && !sessions_[slot].intent.then) {
+    wants.function = Function::put;
+    wants.value = mix_.new_value(step, settings_);
+  }
+  // Other operations have several keys, or need a key that holds their type of value.
+  const bool takes_any_key = wants.function == Function::get || wants.function == Function::put ||
+                             wants.function == Function::call;
+  if (takes_any_key && !surge_.keys.empty())
+    wants.key = surge_.keys[step.rng->below(surge_.keys.size())];
+  begin(step, slot, std::move(wants));
+}
+
+std::string Users::set_surge(Step& step, const std::vector<std::string>& words) {
+  if (words.size() == 2 && words[1] == "off") {
+    surge_ = Surge{};
+    return "";
+  }
+  double rate = 0;
+  if (words.size() < 2 || !core::parse(words[1], rate) || !(rate >= 1 && rate <= 1e6))
+    return "expected `surge RATE KEY ..` with a rate from 1 to 1000000, or `surge off`";
+  surge_.rate = rate;
+  surge_.only_puts = words.size() > 2 && words[2] == "put";
+  surge_.keys.assign(words.begin() + (surge_.only_puts ? 3 : 2), words.end());
+  step.set_timer(TimerKind::arrival, kSurging, core::Duration{});
+  return "";
 }
 
 // --- A flood.

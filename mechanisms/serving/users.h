@@ -142,6 +142,14 @@ class Users {
     friend bool operator==(const Session&, const Session&) = default;
   };
 
+  // Requests on top of the usual ones, in an open loop.
+  struct Surge {
+    double rate = 0;
+    bool only_puts = false;
+    std::vector<std::string> keys{};  // Empty: the usual ones.
+    friend bool operator==(const Surge&, const Surge&) = default;
+  };
+
   // When requests begin.
   bool is_closed_loop() const { return settings_.active && settings_.rate <= 0; }
   void schedule_arrival(Step& step);
@@ -163,6 +171,8 @@ class Users {
   Request request_of(const Session& session, std::size_t slot) const;
   std::uint64_t new_number(Step& step) const;
 
+  void begin_surge_request(Step& step);
+  std::string set_surge(Step& step, const std::vector<std::string>& words);
   void send_flood_request(Step& step);
   std::string set_flood(Step& step, const std::vector<std::string>& words);
 
@@ -183,6 +193,7 @@ class Users {
   std::uint64_t recent_successes_ = 0, recent_count_ = 0;
   core::NodeId flooded_ = core::kNobody;
   double flood_rate_ = 0;
+  Surge surge_;
 };
 
 }  // namespace serving

@@ -77,8 +77,22 @@ TEST(Shot, SaysWhatIsWrongWithTimesAndFiles) {
     EXPECT_TRUE(program::has(ran.err, part)) << ran.err;
   };
   refused({"raft-elections", "--from", "soon"}, "--from takes a time such as `12s`, not `soon`");
+  refused({"raft-elections", "--step", "9"}, "this lab has 4 steps");
   refused({"raft-elections", "--from", "2s", "--to", "1s"}, "--to must be later than --from");
   refused({"--compare", "only-one.run"}, "--compare takes two or more run files, and no lab");
+}
+
+TEST(Shot, AStretchOfARunExportsToGif) {
+  const Folder folder;
+  const std::string run = folder / "a.run", gif = folder / "a.gif";
+  faultline({"run", "raft-elections", "--watch-only", "--for", "1s", "--record", run}, patient());
+  const auto exported = [&](const std::string& from) {
+    return faultline({"export", run, "--format", "gif", "--from", from, "--out", gif}, patient());
+  };
+  EXPECT_EQ(exported("5s").code, 65) << "the run has ended by then";
+  EXPECT_TRUE(exported("100ms").out.starts_with("81 frames"));
+  EXPECT_TRUE(program::text_of(gif).starts_with("GIF89a"));
+  EXPECT_EQ(exported("100ms").code, 73) << "it exists already";
 }
 
 // `export --format png` draws a saved run: its diagram, or plots of the named metrics. It never

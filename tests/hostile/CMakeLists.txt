@@ -64,6 +64,7 @@ units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/interfaces
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
+      labs/analysis/subject labs/engine/timeline labs/engine/catalog/body_text.cc
       labs/text labs/engine/catalog/labs.cc labs/engine/catalog/templates.cc labs/engine/catalog/metric_traits.cc
       labs/output/exports/value_format.cc labs/output/exports/metrics_writer.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
@@ -72,7 +73,7 @@ add_executable(sessions_test ${root}/tests/labs/engine/session/gateways_under_lo
 target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_main)
 
 if(NOT THREADS)
-  units(readers labs/analysis/sql labs/analysis/sweep labs/engine/timeline/filter.cc labs/engine/timeline/filter_parser.cc labs/engine/timeline/text_tree.cc labs/engine/catalog/body_text.cc
+  units(readers labs/analysis/sql labs/analysis/sweep
         labs/output/exports/atomic_output.cc app/cli/trace_reader.cc app/library/atomic_file.cc app/library/json_codec.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
   target_link_libraries(readers PUBLIC sessions)

@@ -6,6 +6,7 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "labs/analysis/compare/run_inputs.h"
+#include "labs/analysis/compare/summary.h"
 #include "labs/analysis/compare/table.h"
 #include "labs/text/format.h"
 
@@ -23,6 +24,16 @@ constexpr int kComparisonFormat = 1;
 bool all_equal(const std::vector<std::string>& values) {
   return std::all_of(values.begin(), values.end(),
                      [&](const auto& value) { return value == values.front(); });
+}
+
+std::string summaries_text(const RunComparison& compared) {
+  std::string out;
+  for (std::size_t i = 0; i < compared.runs.size(); ++i) {
+    const std::vector<std::string> sentences = compare::summarize(compared, i);
+    for (const std::string& sentence : sentences) out += escape_line(sentence) + "\n";
+    if (!sentences.empty()) out += "\n";
+  }
+  return out;
 }
 
 std::string runs_text(const RunComparison& compared) {
@@ -166,7 +177,8 @@ Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
 std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
 
 std::string comparison_text(const RunComparison& compared, bool show_all) {
-  std::string out = runs_text(compared) + "\n" + inputs_table_text(compared, show_all) + "\n" +
+  std::string out = summaries_text(compared) + runs_text(compared) + "\n" +
+                    inputs_table_text(compared, show_all) + "\n" +
                     commands_table_text(compared, show_all) + "\n" + divergences_text(compared) +
                     "\n";
   // Runs that never diverge have no such point.

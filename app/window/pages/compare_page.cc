@@ -4,7 +4,9 @@
 #include <cmath>
 
 #include "app/window/platform/input_queue.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/compare/summary.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/format.h"
 
@@ -57,6 +59,7 @@ void ComparePage::close() {
     closer_->close_later(std::make_shared<decltype(result_)>(std::move(result_)));
     closer_->close_later(std::move(comparison_));
   }
+  summaries_.clear();
   figures_.clear();
   origins_.clear();
   commands_given_.clear();
@@ -98,7 +101,12 @@ void ComparePage::poll_comparison() {
   compute_metric_rows();
   origins_ = compare::input_rows(*result_, baseline_);
   commands_given_ = compare::command_rows(*result_, baseline_);
-  if (result_->whole) build_plot_input();
+  if (!result_->whole) return;
+  build_plot_input();
+  summaries_.clear();
+  for (std::size_t i = 0; i < result_->runs.size(); ++i)
+    if (auto sentences = compare::summarize(*result_, i); !sentences.empty())
+      summaries_.push_back(std::move(sentences));
 }
 
 // When aligned at the start, there is no "before".
@@ -158,6 +166,7 @@ void ComparePage::draw_tables(ActionQueue& actions) {
   const float name_width = std::clamp(width * 0.28f, px(150), px(280));
   const float cell_width = std::max(px(120), (width - name_width) / runs);
   draw_run_headers(name_width, cell_width);
+  draw_summaries();
   section_heading("Where they diverge");
   draw_divergence(actions);
   gap(14);
@@ -172,6 +181,18 @@ void ComparePage::draw_tables(ActionQueue& actions) {
   gap(14);
   section_heading("Commands");
   draw_table("commands", visible_rows(commands_given_), name_width, cell_width);
+}
+
+void ComparePage::draw_summaries() {
+  for (const std::vector<std::string>& sentences : summaries_) {
+    {
+      const Card card;
+      for (const std::string& sentence : sentences)
+        paragraph(sentence, theme().text,
+                  &sentence == &sentences.front() ? ui().fonts.strong : ui().fonts.body);
+    }
+    gap(12);
+  }
 }
 
 // The column headers. Clicking one makes that run the baseline.

@@ -42,6 +42,7 @@ struct ComparePage {
   void draw_header(ActionQueue& actions);
   void draw_progress(float top);
   void draw_alignment_picker();
+  void draw_summaries();
   void draw_tables(ActionQueue& actions);
   void draw_table(const std::string& id, std::vector<compare::Row> rows, float name_width,
                   float cell_width);
@@ -60,6 +61,7 @@ struct ComparePage {
   std::shared_ptr<const compare::RunComparison> result_;
   // Results so far, relative to the baseline.
   std::vector<compare::Row> figures_, origins_, commands_given_;
+  std::vector<std::vector<std::string>> summaries_;  // Three sentences for each other run.
   std::unique_ptr<PlotInput> laid_;
   Align how_ = Align::start;
   std::size_t baseline_ = 0, tab_ = 0;

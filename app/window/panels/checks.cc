@@ -223,13 +223,18 @@ void ChecksPanel::draw(const RunView& view, Selection& selection, ActionQueue& a
   if (view.run.header().nodes.empty())
     return empty("No node in this run has a guarantee that can be checked.");
   const float width = ImGui::GetContentRegionAvail().x, side = px(20), between = px(28);
-  const bool beside = width > px(760);
+  const bool beside =
+      width > px(760) || (width > px(600) && ImGui::GetContentRegionAvail().y < px(300));
   const float half = beside ? std::floor((width - 2 * side - between) / 2) : width - 2 * side;
   ImGui::SetCursorPos({side, ImGui::GetCursorPosY() + px(4)});
   // Two independently scrolling regions, so that a long reason on one side hides nothing on the
   // other.
   const float tall = beside ? 0 : std::max(px(120), ImGui::GetContentRegionAvail().y / 2);
   ImGui::BeginChild("guarantees", {half, tall});
+  // Below the list of guarantees, a broken one would be out of sight.
+  for (const CheckResult& finding : findings_)
+    if (finding.answer == check::Verdict::Answer::broken)
+      draw_result(view, finding, selection, actions);
   draw_invariants(view, selection, actions);
   ImGui::EndChild();
   if (beside) ImGui::SameLine(0, between);
@@ -352,7 +357,7 @@ void ChecksPanel::draw_client_guarantees(const RunView& view, Selection& selecti
     muted_text(open_calls_.any() ? "Not checked yet." : "Choose at least one guarantee.");
   draw_checked_count(view);
   for (const CheckResult& finding : findings_)
-    if (finding.answer != check::Verdict::Answer::kept)
+    if (finding.answer == check::Verdict::Answer::unknown)
       draw_result(view, finding, selection, actions);
 }
 

@@ -1,5 +1,6 @@
 #include "app/window/panels/export_dialog.h"
 
+#include <algorithm>
 #include <cmath>
 #include <filesystem>
 
@@ -22,6 +23,15 @@ std::string format_time_range(const std::pair<core::Time, core::Time>& of) {
   return strings::format_time(of.first) + " to " + strings::format_time(of.second);
 }
 
+// Four that most people want, and on request all others.
+std::vector<const exports::Format*> offered_formats(bool all) {
+  std::vector formats{exports::find_format("csv"), exports::find_format("json"),
+                      exports::find_format("html"), &kAnimationFormat};
+  for (const exports::Format& format : exports::formats())
+    if (all && std::ranges::count(formats, &format) == 0) formats.push_back(&format);
+  return formats;
+}
+
 }  // namespace
 
 void ExportDialog::open(Source source, std::function<void()> wake) {
@@ -29,9 +39,19 @@ void ExportDialog::open(Source source, std::function<void()> wake) {
   source_ = std::move(source);
   wake_ = std::move(wake);
   open_ = true;
-  range_ = 0;
-  folder_ = library::documents_folder();
-  name_ = library::export_file_name(source_.name, exports::formats()[format_]);
+  range_ = Span::whole;
+  chooser_.close();
+  if (folder_.empty()) folder_ = library::documents_folder();
+  name_ = library::export_file_name(source_.name, *format_);
+  all_formats_ = std::ranges::count(offered_formats(false), format_) == 0;
+  choose_format(*format_);
+}
+
+void ExportDialog::choose_format(const exports::Format& format) {
+  name_ = replace_extension(name_, *std::exchange(format_, &format), format);
+  if (format_ != &kAnimationFormat) return;
+  if (source_.shown) range_ = Span::shown;
+  if (source_.marked) range_ = Span::marked;
 }
 
 void ExportDialog::close() {
@@ -50,61 +70,85 @@ void ExportDialog::begin(bool force) {
   job.from_path = source_.path;
   job.to_path = target_path();
   job.force = force;
-  job.format = &exports::formats()[format_];
+  job.format = format_;
   if (job.format->name == "plot") job.metric = metrics_;
-  const auto& chosen = range_ == 1 ? source_.shown : range_ == 2 ? source_.marked : std::nullopt;
+  const auto& chosen = range_ == Span::shown    ? source_.shown
+                       : range_ == Span::marked ? source_.marked
+                                                : std::nullopt;
   if (chosen) job.range = {chosen->first, chosen->second};
-  task_ = std::make_unique<library::BackgroundTask<library::ExportResult>>(
-      [job = std::move(job)](library::Task& task) { return library::run_export(job, task); },
-      wake_);
+  task_ = std::make_unique<ExportTask>(std::move(job), source_.step, wake_);
 }
 
 void ExportDialog::draw(ActionQueue& actions) {
   if (!open_) return;
-  // Slightly above center, and kept on the screen if it fits.
-  const Dialog dialog("export", {.width = 520, .at = 0.4f, .of = 0.4f});
+  if (task_) task_->poll();
+  // Its top stays in place as it grows, unless the screen is too low for that.
+  const bool has_room = ImGui::GetIO().DisplaySize.y >= px(720);
+  const Dialog dialog("export",
+                      {.width = 600, .at = has_room ? 0.12f : 0.4f, .of = has_room ? 0 : 0.4f});
   fitted_text("Export " + source_.name, ImGui::GetContentRegionAvail().x, theme().text,
               ui().fonts.title);
   gap(6);
   if (task_) draw_result(actions);
+  else if (chooser_.is_open()) chooser_.draw(folder_);
   else draw_form();
   // An active text field consumes the first Escape.
   if (open_ && key_pressed(kEscape, false) && !ImGui::GetIO().WantTextInput) close();
 }
 
-void ExportDialog::draw_form() {
+void ExportDialog::draw_formats() {
   muted_text("Format");
-  const auto& formats = exports::formats();
-  const std::size_t rows = (formats.size() + 1) / 2;
-  const float left = ImGui::GetCursorPosX(),
-              column = std::floor(ImGui::GetContentRegionAvail().x / 2);
-  for (std::size_t row = 0; row < rows; ++row)
-    for (const std::size_t i : {row, row + rows}) {
-      if (i >= formats.size()) continue;
-      if (i != row) ImGui::SameLine(left + column, 0);
-      if (radio(formats[i].title, format_ == i) && format_ != i)
-        name_ = replace_extension(name_, formats[std::exchange(format_, i)], formats[i]);
-    }
+  const auto formats = offered_formats(all_formats_);
+  const std::size_t common = offered_formats(false).size();
+  const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x;
+  const std::size_t columns = width < px(540) ? 2 : 3;
+  const auto option = [&](const exports::Format& format) {
+    if (radio(format.title, format_ == &format)) choose_format(format);
+  };
+  for (std::size_t i = 0; i < common; ++i) {
+    option(*formats[i]);
+    ImGui::SameLine(0, px(columns == 2 ? 8 : 24));
+  }
+  if (flat_button("More", "Traces, metrics, diagrams and packet captures"))
+    all_formats_ = !all_formats_;
+  for (std::size_t i = common; i < formats.size(); ++i) {
+    const auto column = static_cast<float>((i - common) % columns);
+    if (column > 0)
+      ImGui::SameLine(left + std::floor(width * column / static_cast<float>(columns)), 0);
+    option(*formats[i]);
+  }
   gap(2);
-  paragraph(formats[format_].help, theme().muted);
-  if (formats[format_].name == "plot")
+  paragraph(format_->help, theme().muted);
+  if (format_->name == "plot")
     text_field("export metrics", metrics_, "Comma-separated metrics (default: the main ones)");
-  gap(6);
+}
+
+void ExportDialog::draw_ranges() {
   muted_text("Range");
-  const auto option = [&](const std::string& text, std::size_t which, bool enabled) {
+  const auto option = [&](const std::string& text, Span which, bool enabled) {
     if (radio(text, range_ == which, enabled)) range_ = which;
   };
-  option("The whole run", 0, true);
-  if (source_.shown) option("What the plots show: " + format_time_range(*source_.shown), 1, true);
+  option("The whole run", Span::whole, true);
+  if (source_.shown)
+    option("What the plots show: " + format_time_range(*source_.shown), Span::shown, true);
   if (source_.marked)
-    option("The marked time span: " + format_time_range(*source_.marked), 2, true);
+    option("The marked time span: " + format_time_range(*source_.marked), Span::marked, true);
   if (source_.shown && !source_.marked)
-    option("The marked time span (Ctrl+drag over a plot)", 2, false);
+    option("The marked time span (Ctrl+drag over a plot)", Span::marked, false);
+}
+
+void ExportDialog::draw_form() {
+  draw_formats();
+  gap(6);
+  draw_ranges();
   gap(6);
   const bool bad_name =
       name_.empty() || name_.find('/') != std::string::npos || name_ == "." || name_ == "..";
   muted_text("Folder");
-  text_field("export folder", folder_, "/home/you/Documents");
+  text_field("export folder", folder_, "/home/you/Documents",
+             ImGui::GetContentRegionAvail().x - px(89));
+  ImGui::SameLine(0, px(8));
+  if (button("Browse", {.width = px(80)})) chooser_.open(folder_);
   gap(6);
   muted_text("Name");
   text_field("export name", name_, "run.csv", 0, bad_name);
@@ -116,13 +160,13 @@ void ExportDialog::draw_form() {
   go.primary = true;
   go.enabled = !bad_name && !folder_.empty();
   if (!go.enabled) go.primary = false;
-  if (button("Export", go)) begin(false);
+  if (button("Save", go)) begin(false);
   ImGui::SameLine(0, px(8));
   if (button("Close")) close();
 }
 
 void ExportDialog::draw_result(ActionQueue& actions) {
-  const library::ExportResult* const done = task_->result();
+  const std::optional<library::ExportResult>& done = task_->result();
   const std::string to = target_path();
   if (!done) {
     muted_text("Writing");
@@ -130,11 +174,15 @@ void ExportDialog::draw_result(ActionQueue& actions) {
     gap(12);
     progress_bar(task_->progress(), ImGui::GetContentRegionAvail().x);
     gap(16);
-    if (button("Cancel", {}, "No partial file is left behind.")) task_->cancel();
+    // At the right, where no button appears when it is done.
+    ImGui::SetCursorPosX(ImGui::GetCursorPosX() + ImGui::GetContentRegionAvail().x - px(80));
+    if (button("Cancel", {.width = px(80)}, "No partial file is left behind.")) task_->cancel();
     return;
   }
   if (done->error.empty()) {
-    text(strings::format_count(done->events, "event") + " written to", theme().good);
+    const std::string what =
+        format_ == &kAnimationFormat ? "Animation" : strings::format_count(done->events, "event");
+    text(what + " written to", theme().good);
     gap(4);
     fitted_text(to, ImGui::GetContentRegionAvail().x, theme().text, ui().fonts.mono);
     if (!done->warning.empty()) {
@@ -142,12 +190,13 @@ void ExportDialog::draw_result(ActionQueue& actions) {
       paragraph(done->warning, theme().warn);
     }
     gap(16);
-    ButtonStyle close_look;
-    close_look.primary = true;
-    const bool closed = button("Close", close_look);
+    if (button("Open", {.primary = true})) actions.enqueue(OpenExternally{to});
+    ImGui::SameLine(0, px(8));
+    if (button("Show folder")) actions.enqueue(OpenExternally{library::expand_home(folder_)});
     ImGui::SameLine(0, px(8));
     if (button("Copy path")) actions.enqueue(CopyText{to});
-    if (closed) close();
+    ImGui::SameLine(0, px(8));
+    if (button("Close")) close();
     return;
   }
   paragraph(done->error, done->exists ? theme().warn : theme().bad);

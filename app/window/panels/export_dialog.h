@@ -1,5 +1,4 @@
-// Asks for an export's format and location, writes it in the background, and shows the resulting
-// path.
+// Asks for an export's format and location, writes it in the background, and offers to open it.
 #pragma once
 #include <functional>
 #include <memory>
@@ -7,7 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "app/library/export_job.h"
+#include "app/window/panels/export_task.h"
+#include "app/window/panels/folder_chooser.h"
 #include "app/window/shell/view.h"
 #include "imgui.h"
 
@@ -19,15 +19,21 @@ struct ExportDialog {
     std::string path, name;
     // The visible and the marked range.
     std::optional<std::pair<core::Time, core::Time>> shown, marked;
+    AnimatedStep step;
   };
   // `wake` requests a frame.
   void open(Source source, std::function<void()> wake);
   void close();  // Cancels any work in progress.
   bool is_open() const { return open_; }
-  bool busy() const { return task_ && !task_->done(); }
+  bool busy() const { return task_ && !task_->result(); }
   void draw(ActionQueue& actions);
 
  private:
+  enum class Span : std::uint8_t { whole, shown, marked };
+
+  void choose_format(const exports::Format& format);
+  void draw_formats();
+  void draw_ranges();
   void draw_form();
   void draw_result(ActionQueue& actions);
   void begin(bool force);
@@ -36,9 +42,12 @@ struct ExportDialog {
   bool open_ = false;
   Source source_;
   std::function<void()> wake_;
-  std::size_t format_ = 0, range_ = 0;
+  const exports::Format* format_ = &exports::formats().front();
+  bool all_formats_ = false;
+  Span range_{};
+  FolderChooser chooser_;
   std::string folder_, name_, metrics_;
-  std::unique_ptr<library::BackgroundTask<library::ExportResult>> task_;
+  std::unique_ptr<ExportTask> task_;
 };
 
 }  // namespace window

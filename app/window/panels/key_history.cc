@@ -62,7 +62,8 @@ void KeyHistoryView::draw(const RunView& view, const std::string& key, Selection
   ImGui::EndChild();
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float y = ImGui::GetCursorScreenPos().y;
-  for (int i = 0; i <= 4; ++i)
+  const int stride = wide_ > px(440) ? 1 : wide_ > px(220) ? 2 : 4;
+  for (int i = 0; i <= 4; i += stride)
     draw_text(list, {left_ + wide_ * static_cast<float>(i) / 4, y},
               strings::format_time(from_ + (to_ - from_) * i / 4), theme().faint,
               ui().fonts.small_mono,

@@ -217,9 +217,11 @@ void RequestsPanel::draw_slowest(const RunView& view, float width) {
                             : request.outcome == core::Outcome::ok
                                 ? ""
                                 : std::string(core::name_of(request.outcome));
+    const float time_end = width - px(64);
     draw_text(list, {at.x + px(6), at.y + px(4)},
-              ellipsize_to_width(label, width * 0.42f, ui().fonts.mono), t.text, ui().fonts.mono);
-    draw_text(list, {at.x + width * 0.74f, at.y + px(4)},
+              ellipsize_to_width(label, time_end - px(66), ui().fonts.mono), t.text,
+              ui().fonts.mono);
+    draw_text(list, {at.x + time_end, at.y + px(4)},
               strings::format_duration(open ? view.at - request.at : request.took), t.text,
               ui().fonts.mono, 1);
     draw_text(list, {at.x + width - px(6), at.y + px(5)}, end, open ? t.muted : t.bad,

@@ -11,109 +11,106 @@ namespace window {
 namespace {
 
 constexpr float kFooter = 34;
-constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kViewLinks{
-    {{"space-time", "Space-time"},
-     {"requests", "Requests"},
-     {"events", "Events"},
-     {"checks", "Checks"},
-     {"sql", "SQL"}}};
+constexpr float kViewHeight = 0.85f;  // Without a bar of tabs, the panel below needs less.
 
-PlotSpec plot_spec_of(const guide::Direction::Item& plot) {
-  const bool is_roles = plot.what.starts_with("roles ");
-  return parse_plot_spec(is_roles ? plot.what : "metric " + plot.what).value_or(PlotSpec{});
+// Those of the step's plots that have something to draw.
+std::vector<std::size_t> plots_with_samples(const RunView& view, const guide::Direction& show,
+                                            std::size_t at_most) {
+  std::vector<std::size_t> shown;
+  for (std::size_t i = 0; i < std::min(show.plots.size(), at_most); ++i)
+    if (charts::has_samples(view.line, charts::plot_spec_of(show.plots[i]))) shown.push_back(i);
+  return shown;
 }
 
 }  // namespace
 
 // After the last step, its picture stays.
 const guide::Direction* Workbench::direction_of(const RunView& view) {
+  if (const guide::Challenge* const challenge = current_challenge(view))
+    return challenge->show.empty() ? nullptr : &challenge->show;
   const std::vector<guide::LabStep>& steps = view.lab.steps;
-  if (steps.empty() || !view.status.live || view.status.attempt) return nullptr;
+  if (steps.empty() || !view.status.live) return nullptr;
   const guide::Direction& show = steps[std::min(view.status.guide.step, steps.size() - 1)].show;
   return show.empty() ? nullptr : &show;
 }
 
-void Workbench::draw_lesson(const RunView& view, const guide::Direction& show,
-                            library::Preferences& preferences, Selection& selection,
-                            ActionQueue& actions, ImVec2 at, ImVec2 size) {
+void Workbench::draw_lesson(Frame& frame, const guide::Direction& show, Region rest) {
+  const RunView& view = frame.view;
+  library::Preferences& preferences = frame.preferences;
   if (std::exchange(lesson_step_, view.status.guide.step) != view.status.guide.step)
     lesson_view_ = requested_view_.value_or(show.view);
   else if (requested_view_) lesson_view_ = *requested_view_;
   requested_view_.reset();
-  const bool is_picked = selection.node != core::kNobody || selection.link_from != core::kNobody ||
-                         selection.row != timeline::kNone;
-  // The inspector takes room from the stage, which must not move during a drag or a double-click.
+  if (lesson_view_.empty() && is_enlarged(preferences, Panel::tabs)) lesson_view_ = "space-time";
+  const auto shown = plots_with_samples(view, show, lesson_plots_.size());
+  // These two take room from the stage, which must not move during a drag or a double-click.
   const ImGuiIO& io = ImGui::GetIO();
-  if (!io.MouseDown[0] &&
-      ImGui::GetTime() - io.MouseClickedTime[0] > static_cast<double>(io.MouseDoubleClickTime))
-    inspects_ = is_picked;
-  is_settling_ = inspects_ != is_picked;
-  const bool inspects = inspects_;
-  // The plots stand beside the stage if another panel has the room below it, or if they are many.
-  const bool has_view = !lesson_view_.empty(), is_dashboard = show.plots.size() > 2;
-  const float strip = px(46) + Scrubber::branches_height(view), footer = px(kFooter);
-  const float below =
-      has_view
-          ? std::floor(std::clamp(size.y * preferences.bottom - px(44), px(170), size.y * 0.6f))
-      : is_dashboard
-          ? 0
-          : std::floor(std::clamp(size.y * preferences.lesson_plots, px(150), size.y * 0.6f));
-  const float top = size.y - below - strip - footer;
-  const bool has_side = inspects || is_dashboard || (has_view && !show.plots.empty());
-  const float side =
-      has_side ? std::floor(std::clamp(size.x * preferences.right * 1.2f, px(220), size.x / 2)) : 0;
+  if (!io.MouseDown[0]) {
+    has_lesson_plots_ = !shown.empty();
+    if (ImGui::GetTime() - io.MouseClickedTime[0] > static_cast<double>(io.MouseDoubleClickTime))
+      inspects_ = wants_inspector_;
+  }
+  is_settling_ = inspects_ != wants_inspector_;
+  const bool inspects =
+      (inspects_ && frame.shows(Panel::inspector)) || is_enlarged(preferences, Panel::inspector);
+  const bool has_view = !lesson_view_.empty() && frame.shows(Panel::tabs);
+  const bool has_plots = has_lesson_plots_ && frame.shows(Panel::plots);
+  // The plots stand beside the stage if they are many, or if another panel has the room below it
+  // and no subject needs the room beside it.
+  const bool stacked =
+      (has_view && subjects.empty()) || show.plots.size() > 2 || !frame.shows(Panel::stage);
 
-  draw_topology(view, selection, actions, at, {size.x - side, top});
-  const ImVec2 side_at{at.x + size.x - side, at.y}, below_at{at.x, at.y + top};
-  if (inspects) draw_inspector(view, selection, actions, side_at, {side, top});
-  else if (has_side) draw_lesson_plots(view, show, selection, actions, side_at, {side, top}, true);
+  draw_lesson_footer(frame, rest.cut(Edge::bottom, px(kFooter)));
+  draw_scrubber(frame, rest);
+  float* const below_share = has_view                ? &preferences.bottom
+                             : has_plots && !stacked ? &preferences.lesson_plots
+                                                     : nullptr;
+  if (has_view) frame.size.y *= kViewHeight;
+  auto [stage, side, below] = arrange(frame, rest, inspects || (has_plots && stacked), below_share);
+  if (stage) draw_topology(view, frame.selection, frame.actions, stage->at, stage->size);
+  if (inspects) draw_inspector(view, frame.selection, frame.actions, side->at, side->size);
+  else if (side) draw_lesson_plots(frame, show, shown, *side, true);
+  if (has_view && has_plots && !stacked)
+    draw_lesson_plots(frame, show, shown,
+                      frame.borders.split(*below, {"border:plots", Edge::right, &preferences.right,
+                                                   frame.size.x, 200, 300}),
+                      true);
   if (has_view)
-    draw_tab(tab_named(lesson_view_), view, selection, actions, below_at, {size.x, below});
-  else if (!is_dashboard)
-    draw_lesson_plots(view, show, selection, actions, below_at, {size.x, below}, false);
-  if (!has_view) selection.way.clear();
-  draw_scrubber(view, selection, actions, {at.x, at.y + top + below}, {size.x, strip});
-  draw_lesson_footer(view, actions, {at.x, at.y + size.y - footer}, {size.x, footer});
-  if (has_side)
-    draw_splitter("right edge", side_at, {0, top}, true, size.x * 1.2f, -1, preferences.right);
-  if (below > 0)
-    draw_splitter("bottom edge", below_at, {size.x, 0}, false, size.y, -1,
-                  has_view ? preferences.bottom : preferences.lesson_plots);
+    draw_tab(tab_named(lesson_view_), view, frame.selection, frame.actions, below->at, below->size);
+  else if (below) draw_lesson_plots(frame, show, shown, *below, false);
+  if (!has_view) frame.selection.way.clear();
 }
 
-void Workbench::draw_lesson_plots(const RunView& view, const guide::Direction& show,
-                                  Selection& selection, ActionQueue& actions, ImVec2 at,
-                                  ImVec2 size, bool stacked) {
-  const float count = static_cast<float>(std::max<std::size_t>(show.plots.size(), 1));
-  const ImVec2 each = stacked ? ImVec2(size.x, std::floor(size.y / count))
-                              : ImVec2(std::floor(size.x / count), size.y);
-  for (std::size_t i = 0; i < std::min(show.plots.size(), lesson_plots_.size()); ++i) {
+void Workbench::draw_lesson_plots(Frame& frame, const guide::Direction& show,
+                                  const std::vector<std::size_t>& shown, Region rest,
+                                  bool stacked) {
+  float remaining = static_cast<float>(shown.size());
+  for (const std::size_t i : shown) {
+    Region place = rest;
+    if (stacked)
+      rest = place.cut(Edge::bottom, std::floor(place.size.y * (remaining - 1) / remaining));
+    else if (remaining > 1)
+      place = frame.borders.split(
+          rest, {"border:plots", Edge::left, &frame.preferences.first_plot, rest.size.x, 200, 200});
+    remaining -= 1;
     lesson_plots_[i].veiled = plots.veiled;
-    if (begin_region(("plot " + std::to_string(i)).c_str(), at, each, theme().ground, {0, 0}))
-      lesson_plots_[i].draw_one(plot_spec_of(show.plots[i]), show.plots[i].words, view, selection,
-                                actions);
+    if (begin_region(("plot " + std::to_string(i)).c_str(), place.at, place.size, theme().ground,
+                     {0, 0}))
+      lesson_plots_[i].draw_one(charts::plot_spec_of(show.plots[i]), show.plots[i].words,
+                                frame.view, frame.selection, frame.actions);
     ImGui::EndChild();
-    at = stacked ? ImVec2(at.x, at.y + each.y) : ImVec2(at.x + each.x, at.y);
   }
 }
 
-void Workbench::draw_lesson_footer(const RunView& view, ActionQueue& actions, ImVec2 at,
-                                   ImVec2 size) {
-  if (begin_region("footer", at, size, theme().ground, px(12, 1))) {
-    for (const auto& [name, label] : kViewLinks) {
-      const bool is_shown = lesson_view_ == name;
-      std::size_t chosen = is_shown ? 0 : 1;
-      segmented_control(name, {std::string(label)}, chosen);
-      if (ImGui::IsItemClicked()) requested_view_ = is_shown ? "" : name;
-      if (name == "checks") {
-        const ImVec2 least = ImGui::GetItemRectMin(), greatest = ImGui::GetItemRectMax();
-        if (!is_shown || veiled_) checks.poll_checks(view);
-        if (!veiled_)
-          checks.draw_tab_status_icon(view, {greatest.x + px(8), (least.y + greatest.y) / 2});
-      }
-      ImGui::SameLine(0, px(name == "checks" ? 28 : 4));
+void Workbench::draw_lesson_footer(Frame& frame, Region place) {
+  if (begin_region("footer", place.at, place.size, theme().ground, px(12, 1))) {
+    for (const char* name : {"space-time", "requests", "events", "checks", "sql"}) {
+      const bool is_open = lesson_view_ == name && frame.shows(Panel::tabs);
+      if (!draw_tab_button(tab_named(name), is_open, frame.view)) continue;
+      requested_view_ = is_open ? "" : name;
+      revealed_ = Panel::tabs;
     }
-    draw_layout_switch("Show all panels", actions);
+    draw_layout_switch("Show all panels", frame.actions);
   }
   ImGui::EndChild();
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "app/window/shell/recording_indicator.h"
 #include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/charts.h"
 #include "labs/text/format.h"
@@ -11,6 +10,16 @@ namespace window {
 
 using core::Time;
 using std::chrono::microseconds;
+
+namespace {
+
+std::shared_ptr<const record::Recording> visible_recording(const session::Session& session,
+                                                           const session::Status& status) {
+  const bool hides_cause = status.attempt && status.attempt->is_open_incident();
+  return hides_cause ? session.symptoms() : session.shared_recording();
+}
+
+}  // namespace
 
 Player::Player(std::unique_ptr<session::Session> first, BackgroundCloser& leaving,
                PathFactory make_path, std::function<void()> on_change)
@@ -61,9 +70,10 @@ void Player::apply_user_options(session::Session& session) const {
 Player::Branch& Player::add_branch(std::unique_ptr<session::Session> session) {
   Branch& branch = branches_.emplace_back();
   branch.session = std::move(session);
-  branch.line = std::make_unique<timeline::Timeline>(branch.session->recording());
   apply_user_options(*branch.session);
   branch.status = branch.session->status();
+  branch.line =
+      std::make_unique<timeline::Timeline>(*visible_recording(*branch.session, branch.status));
   return branch;
 }
 
@@ -173,7 +183,7 @@ double Player::effective_speed(double seconds) {
   const Time until = live_ && !behind_ ? end_of(current_branch()) : at_;
   const auto cues =
       slow_motion_cues(current_branch().session->config().lab, current_branch().status,
-                       current_branch().session->recording(), slow_.last_cue_time());
+                       current_branch().line->recording(), slow_.last_cue_time());
   if (const auto from = slow_.consume_cue(cues, until, speed_)) {
     at_ = *from;
     behind_ = live_;
@@ -221,40 +231,6 @@ void Player::pause_on_violation() {
   pending_.enqueue(ShowToast{"A guarantee was broken: " + branch.status.violation, true});
 }
 
-// Pause when an attempt is over, so that the user can see how it ended.
-void Player::report_attempt_end(const session::Status& before, const session::Status& status) {
-  using State = guide::AttemptStatus::State;
-  if (!status.attempt || !before.attempt || before.attempt->state != State::open ||
-      status.attempt->state == State::open)
-    return;
-  playing_ = false;
-  pending_.enqueue(status.attempt->state == State::won
-                       ? ShowToast{"Challenge won."}
-                       : ShowToast{"This attempt is over: " + status.attempt->why});
-}
-
-void Player::report_rejected_commands(ActionQueue& answers) {
-  const auto& refused = current_branch().status.refused;
-  for (; rejections_reported_ < refused.size(); ++rejections_reported_)
-    answers.enqueue(ShowToast{
-        refused[rejections_reported_].command + ": " + refused[rejections_reported_].why, true});
-}
-
-// Reports a full disk when the problem starts and when it ends. The top bar shows it in between.
-void Player::report_file_status(const session::Status& before, const session::Status& status) {
-  for (std::size_t i = before.notices.size(); i < status.notices.size(); ++i)
-    pending_.enqueue(ShowToast{status.notices[i] + ".", true});
-  if (before.file.trouble.empty() == status.file.trouble.empty()) return;
-  if (!status.file.trouble.empty())
-    return pending_.enqueue(ShowToast{recording_indicator(status).tip, true});
-  const std::uint64_t lost = status.file.lost;
-  pending_.enqueue(ShowToast{
-      lost == 0 ? "Recording resumed. Nothing was lost."
-                : "Recording resumed. " + strings::format_count(static_cast<double>(lost)) +
-                      " events are missing. The bar at the bottom shows where.",
-      lost > 0});
-}
-
 void Player::update_branch_names() {
   names_.resize(branches_.size());
   overlays_.clear();
@@ -274,11 +250,12 @@ void Player::update_branch_names() {
 
 RunView Player::view() const {
   const Branch& branch = current_branch();
-  const auto size = branch.session->recording().size();
+  const auto run = visible_recording(*branch.session, branch.status);
+  const auto size = run->size();
   // On a busy machine the index falls behind the world. The time between them would look idle.
   const Time shown = live_ && !branch.known ? std::min(at_, branch.line->end()) : at_;
   return {branch.session->config().lab,
-          branch.session->recording(),
+          *run,
           *branch.line,
           branch.status,
           moment_,
@@ -290,6 +267,7 @@ RunView Player::view() const {
           branch.session->config().loopback,
           branch.session->config().seed,
           branch.status.live && !branch.session->config().loopback &&
+              run != branch.session->symptoms() &&
               (branch.status.own_commands > 0 || !branch.before.empty()),
           !branch.undone.empty(),
           stops_at_violation_,
@@ -297,7 +275,7 @@ RunView Player::view() const {
           current_,
           overlays_,
           size == 0 ? 1 : static_cast<double>(branch.line->rows()) / static_cast<double>(size),
-          branch.session->shared_recording(),
+          run,
           slow_.allowed,
           playing_ ? slow_.status_text(at_) : "",
           {slow_.caption(at_), slow_.node()}};

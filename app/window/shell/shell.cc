@@ -35,6 +35,19 @@ class KeyboardBlocker {
   std::vector<float> saved_durations_;
 };
 
+// Whether it reads the current run's commands or settings.
+bool would_reveal_cause(const WindowAction& action) {
+  return std::visit(
+      Overloaded{[](const OpenDialog& w) {
+                   return w.dialog == "edit" || w.dialog == "what if" || w.dialog == "export" ||
+                          w.dialog == "chance";
+                 },
+                 [](const ExportRun&) { return true; }, [](const CompareRuns&) { return true; },
+                 [](const RunWhatIf&) { return true; }, [](const ShrinkRun&) { return true; },
+                 [](const auto&) { return false; }},
+      action);
+}
+
 }  // namespace
 
 Shell::Shell(Platform outside) : platform_(std::move(outside)), library_(platform_.folders) {
@@ -214,6 +227,8 @@ void Shell::handle_action(const LibraryAction& action) {
 
 void Shell::handle_action(const WindowAction& action) {
   if (builds_.delay_until_built(action)) return;
+  if (would_reveal_cause(action) && run_.player() && run_.player()->view().is_open_incident())
+    return actions_.enqueue(ShowToast{"Available after the incident: it would reveal the cause."});
   std::visit(
       Overloaded{[&](const OpenLab& w) { launcher_.start_lab(w); },
                  [&](const OpenRun& w) { launcher_.open_path(w); },
@@ -239,7 +254,10 @@ void Shell::handle_action(const WindowAction& action) {
                    if (const auto view = run_.view()) progress_.record_hint(*view);
                  },
                  [&](const RecordReview& w) { progress_.record_review(w); },
-                 [&](const SkipLab& w) { progress_.record_skip(w); },
+                 [&](const OpenExternally& w) {
+                   if (platform_.open_externally && !platform_.open_externally(w.path))
+                     toast_.show("Cannot open it: xdg-open is not installed.", true);
+                 },
                  [&](const ShowPanel& w) {
                    run_.workbench.show_panel(w.panel);
                    if (w.panel == "plots") preferences.all_panels = true;
@@ -247,6 +265,7 @@ void Shell::handle_action(const WindowAction& action) {
                  [&](const ToggleAllPanels&) { preferences.all_panels = !preferences.all_panels; },
                  [&](const AddPlot& w) {
                    run_.workbench.plots.add_plot(w.metric);
+                   reveal_panel(preferences, Panel::plots);
                    preferences.all_panels = true;
                  },
                  [&](const FocusEventFilter&) {

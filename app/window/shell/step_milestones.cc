@@ -118,7 +118,7 @@ std::vector<SlowMotionCue> slow_motion_cues(const guide::Lab& lab, const session
 std::string describe_milestone(const guide::Lab& lab, const StepMilestone& moment) {
   if (moment.kind == StepMilestone::Kind::command) return moment.command;
   const std::string words = words_of(lab.steps[moment.step], moment.condition);
-  return moment.kind == StepMilestone::Kind::first && !words.empty() ? "It begins: " + words
+  return moment.kind == StepMilestone::Kind::first && !words.empty() ? "First sign: " + words
                                                                      : words;
 }
 
@@ -148,6 +148,13 @@ std::size_t milestone_event(const guide::Lab& lab, const StepMilestone& moment,
               ++row;
             });
   return found;
+}
+
+core::Time step_action_time(const session::GuideStatus& status) {
+  for (const session::StepMilestone& moment : status.moments)
+    if (moment.step == status.step && moment.kind == session::StepMilestone::Kind::command)
+      return moment.at;
+  return status.began;
 }
 
 }  // namespace window

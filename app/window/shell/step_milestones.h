@@ -21,4 +21,7 @@ std::string describe_milestone(const guide::Lab& lab, const session::StepMilesto
 std::size_t milestone_event(const guide::Lab& lab, const session::StepMilestone& moment,
                             const record::Recording& run);
 
+// When the current step's first command was given, or else when it began.
+core::Time step_action_time(const session::GuideStatus& status);
+
 }  // namespace window

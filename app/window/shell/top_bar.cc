@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "app/window/platform/input_queue.h"
 #include "app/window/shell/recording_indicator.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
@@ -110,6 +111,7 @@ void draw_branch_menu(const RunView& view, ActionQueue& actions) {
 void draw_world_menu(const RunView& view, ActionQueue& actions) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 12));
   if (ImGui::BeginPopup("worlds")) {
+    if (key_pressed(kEscape)) ImGui::CloseCurrentPopup();
     section_heading("Start again in");
     for (const bool loopback : {false, true}) {
       if (radio(loopback ? "Loopback: real sockets" : "Simulation: repeatable",

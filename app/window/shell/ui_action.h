@@ -102,16 +102,13 @@ struct RecordReview {  // A wrong prediction was asked again.
   std::size_t step = 0, ask = 0;
   bool right = false;
 };
-struct SkipLab {
-  std::string lab;
-  bool on = true;
-};                // On the map: the user already knows this lab.
 struct OpenLab {  // A name or a path.
   std::string lab;
   std::optional<std::uint64_t> seed;
   bool loopback = false;
   std::vector<std::string> settings;
-  std::size_t step = 0;  // The starting step; earlier steps run immediately.
+  std::size_t step = 0;                    // The starting step; earlier steps run immediately.
+  std::optional<std::size_t> challenge{};  // Starts this challenge instead of the steps.
 };
 struct StartChallenge {
   std::size_t which = 0;
@@ -146,7 +143,10 @@ struct RestoreRuns {
 };  // Restores deleted runs.
 struct ExportRun {
   std::string path;
-};  // Asks for format and location. Empty: the current run.
+};                       // Asks for format and location. Empty: the current run.
+struct OpenExternally {  // A file or folder, in the program that the desktop has for it.
+  std::string path;
+};
 struct CompareRuns {
   std::vector<std::string> paths;  // None: the current run and the one that it is most like.
 };
@@ -223,11 +223,11 @@ using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, SetRunNote,
                                    RestoreRuns, ImportRuns>;
 // Actions on the window itself.
 using WindowAction =
-    std::variant<RecordAnswer, RecordHint, RecordReview, SkipLab, OpenLab, StartChallenge, OpenRun,
-                 ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns, RunWhatIf, ShrinkRun,
-                 RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast, CopyText, CopyCommands,
-                 FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime, PanTime, FitTime,
-                 ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen,
+    std::variant<RecordAnswer, RecordHint, RecordReview, OpenExternally, OpenLab, StartChallenge,
+                 OpenRun, ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns, RunWhatIf,
+                 ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast, CopyText,
+                 CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime, PanTime,
+                 FitTime, ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen,
                  ToggleAllPanels, Quit>;
 
 template <class... Groups>

@@ -54,6 +54,9 @@ struct RunView {
   bool slows_down = false;      // Slow motion is enabled for decisive moments.
   std::string slowed = {};      // Set while active: "1/20 speed \u00b7 election in term 5".
   MomentCaption decisive = {};  // Also while paused in the middle of it.
+
+  // The run shows only symptoms, and the user has only the incident's actions.
+  bool is_open_incident() const { return status.attempt && status.attempt->is_open_incident(); }
 };
 
 // The selection, shared by all panels and kept while a run is open.

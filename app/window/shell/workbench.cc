@@ -10,10 +10,9 @@
 namespace window {
 namespace {
 
-const std::vector<std::string> kTabs{"Space-time", "Requests", "Events", "Checks"};
-const std::vector<std::string> kKeptTabs{"Bookmarks", "SQL"};
-// Tabs for the right column's panels when the window is too narrow for that column.
-const std::vector<std::string> kMoreTabs{"Plots", "Inspector"};
+// The last three are tabs only in a window that has no other room for them.
+constexpr std::array kTabs{"Space-time", "Requests", "Events",    "Checks", "Bookmarks",
+                           "SQL",        "Plots",    "Inspector", "Cluster"};
 enum Tab : std::size_t {
   kSpaceTime,
   kRequests,
@@ -23,68 +22,21 @@ enum Tab : std::size_t {
   kAsk,
   kPlots,
   kInspector,
+  kCluster,
   kNoTab = 99
 };
 constexpr float kNarrow = 960;  // Below this width, three columns do not fit.
-constexpr float kBoth = 720;    // Below this height, plots do not fit above the inspector.
+constexpr float kBoth = 560;    // Below this height, plots do not fit above the inspector.
 // Below this height, the cluster becomes a tab; half of it would be useless.
 constexpr float kLow = 480;
-constexpr float kMinLeft = 240, kMinRight = 220, kMinStage = 400;
+constexpr float kMinLeft = 240, kMinRight = 220, kMinStage = 400, kTabBar = 44;
 
 // In place of a panel that could tell the answer to an open prediction.
 void draw_spoiler_placeholder(const std::string& subject) {
   window::empty(subject + " shown after your prediction. Lock it in, or skip it.");
 }
 
-// The side columns' widths as dragged, reduced if the stage needs the space. The right column
-// shrinks first.
-struct ColumnWidths {
-  float left = 0, right = 0;
-};
-ColumnWidths column_widths(float width, const library::Preferences& preferences, bool narrow) {
-  ColumnWidths columns{std::max(px(kMinLeft), width * preferences.left),
-                       narrow ? 0 : std::max(px(kMinRight), width * preferences.right)};
-  const auto too_wide = [&] {
-    return std::max(0.0f, columns.left + columns.right + px(kMinStage) - width);
-  };
-  if (!narrow) columns.right = std::max(px(kMinRight), columns.right - too_wide());
-  columns.left = std::max(px(kMinLeft), columns.left - too_wide());
-  return {std::floor(columns.left), std::floor(columns.right)};
-}
-
 }  // namespace
-
-bool Workbench::begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
-                             bool scrolls) {
-  ImGui::SetCursorScreenPos(at);
-  ImGui::PushStyleColor(ImGuiCol_ChildBg, ground);
-  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, padding);
-  const bool visible = ImGui::BeginChild(
-      id, size, false,
-      ImGuiWindowFlags_AlwaysUseWindowPadding |
-          (scrolls ? 0 : ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse));
-  ImGui::PopStyleVar();
-  ImGui::PopStyleColor();
-  return visible;
-}
-
-void Workbench::draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole,
-                              float sign, float& part) {
-  const float grip = px(6);
-  ImGui::SetCursorScreenPos(upright ? ImVec2(at.x - grip / 2, at.y)
-                                    : ImVec2(at.x, at.y - grip / 2));
-  invisible_button(id, upright ? ImVec2(grip, size.y) : ImVec2(size.x, grip));
-  const bool active = ImGui::IsItemActive(), hovered = ImGui::IsItemHovered();
-  if (active || hovered)
-    ImGui::SetMouseCursor(upright ? ImGuiMouseCursor_ResizeEW : ImGuiMouseCursor_ResizeNS);
-  if (active)
-    part = std::clamp(
-        part + sign * (upright ? ImGui::GetIO().MouseDelta.x : ImGui::GetIO().MouseDelta.y) / whole,
-        0.12f, 0.6f);
-  const ImVec2 end = upright ? ImVec2(at.x, at.y + size.y) : ImVec2(at.x + size.x, at.y);
-  ImGui::GetWindowDrawList()->AddLine(at, end, active || hovered ? theme().accent : theme().line,
-                                      active ? px(2) : 1);
-}
 
 std::size_t Workbench::tab_named(std::string_view panel) {
   constexpr std::array kNames{"space-time", "requests", "events", "checks", "bookmarks", "sql"};
@@ -102,56 +54,92 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
   plots.veiled = std::move(veil.metrics);
   is_settling_ = false;
   narrow_ = size.x < px(kNarrow);
-  const auto [left, right] = column_widths(size.x, preferences, narrow_);
   low_ = narrow_ && size.y < px(kLow);
-  const float strip = px(46) + Scrubber::branches_height(view);
-  const float wanted = std::floor(
-      std::clamp(size.y * preferences.bottom, std::min(px(212), size.y * 0.5f), size.y * 0.6f));
-  const float bottom = low_ ? size.y - strip : wanted;
-  const float top = size.y - bottom - strip;
+  if (revealed_) reveal_panel(preferences, *revealed_);
+  revealed_.reset();
+  track_selection(selection);
 
   // A small window shows one panel at a time anyway.
   const guide::Direction* const show =
       preferences.all_panels || narrow_ || size.y < px(kLow) ? nullptr : direction_of(view);
   topology.messages.types = space_time.messages.types =
       show != nullptr ? show->messages : std::vector<guide::Direction::Item>{};
+  subjects.show(show != nullptr ? show->subjects : std::vector<guide::Direction::Item>{}, view);
 
-  if (begin_region("left", at, {left, size.y}, theme().ground, {0, 0}))
-    draw_left(view, progress, show != nullptr, selection, actions);
-  ImGui::EndChild();
-  if (show != nullptr) {
-    draw_lesson(view, *show, preferences, selection, actions, {at.x + left, at.y},
-                {size.x - left, size.y});
-    return draw_splitter("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1,
-                         preferences.left);
-  }
-  requested_view_.reset();
-  if (!low_)
-    draw_topology(view, selection, actions, {at.x + left, at.y}, {size.x - left - right, top});
-  if (!narrow_) {
-    if (begin_region("right", {at.x + size.x - right, at.y}, {right, top}, theme().ground, {0, 0}))
-      draw_right(view, selection, actions);
+  Frame frame{view, preferences, selection, actions, size};
+  Region rest{at, size};
+  const bool only_guide = is_enlarged(preferences, Panel::guide);
+  if (only_guide) draw_scrubber(frame, rest);
+  if (frame.shows(Panel::guide)) {
+    const Region left =
+        only_guide
+            ? rest
+            : frame.borders.split(rest, {"border:guide", Edge::left, &preferences.left, size.x,
+                                         kMinLeft, kMinStage + (narrow_ ? 0 : kMinRight)});
+    if (begin_region("left", left.at, left.size, theme().ground, {0, 0}))
+      draw_left(view, progress, show != nullptr, selection, actions);
     ImGui::EndChild();
   }
-  if (begin_region("bottom", {at.x + left, at.y + top}, {size.x - left, bottom}, theme().ground,
-                   {0, 0}))
-    draw_bottom(view, selection, actions);
-  ImGui::EndChild();
-  draw_scrubber(view, selection, actions, {at.x + left, at.y + size.y - strip},
-                {size.x - left, strip});
-  draw_splitter("left edge", {at.x + left, at.y}, {0, size.y}, true, size.x, 1, preferences.left);
-  if (!narrow_)
-    draw_splitter("right edge", {at.x + size.x - right, at.y}, {0, top}, true, size.x, -1,
-                  preferences.right);
-  if (!low_)
-    draw_splitter("bottom edge", {at.x + left, at.y + top}, {size.x - left, 0}, false, size.y, -1,
-                  preferences.bottom);
+  if (only_guide) return;
+  if (show != nullptr) draw_lesson(frame, *show, rest);
+  else draw_all_panels(frame, rest);
+  frame.borders.draw();
+  track_selection(selection);
 }
 
-void Workbench::draw_scrubber(const RunView& view, Selection& selection, ActionQueue& actions,
-                              ImVec2 at, ImVec2 size) {
-  if (begin_region("scrubber", at, size, theme().ground, px(20, 6)))
-    scrubber.draw(view, selection, actions);
+// A selection opens the inspector, unless it was made by the right click that opens a menu.
+void Workbench::track_selection(const Selection& selection) {
+  const InspectorSubject picked{selection.node, selection.link_from, selection.link_to,
+                                selection.row};
+  const bool is_new = std::exchange(picked_, picked) != picked;
+  const bool clicked = std::exchange(topology.clicked, false);
+  if (picked == InspectorSubject{}) wants_inspector_ = false;
+  else if ((is_new && !ImGui::IsMouseReleased(1)) || clicked) wants_inspector_ = true;
+}
+
+Workbench::Arrangement Workbench::arrange(Frame& frame, Region rest, bool has_side,
+                                          float* below_share) {
+  Arrangement places;
+  const bool has_stage = frame.shows(Panel::stage);
+  if (below_share != nullptr)
+    places.below = has_stage || has_side
+                       ? frame.borders.split(rest, {"border:below", Edge::bottom, below_share,
+                                                    frame.size.y, 170, 160})
+                       : rest;
+  if (has_side)
+    places.side =
+        has_stage ? frame.borders.split(rest, {"border:side", Edge::right, &frame.preferences.right,
+                                               frame.size.x, kMinRight, kMinStage})
+                  : rest;
+  if (has_stage) places.stage = rest;
+  if (!places.below && !has_side && !has_stage) {
+    if (begin_region("nothing", rest.at, rest.size, theme().ground, {0, 0}))
+      empty("There is nothing to show here. Choose what to see under Panels.");
+    ImGui::EndChild();
+  }
+  return places;
+}
+
+void Workbench::draw_all_panels(Frame& frame, Region rest) {
+  requested_view_.reset();
+  draw_scrubber(frame, rest);
+  const bool has_tabs = frame.shows(Panel::tabs);
+  if (low_ && has_tabs) return draw_bottom(frame, rest);
+  const bool has_side =
+      (frame.shows(Panel::plots) || frame.shows(Panel::inspector)) && !(narrow_ && has_tabs);
+  const auto [stage, side, below] =
+      arrange(frame, rest, has_side, has_tabs ? &frame.preferences.bottom : nullptr);
+  if (stage) draw_topology(frame.view, frame.selection, frame.actions, stage->at, stage->size);
+  if (side) draw_right(frame, *side);
+  if (below) draw_bottom(frame, *below);
+  else checks.poll_checks(frame.view);
+}
+
+void Workbench::draw_scrubber(Frame& frame, Region& rest) {
+  Region bar = rest.cut(Edge::bottom, px(46) + Scrubber::branches_height(frame.view));
+  draw_panels_menu(frame.preferences, bar);
+  if (begin_region("scrubber", bar.at, bar.size, theme().ground, px(20, 6)))
+    scrubber.draw(frame.view, frame.selection, frame.actions);
   ImGui::EndChild();
 }
 
@@ -179,6 +167,17 @@ void Workbench::draw_left(const RunView& view, const library::LabProgress& progr
 
 void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQueue& actions,
                               ImVec2 at, ImVec2 size) {
+  topology.shows_insides = subjects.empty();
+  if (!subjects.empty()) {
+    Box cluster{to_point(at), to_point(at) + to_point(size)};
+    const Box boards = subjects.take_room(cluster);
+    if (begin_region("subject", to_imvec(boards.least), {boards.width(), boards.height()},
+                     theme().sunken, {0, 0}))
+      subjects.draw(view, selection);
+    ImGui::EndChild();
+    is_settling_ |= subjects.is_reading();
+    size = {cluster.width(), cluster.height()};
+  }
   if (begin_region("topology", at, size, theme().sunken, {0, 0}))
     topology.draw(view, selection, actions);
   draw_slow_motion_chip(view, veiled_, actions);
@@ -203,100 +202,72 @@ void Workbench::draw_inspector(const RunView& view, Selection& selection, Action
 
 // The plots, with the inspector below them if something is selected. If both do not fit, each new
 // selection brings the inspector to the front, and the plots are one click away.
-void Workbench::draw_right(const RunView& view, Selection& selection, ActionQueue& actions) {
-  const InspectorSubject picked{selection.node, selection.link_from, selection.link_to,
-                                selection.row};
-  // A right click should open the menu, not replace the plots with the inspector.
-  const bool new_pick = picked != picked_ && !ImGui::IsMouseReleased(1);
-  picked_ = picked;
-  const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
-  if (picked == InspectorSubject{}) {
-    right_tab_ = 0;
-    return draw_plots(view, selection, actions, at, size);
+void Workbench::draw_right(Frame& frame, Region rest) {
+  const auto inspect = [&](const Region& place) {
+    draw_inspector(frame.view, frame.selection, frame.actions, place.at, place.size);
+  };
+  if (!frame.shows(Panel::plots)) return inspect(rest);
+  const bool has_subject = frame.shows(Panel::inspector) && picked_ != InspectorSubject{};
+  if (has_subject && rest.size.y >= px(kBoth)) {
+    inspect(frame.borders.split(rest, {"border:inspector", Edge::bottom,
+                                       &frame.preferences.inspector, rest.size.y, 120, 160}));
+  } else if (has_subject) {
+    std::size_t chosen = wants_inspector_ ? 1 : 0;
+    if (begin_region("right tabs", rest.at, {rest.size.x, px(kTabBar)}, theme().ground, px(12, 8)))
+      segmented_control("tabs", {kTabs[kPlots], kTabs[kInspector]}, chosen);
+    ImGui::EndChild();
+    wants_inspector_ = chosen == 1;
+    rest = rest.cut(Edge::bottom, rest.size.y - px(kTabBar));
+    if (wants_inspector_) return inspect(rest);
   }
-  if (size.y >= px(kBoth)) {
-    const float below = std::floor(size.y * 0.5f);
-    draw_plots(view, selection, actions, at, {size.x, size.y - below});
-    draw_inspector(view, selection, actions, {at.x, at.y + size.y - below}, {size.x, below});
-    ImGui::GetWindowDrawList()->AddLine({at.x, at.y + size.y - below},
-                                        {at.x + size.x, at.y + size.y - below}, theme().line);
-    return;
-  }
-  if (new_pick) right_tab_ = 1;
-  ImGui::SetCursorScreenPos({at.x + px(12), at.y + px(8)});
-  segmented_control("right tabs", kMoreTabs, right_tab_);
-  const float head = px(44);
-  if (right_tab_ == 0)
-    draw_plots(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
-  else draw_inspector(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+  draw_plots(frame.view, frame.selection, frame.actions, rest.at, rest.size);
 }
 
-// The first tab, in short windows only. Returns true if it is in front.
-bool Workbench::draw_cluster_tab() {
-  if (!low_) return false;
-  // Until all tabs are drawn.
-  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(px(5), ImGui::GetStyle().FramePadding.y));
-  std::size_t chosen = cluster_ ? 0 : std::size_t{kNoTab};
-  if (segmented_control("cluster", {"Cluster"}, chosen)) cluster_ = true;
-  ImGui::SameLine(0, px(4));
-  return cluster_;
-}
-
-void Workbench::draw_bottom(const RunView& view, Selection& selection, ActionQueue& actions) {
-  const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
-  ImGui::SetCursorScreenPos({at.x + px(12), at.y + px(8)});
-  // When the window widens, the right column's panels move back there, and the first tab comes to
-  // the front.
-  if (!narrow_ && tab_ >= kPlots) tab_ = kSpaceTime;
-  const bool cluster = draw_cluster_tab();
-  std::size_t tab = cluster ? std::size_t{kNoTab} : tab_;
-  // With the cluster's tab, not all tabs may fit. Requests is then reached by its shortcut.
-  if (low_ && size.x < px(520)) {
-    std::size_t few = tab == kSpaceTime ? 0
-                      : tab == kEvents  ? 1
-                      : tab == kChecks  ? 2
-                                        : std::size_t{kNoTab};
-    if (segmented_control("tabs", {kTabs[kSpaceTime], kTabs[kEvents], kTabs[kChecks]}, few)) {
-      tab = tab_ = few == 0 ? std::size_t{kSpaceTime} : few + 1;
-      cluster_ = false;
-    }
-  } else if (segmented_control("tabs", kTabs, tab)) {
-    tab_ = tab;
-    cluster_ = false;
+// Tabs that a small window has no room for are reached by their shortcuts.
+void Workbench::draw_tab_bar(const RunView& view, ActionQueue& actions) {
+  const std::size_t front = low_ && cluster_ ? std::size_t{kCluster} : tab_;
+  const bool has_column_tabs = narrow_ && front != kBookmarks && front != kAsk;
+  const bool is_tight = low_ && ImGui::GetWindowWidth() < px(520);
+  const ImVec2 padding = ImGui::GetStyle().FramePadding;
+  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(low_ ? px(5) : padding.x, padding.y));
+  for (const Tab tab :
+       {kCluster, kSpaceTime, kRequests, kEvents, kChecks, has_column_tabs ? kPlots : kBookmarks,
+        has_column_tabs ? kInspector : kAsk}) {
+    if ((tab == kCluster && !low_) || (tab == kRequests && is_tight)) continue;
+    if (!draw_tab_button(tab, tab == front, view)) continue;
+    cluster_ = tab == kCluster;
+    if (!cluster_) tab_ = tab;
   }
-  // A mark after the last tab shows whether the promises hold, even while that tab is hidden.
-  const ImVec2 last_least = ImGui::GetItemRectMin(), last_greatest = ImGui::GetItemRectMax();
-  if (tab != kChecks || veiled_) checks.poll_checks(view);
-  if (!veiled_)
-    checks.draw_tab_status_icon(view,
-                                {last_greatest.x + px(8), (last_least.y + last_greatest.y) / 2});
-  ImGui::SameLine(0, px(low_ ? 20 : 28));
-  std::size_t index = tab - kBookmarks;  // Out of range for earlier tabs.
-  // A narrow window cannot fit all tabs, so these are reached by their shortcuts.
-  const bool kept_in_front = index < kKeptTabs.size();
-  if (!narrow_ || kept_in_front) {
-    if (segmented_control("kept tabs", kKeptTabs, index)) {
-      tab_ = kBookmarks + index;
-      cluster_ = false;
-    }
-  }
-  if (narrow_ && !kept_in_front) {
-    std::size_t more = tab - kPlots;
-    ImGui::SameLine(0, px(low_ ? 20 : 4));
-    if (segmented_control("more tabs", kMoreTabs, more)) {
-      tab_ = kPlots + more;
-      cluster_ = false;
-    }
-  }
-  if (low_) ImGui::PopStyleVar();
-  if (!narrow_ && direction_of(view) != nullptr) {
-    ImGui::SameLine();
+  ImGui::PopStyleVar();
+  if (!narrow_ && direction_of(view) != nullptr)
     draw_layout_switch("Show only the lesson", actions);
+}
+
+// Returns true when clicked. A mark after Checks shows whether the guarantees hold.
+bool Workbench::draw_tab_button(std::size_t tab, bool is_in_front, const RunView& view) {
+  std::size_t chosen = is_in_front ? 0 : 1;
+  const bool changed = segmented_control("tabs", {kTabs[tab]}, chosen);
+  const bool clicked = changed || (ImGui::IsItemDeactivated() && ImGui::IsItemHovered());
+  if (tab == kChecks) {
+    const ImVec2 least = ImGui::GetItemRectMin(), greatest = ImGui::GetItemRectMax();
+    if (!is_in_front || veiled_) checks.poll_checks(view);
+    if (!veiled_)
+      checks.draw_tab_status_icon(view, {greatest.x + px(8), (least.y + greatest.y) / 2});
   }
-  const float head = px(44);
-  if (cluster)
-    return draw_topology(view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
-  draw_tab(tab_, view, selection, actions, {at.x, at.y + head}, {size.x, size.y - head});
+  ImGui::SameLine(0, px(tab == kChecks ? 20 : 4));
+  return clicked;
+}
+
+void Workbench::draw_bottom(Frame& frame, Region bar) {
+  // When the window widens, the right column's panels move back there.
+  if (!narrow_ && tab_ >= kPlots) tab_ = kSpaceTime;
+  const Region body = bar.cut(Edge::bottom, bar.size.y - px(kTabBar));
+  if (begin_region("tab bar", bar.at, bar.size, theme().ground, px(12, 8)))
+    draw_tab_bar(frame.view, frame.actions);
+  ImGui::EndChild();
+  if (low_ && cluster_)
+    draw_topology(frame.view, frame.selection, frame.actions, body.at, body.size);
+  else draw_tab(tab_, frame.view, frame.selection, frame.actions, body.at, body.size);
 }
 
 void Workbench::draw_tab(std::size_t tab, const RunView& view, Selection& selection,
@@ -342,21 +313,18 @@ void Workbench::draw_single_panel(const RunView& view, const library::LabProgres
 }
 
 bool Workbench::show_panel(const std::string& panel) {
-  cluster_ = panel == "topology";
-  if (cluster_) return true;
-  if (panel == "legend") {
-    legend.open();
-    return cluster_ = true;
-  }
-  if (const std::size_t tab = tab_named(panel); tab != kNoTab) {
+  cluster_ = panel == "topology" || panel == "legend";
+  if (panel == "legend") legend.open();
+  if (cluster_) {
+    revealed_ = Panel::stage;
+  } else if (const std::size_t tab = tab_named(panel); tab != kNoTab) {
     tab_ = tab;
     requested_view_ = panel;
-  } else if (panel == "plots") {
-    right_tab_ = 0;
-    tab_ = narrow_ ? std::size_t{kPlots} : tab_;
-  } else if (panel == "inspector") {
-    right_tab_ = 1;
-    tab_ = narrow_ ? std::size_t{kInspector} : tab_;
+    revealed_ = Panel::tabs;
+  } else if (panel == "plots" || panel == "inspector") {
+    wants_inspector_ = panel == "inspector";
+    if (narrow_) tab_ = wants_inspector_ ? kInspector : kPlots;
+    revealed_ = wants_inspector_ ? Panel::inspector : Panel::plots;
   } else return false;
   return true;
 }

@@ -17,8 +17,10 @@
 #include "app/window/panels/settings/settings.h"
 #include "app/window/panels/space_time/space_time.h"
 #include "app/window/panels/sql_panel.h"
+#include "app/window/panels/subject/subject_panel.h"
 #include "app/window/panels/topology/legend.h"
 #include "app/window/panels/topology/topology.h"
+#include "app/window/shell/panel_layout.h"
 
 namespace window {
 
@@ -36,6 +38,7 @@ class Workbench {
 
   Topology topology;
   StageLegend legend;
+  SubjectPanel subjects;
   PlotsPanel plots;
   SpaceTimePanel space_time;
   EventsPanel events;
@@ -53,34 +56,45 @@ class Workbench {
   bool is_settling() const { return is_settling_; }
 
  private:
-  // Begins a child region with its own background. Returns false if it is not visible.
-  static bool begin_region(const char* id, ImVec2 at, ImVec2 size, Color ground, ImVec2 padding,
-                           bool scrolls = false);
-  // A draggable splitter between two regions. `part`: the region's fraction of the whole.
-  static void draw_splitter(const char* id, ImVec2 at, ImVec2 size, bool upright, float whole,
-                            float sign, float& part);
+  struct Frame {
+    const RunView& view;
+    library::Preferences& preferences;
+    Selection& selection;
+    ActionQueue& actions;
+    ImVec2 size;  // Of the whole workbench.
+    Borders borders{};
+    bool shows(Panel panel) const { return is_shown(preferences, panel); }
+  };
+  // The places of the stage and of the panels around it. An absent one leaves its room to the others.
+  struct Arrangement {
+    std::optional<Region> stage, side, below;
+  };
+  // `below_share`: null if there is nothing below the stage.
+  static Arrangement arrange(Frame&, Region, bool has_side, float* below_share);
   static std::size_t tab_named(std::string_view panel);
 
   // lesson_layout.cc
   static const guide::Direction* direction_of(const RunView&);  // Null if the lab gives none.
-  void draw_lesson(const RunView&, const guide::Direction&, library::Preferences&, Selection&,
-                   ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_lesson_plots(const RunView&, const guide::Direction&, Selection&, ActionQueue&,
-                         ImVec2 at, ImVec2 size, bool stacked);
-  void draw_lesson_footer(const RunView&, ActionQueue&, ImVec2 at, ImVec2 size);
+  void draw_lesson(Frame&, const guide::Direction&, Region);
+  void draw_lesson_plots(Frame&, const guide::Direction&, const std::vector<std::size_t>& shown,
+                         Region, bool stacked);
+  void draw_lesson_footer(Frame&, Region);
   static void draw_layout_switch(const std::string& label, ActionQueue&);
 
   // workbench.cc
   void draw_left(const RunView&, const library::LabProgress&, bool is_directed, Selection&,
                  ActionQueue&);
   void draw_tab(std::size_t tab, const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_scrubber(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_right(const RunView&, Selection&, ActionQueue&);
+  void draw_all_panels(Frame&, Region);
+  void draw_scrubber(Frame&, Region& rest);
+  void draw_right(Frame&, Region);
+  void track_selection(const Selection&);
   void draw_topology(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  bool draw_cluster_tab();
+  void draw_tab_bar(const RunView&, ActionQueue&);
+  bool draw_tab_button(std::size_t tab, bool is_in_front, const RunView&);
   void draw_plots(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
   void draw_inspector(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_bottom(const RunView&, Selection&, ActionQueue&);
+  void draw_bottom(Frame&, Region);
   void draw_single_panel(const RunView&, const library::LabProgress&, Selection&, ActionQueue&);
 
   // The inspector's subject.
@@ -90,9 +104,10 @@ class Workbench {
     bool operator==(const InspectorSubject&) const = default;
   };
 
-  std::size_t tab_ = 0;        // The bottom tab, indexing `kTabs` and the tabs after them.
-  std::size_t right_tab_ = 0;  // The right tab, if only one fits: plots or inspector.
-  bool narrow_ = false;        // No room for the right column.
+  std::size_t tab_ = 0;            // The bottom tab, indexing `kTabs`.
+  bool wants_inspector_ = false;   // It was opened for the selection.
+  std::optional<Panel> revealed_;  // Asked for by name, so it must not stay hidden.
+  bool narrow_ = false;            // No room for the right column.
   bool low_ = false;         // No room for the cluster above the tabs, so it becomes the first tab.
   bool cluster_ = true;      // That tab is in front.
   bool veiled_ = false;      // A prediction is open.
@@ -104,7 +119,7 @@ class Workbench {
   std::string lesson_view_;                    // The panel below the stage; empty: the plots.
   std::optional<std::string> requested_view_;  // By the user, for the next frame.
   bool all_settings_ = false;
-  bool inspects_ = false, is_settling_ = false;
+  bool has_lesson_plots_ = false, inspects_ = false, is_settling_ = false;
 };
 
 }  // namespace window

@@ -130,14 +130,12 @@ bool toggle(std::string_view label, bool& on, std::string_view tip, bool mixed) 
                         : least.x + track.y / 2;
   list.AddCircleFilled({x, (least.y + greatest.y) / 2}, track.y / 2 - px(3),
                        on && !mixed ? t.on_accent : t.muted);
-  draw_text(list, {least.x - px(8), at.y + px(5)},
-            mixed ? "differs"
-            : on  ? "on"
-                  : "off",
-            t.muted, ui().fonts.mono, 1);
-  ImGui::PushClipRect(at, {least.x - px(36), at.y + height}, true);
-  draw_text(list, {at.x, at.y + px(5)}, label, hovered ? t.text : t.text);
-  ImGui::PopClipRect();
+  // The switch shows its state anyway, so the word gives way to a long label.
+  const char* const state = mixed ? "differs" : on ? "on" : "off";
+  const float room = least.x - px(6) - at.x;
+  if (text_size(label).x + text_size(state, ui().fonts.mono).x + px(8) <= room)
+    draw_text(list, {least.x - px(8), at.y + px(5)}, state, t.muted, ui().fonts.mono, 1);
+  draw_text(list, {at.x, at.y + px(5)}, ellipsize_to_width(label, room), t.text);
   add_test_probe("switch:" + std::string(label), least, greatest);
   if (!tip.empty()) tooltip(tip);
   return thrown;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/window/widgets/text_space.h"
 #include "imgui_internal.h"
 #include "imgui_stdlib.h"
 #include "labs/text/strings.h"
@@ -47,6 +48,7 @@ void draw_text(ImDrawList& list, ImVec2 at, std::string_view text, Color color, 
   at.x = std::floor(at.x - size.x * align);
   at.y = std::floor(at.y);
   list.AddText(used, used->FontSize, at, color, begin_of(text), end_of(text));
+  TextSpace::take(at, {at.x + size.x, at.y + size.y});
   if (ui().probes == nullptr) return;
   const ImVec2 low = list.GetClipRectMin(), high = list.GetClipRectMax();
   const bool clipped = at.x < low.x - 1 || at.x + size.x > high.x + 1;

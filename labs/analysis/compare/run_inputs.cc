@@ -60,7 +60,7 @@ std::string lab_default(const std::optional<world::System>& system, const std::s
       if (setting_name == setting.own) value = given;
     break;
   }
-  return (value.empty() ? "" : value + ", ") + "as the lab says";
+  return (value.empty() ? "" : value + ", ") + kAsInLab;
 }
 
 std::string setting_help(const std::optional<world::System>& system, const std::string& name) {

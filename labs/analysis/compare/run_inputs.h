@@ -8,6 +8,9 @@
 
 namespace compare {
 
+// Follows the value of a setting that a run did not change, or stands alone if that is unknown.
+inline constexpr const char* kAsInLab = "as the lab says";
+
 struct InputRow {
   std::string name;                 // "seed", "raft.heartbeat"
   std::string help;                 // For a setting: a one-line description.

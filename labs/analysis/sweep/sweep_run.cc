@@ -90,6 +90,7 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   if (!record.empty())
     recorder = std::make_unique<RunRecorder>(header_of(sweep, run, world), record, world);
   guide::RunOptions options;
+  options.seed = grid.seed_of(run);
   if (grid.until > core::Duration{}) options.until = grid.until;
   options.watch = [&](const guide::RunStats&) { return go_on(); };
   outcome = {};

@@ -17,6 +17,7 @@ const std::vector<LabFile>& lab_files();
 
 std::string_view glossary_markdown();  // glossary.md, likewise.
 const std::vector<guide::Term>& glossary();
+std::string_view syllabus_toml();  // syllabus.toml, likewise: see guide/syllabus.h.
 
 guide::KindResolver kind_resolver();
 // By name or file path. Throws guide::BadLab, which suggests the closest match.

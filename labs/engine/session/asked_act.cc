@@ -67,14 +67,12 @@ NodeSelector targets_of(const world::Command& command, const world::World& world
 }
 
 Nodes nodes_meant(const guide::LabStep& step, const NodeSelector& who, const world::World& world) {
-  std::string text = step.prose + step.act + step.watch + step.explain;
-  for (const guide::Condition& condition : step.until) text += condition.text;
   Nodes meant;
   for (const std::string& word : who) {
     meant.merge(select_if_any(world, {word}));
     meant.merge(select_if_any(world, {word + "s"}));  // One follower is as good as another.
     for (const record::NodeInfo& node : world.nodes())
-      if (node.name == word && text.find(word) == text.npos)
+      if (node.name == word && std::ranges::count(step.any_of, node.group) > 0)
         meant.merge(select_if_any(world, {node.group}));
   }
   return meant;

@@ -12,7 +12,7 @@ enum class Act : std::uint8_t {
 };
 
 // Amounts are the person's choice: the goals judge them. A step means exactly the nodes that its
-// text names, and otherwise any node of the same group or role. Call it before the command is
+// commands name, or any of a role or an `any` group. Call it before the command is
 // applied, since that may change the roles.
 Act classify_act(const guide::LabStep& step, const world::Command& command,
                  const world::World& world);

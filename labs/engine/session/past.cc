@@ -23,6 +23,8 @@ Session::ForkHistory Session::Worker::fork_history(core::Time at, std::size_t co
     if (status_.rebuilding < 1) throw world::BadCommand("its history is still being replayed");
     if (!why_no_past_.empty())
       throw world::BadCommand("its history could not be replayed: " + why_no_past_);
+    if (status_.attempt && status_.attempt->is_open_incident())
+      throw world::BadCommand("an incident cannot be rewound until it is over");
     past.until = std::clamp(at, core::kStart, status_.now);
     for (const auto& begun : begun_)
       if (begun.first <= past.until) past.begun.push_back(begun);

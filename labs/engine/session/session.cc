@@ -25,6 +25,14 @@ SessionConfig config_from_header(const record::RunHeader& header) {
   return origin;
 }
 
+SessionConfig with_incident(SessionConfig origin) {
+  if (!origin.lab.is_incident() || origin.challenge) return origin;
+  origin.challenge = 0;
+  const std::vector<std::string>& settings = origin.lab.challenges.front().settings;
+  origin.settings.insert(origin.settings.begin(), settings.begin(), settings.end());
+  return origin;
+}
+
 }  // namespace
 
 std::vector<TimedCommand> commands_of(const record::Recording& recording, core::Time until) {
@@ -41,7 +49,7 @@ std::string to_script(const std::vector<TimedCommand>& given) {
   return script;
 }
 
-Session::Session(SessionConfig origin) : origin_(std::move(origin)) {
+Session::Session(SessionConfig origin) : origin_(with_incident(std::move(origin))) {
   worker_ = std::make_unique<Worker>(origin_, std::nullopt);
   recording_ = worker_->recording();
 }
@@ -59,6 +67,7 @@ Session::Session(std::shared_ptr<const record::Recording> loaded, std::string pa
 
 Session::~Session() = default;
 
+std::shared_ptr<const record::Recording> Session::symptoms() const { return worker_->symptoms(); }
 Status Session::status() const { return worker_->status(); }
 void Session::on_change(std::function<void()> call) { worker_->on_change(std::move(call)); }
 
@@ -80,6 +89,7 @@ void Session::close_gateway(std::string protocol) {
 }
 void Session::set_file_limit(std::uint64_t bytes) { worker_->set_file_limit(bytes); }
 void Session::set_bookmarks(record::Bookmarks bookmarks) {
+  if (const auto shown = symptoms()) shown->set_bookmarks(bookmarks);
   recording_->set_bookmarks(std::move(bookmarks));
   worker_->bookmarks_changed();
 }
@@ -94,6 +104,7 @@ std::unique_ptr<Session> Session::fork(core::Time at, std::string path,
     throw world::BadCommand("a loopback run cannot be forked: real time cannot be replayed");
   SessionConfig origin = origin_;
   origin.path = std::move(path);
+  if (symptoms()) origin.challenge.reset();  // Its faults are among the recorded commands.
   try {
     if (origin.lab.system.groups.empty())
       origin.lab = guide::read_lab(origin.lab.name, origin.lab.text, catalog::kind_resolver());

@@ -129,6 +129,8 @@ class Session {
   const record::Recording& recording() const { return *recording_; }
   // For readers that outlive the session, such as an export.
   std::shared_ptr<const record::Recording> shared_recording() const { return recording_; }
+  // For an incident: the recording without its cause (symptoms.h), until it is over. Else null.
+  std::shared_ptr<const record::Recording> symptoms() const;
   const SessionConfig& config() const { return origin_; }
   Status status() const;
   // Called on the worker's thread after each change; must be quick. Set before anything else.
@@ -162,7 +164,8 @@ class Session {
   // A new session with the same history and bookmarks up to `at`, which then continues
   // independently. Its world is rebuilt by replaying; status().rebuilding reports the progress, and
   // requests wait until it is done. `commands` limits how many of the earlier commands are replayed
-  // (for undo). Throws world::BadCommand if forking is impossible, as for a real-time run.
+  // (for undo). Throws world::BadCommand if forking is impossible, as for a real-time run or an
+  // open incident. The fork of an incident that is over is an ordinary run.
   std::unique_ptr<Session> fork(core::Time at, std::string path = {},
                                 std::size_t commands = static_cast<std::size_t>(-1)) const;
   // Like fork(), but for a changed system: the commands up to `at` are given to the system of

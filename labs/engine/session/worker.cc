@@ -86,6 +86,7 @@ Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> 
   world_->add_listener(facts_.get());
   world_->add_listener(live_.get());
   world_->add_listener(&witness_);
+  if (attempt_ && attempt_->status().incident) world_->add_listener(&symptoms_.emplace(*live_));
   if (past_ || first_step_ > 0) rebuilding_ = 0;
   status_.live = status_.working = true;
   status_.rebuilding = rebuilding_;
@@ -208,7 +209,7 @@ bool Session::Worker::fast_forward_step() {
         (!lesson_->next_command_time() && world_->now() >= begin + limit_))
       return true;
     core::Time end = world_->now() + kSlice;
-    if (const auto due = lesson_->next_command_time()) end = std::min(end, *due);
+    if (const auto due = next_command_time()) end = std::min(end, *due);
     if (simulated_ == nullptr) world_->run_until(end);
     else simulated_->run_until(end, [this] { return ended_.load(std::memory_order_relaxed); });
     if (ended_) return false;
@@ -286,7 +287,9 @@ std::size_t Session::Worker::user_action_count() const {
 
 // True: it has just been won or lost.
 bool Session::Worker::update_challenge_attempt() {
-  return attempt_ && attempt_->update(*facts_, user_action_count());
+  if (!attempt_ || !attempt_->update(*facts_, user_action_count())) return false;
+  if (symptoms_) world_->remove_listener(&*symptoms_);
+  return true;
 }
 
 void Session::Worker::apply(const world::Command& command) {
@@ -303,6 +306,7 @@ void Session::Worker::apply(const world::Command& command) {
     const Act act = lesson_->before_command(command, *world_);
     world_->apply(command);
     lesson_->on_command(command, act);
+    if (attempt_) attempt_->on_command(command, world_->now());
   } catch (const world::BadCommand& bad) {
     refused_.push_back({world_->now(), world::command_text(command), bad.what()});
   }
@@ -331,10 +335,14 @@ void Session::Worker::operator()(const ApplyBatch& gesture) {
     gestures_.push_back({before, count});
 }
 
+std::optional<core::Time> Session::Worker::next_command_time() const {
+  return attempt_ ? attempt_->next_command_time() : lesson_->next_command_time();
+}
+
 void Session::Worker::apply_due_commands() {
-  for (auto due = lesson_->next_command_time(); due && *due <= world_->now() && !ended_;
-       due = lesson_->next_command_time()) {
-    (*this)(lesson_->pop_command());
+  for (auto due = next_command_time(); due && *due <= world_->now() && !ended_;
+       due = next_command_time()) {
+    apply(attempt_ ? attempt_->pop_command() : lesson_->pop_command());
     check_for_violation();
   }
 }
@@ -348,7 +356,7 @@ void Session::Worker::run_slice() {
     target_ = world_->now();
   } else {
     core::Time end = std::min(world_->now() + kSlice, target_);
-    if (const auto due = lesson_->next_command_time()) end = std::min(end, *due);
+    if (const auto due = next_command_time()) end = std::min(end, *due);
     advance_to(end);
   }
   facts_->advance_time(world_->now());
@@ -392,7 +400,7 @@ bool Session::Worker::single_step(StepUnit unit) {
   }
   const auto late = WallClock::now() + kWallSlice;
   // The lab's own commands run at their time, even if nothing happens until then.
-  if (const auto due = lesson_->next_command_time()) {
+  if (const auto due = next_command_time()) {
     simulated_->run_until(*due, [&, n = 0u]() mutable {
       return count() > step_from_ ||
              (++n % kSeldom == 0 && (should_yield() || WallClock::now() >= late));

@@ -10,6 +10,7 @@
 #include "labs/engine/record/spill.h"
 #include "labs/engine/session/lesson.h"
 #include "labs/engine/session/session.h"
+#include "labs/engine/session/symptoms.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/gateways.h"
 
@@ -100,6 +101,9 @@ struct Session::Worker {
   // What a fork needs to know. Throws world::BadCommand if that is not available yet.
   ForkHistory fork_history(core::Time at, std::size_t commands);
   std::shared_ptr<const record::Recording> recording() const { return recording_; }
+  std::shared_ptr<const record::Recording> symptoms() const {
+    return symptoms_ ? symptoms_->recording() : nullptr;
+  }
 
   // Request handlers; all run on the worker's thread.
   void operator()(const RunUntil& until);
@@ -136,6 +140,7 @@ struct Session::Worker {
   bool replay_until(core::Time until);
   bool step_done_in_history() const;
   void process_requests();
+  std::optional<core::Time> next_command_time() const;
   void apply_due_commands();
   void run_slice();
   void advance_to(core::Time end);
@@ -166,8 +171,9 @@ struct Session::Worker {
   std::optional<Lesson> lesson_;
   // For a challenge, instead of the lesson's steps.
   std::optional<guide::ChallengeAttempt> attempt_;
-  std::size_t first_step_ = 0;  // Earlier steps are completed when the world starts,
-  core::Duration limit_{};      // or abandoned after this long each.
+  std::optional<SymptomRecorder> symptoms_;  // For an incident.
+  std::size_t first_step_ = 0;               // Earlier steps are completed when the world starts,
+  core::Duration limit_{};                   // or abandoned after this long each.
   StatusObserver witness_;
   std::unique_ptr<record::RunStore> store_;
   std::unique_ptr<record::Spill> spill_;

@@ -9,6 +9,7 @@
 #include "labs/engine/timeline/link_states.h"
 #include "labs/engine/timeline/metric_index.h"
 #include "labs/engine/timeline/node_state_index.h"
+#include "labs/engine/timeline/peers.h"
 #include "labs/engine/timeline/row_index.h"
 #include "labs/engine/timeline/time_buckets.h"
 #include "labs/engine/timeline/timer_index.h"
@@ -43,6 +44,8 @@ struct Timeline::Impl {
         lives(nodes),
         rings(chunks, nodes),
         links(nodes) {}
+
+  std::vector<core::NodeId> first_peers;  // Found when they are first needed.
 
   void index_rows(const record::Chunk& chunk, std::size_t begin, std::size_t end);
   void index_row(const record::Chunk& chunk, std::size_t i);
@@ -145,6 +148,12 @@ Timeline::Timeline(const record::Recording& recording)
       identity_(next_unique_id()),
       impl_(std::make_unique<Impl>(recording)) {}
 Timeline::~Timeline() = default;
+
+core::NodeId Timeline::first_peer(core::NodeId node) const {
+  std::vector<core::NodeId>& firsts = impl_->first_peers;
+  if (firsts.empty()) firsts = find_first_peers(recording_.header());
+  return node >= 1 && node <= firsts.size() ? firsts[node - 1] : node;
+}
 
 bool Timeline::catch_up(std::chrono::microseconds budget) {
   const auto until = Clock::now() + budget;

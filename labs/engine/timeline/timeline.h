@@ -145,6 +145,9 @@ class Timeline {
   std::size_t delivery_or_drop_row(std::size_t send_row) const;
   CausalCone causal_cone(std::size_t row) const;
 
+  // The first node of its group or, if the group has shards, of its shard. Only nodes with the
+  // same one compete to lead.
+  core::NodeId first_peer(core::NodeId node) const;
   const std::vector<StateInterval>& state_intervals(core::NodeId node) const;
   // In the order in which they were first seen.
   const std::vector<std::unique_ptr<Series>>& series() const;

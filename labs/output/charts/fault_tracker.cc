@@ -257,9 +257,10 @@ std::string glyph_text(const timeline::Timeline& line, const MarkGlyph& glyph,
 
 std::string band_text(const FaultBand& band, Time now) {
   const bool lasts = band.to == Time::max();
-  return band.text + "\n" + strings::format_time(band.from) + " \u2013 " +
-         (lasts ? "now" : strings::format_time(band.to)) + " (" +
-         strings::format_duration((lasts ? std::max(now, band.from) : band.to) - band.from) + ")";
+  const std::string length =
+      strings::format_duration((lasts ? std::max(now, band.from) : band.to) - band.from);
+  return band.text + "\nThis began at " + strings::format_time(band.from) +
+         (lasts ? " and has lasted " : " and lasted ") + length + ".";
 }
 
 std::vector<FaultBand> merge_bands(std::vector<FaultBand> bands) {

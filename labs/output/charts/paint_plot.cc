@@ -66,6 +66,20 @@ void paint_fills(Painter& p, const PlotChart& chart, const ValueAxis& values) {
     fill(lines[i], lines[i + 1]);
 }
 
+// The more lines, the fainter each, so that together they are no darker than one.
+void paint_areas_below(Painter& p, const PlotChart& chart, const ValueAxis& values) {
+  const float strength = 0.14f / static_cast<float>(std::max<std::size_t>(chart.data.looks, 1));
+  Polyline polyline;
+  for (const PlotLine& line : chart.data.lines) {
+    if (line.source > 0 || is_hidden(line, chart.sources, chart.hidden)) continue;
+    build_polyline(line, chart.time, values, polyline);
+    Ribbon area{.ribs = {}, .begins = polyline.begins};
+    const float zero = chart.data.least < 0 ? values.y(0) : chart.area.bottom;
+    for (const Vertex& corner : polyline.corners) area.ribs.push_back({corner.x, corner.y, zero});
+    p.fill_ribbon(area, faded(line_color(p.theme, line, chart.hues), strength));
+  }
+}
+
 void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
   Ribbon ribbon;
   Polyline polyline;
@@ -98,8 +112,8 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
 
 void paint_plot(Painter& p, const PlotChart& chart) {
   const Area& area = chart.area;
-  const auto max_ticks =
-      static_cast<std::size_t>(std::max(2.0f, (area.bottom - area.top) / p.px(30)));
+  const auto max_ticks = static_cast<std::size_t>(
+      std::max(2.0f, (area.bottom - area.top) / p.px(chart.shade_below ? 44 : 30)));
   ValueScale scale = value_scale(chart.data.least, chart.data.greatest, chart.log,
                                  chart.data.from_zero, max_ticks);
   scale.axis.top = area.top + p.px(4);
@@ -114,6 +128,7 @@ void paint_plot(Painter& p, const PlotChart& chart) {
   }
   p.push_clip({area.left, area.top, area.right, area.bottom + p.px(1)});
   paint_bands(p, chart.bands, chart.time, chart.end, area, 0.07f);
+  if (chart.shade_below) paint_areas_below(p, chart, scale.axis);
   paint_fills(p, chart, scale.axis);
   paint_series(p, chart, scale.axis);
   paint_mark_lines(p, *chart.sources.front().line, chart.marks, area);

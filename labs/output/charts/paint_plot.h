@@ -23,6 +23,7 @@ struct PlotChart {
   bool log = false;
   std::span<const std::size_t> hues{};  // One per run. If empty, hues identify lines.
   bool shade_percentiles = false;       // Lines come in pairs (p50, p99); fill between them.
+  bool shade_below = false;             // Fill the area below each line.
 };
 void paint_plot(Painter& p, const PlotChart& chart);
 Color line_color(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues = {});

@@ -42,6 +42,33 @@ bool is_rate(const PlotSpec& spec, const MetricInfo& info) {
   return info.kind == MetricKind::counter && !spec.total;
 }
 
+// A counter starts again with its node. A sum over the cluster must keep what it had counted.
+std::vector<Bucket> lifetime_totals(const PlotContext& m, const timeline::Series& series,
+                                    const timeline::ColumnSummary* columns) {
+  const auto last_between = [&](Time from, Time to) {
+    std::vector<timeline::ColumnSummary> column(1);
+    if (from < to) series.samples.summarize_columns(from, to, column);
+    return column[0].samples > 0 ? column[0].last : 0;
+  };
+  const auto downs = downtimes_of(*m.source.line, series.node, core::kStart, m.until);
+  auto down = downs.begin();
+  Time started{}, begin = m.grid.bucket_start_time(m.grid.first);
+  double earlier = 0, current = last_between(started, begin);
+  std::vector<Bucket> cells(m.grid.count(), kNoCell);
+  for (std::size_t i = 0; i < cells.size() && begin <= m.until; ++i, begin += m.grid.step) {
+    const double before = earlier + current;
+    if (columns[i].samples > 0) current = columns[i].last;
+    for (; down != downs.end() && down->from < begin + m.grid.step; ++down) {
+      earlier += last_between(started, down->from + Duration(1));
+      started = down->from + Duration(1);
+      current = last_between(started, begin + m.grid.step);
+    }
+    const double total = earlier + current;
+    cells[i] = {i == 0 ? total : before, total, total};
+  }
+  return cells;
+}
+
 // One node's.
 std::vector<Bucket> node_buckets(const PlotContext& m, core::NodeId node) {
   std::vector<Bucket> cells;
@@ -51,6 +78,8 @@ std::vector<Bucket> node_buckets(const PlotContext& m, core::NodeId node) {
   const timeline::ColumnSummary* const columns = m.columns.columns_for(line, *series, m.grid);
   if (m.info.kind == MetricKind::timing) min_max_buckets(columns, m.grid, cells);
   else if (is_rate(m.spec, m.info)) rate_buckets(*series, columns, m.grid, m.until, cells);
+  else if (m.info.kind == MetricKind::counter && m.spec.nodes == NodeAggregation::sum)
+    cells = lifetime_totals(m, *series, columns);
   else
     gauge_buckets(*series, columns, m.grid,
                   downtimes_of(line, node, m.grid.bucket_start_time(m.grid.first),
@@ -213,11 +242,12 @@ PlotData plot_data(const PlotSpec& spec, const std::vector<MetricInfo>& metrics,
     const PlotSource& source = sources[i];
     const record::NameId name = columns.metric_id(*source.line, spec.name);
     if (name == 0) continue;
-    BucketGrid grid = grid_of(shown.from - source.shift,
-                              std::min(shown.to - source.shift, source.line->end()), step);
+    const Time end = std::max(source.line->end(), source.quiet_until);
+    BucketGrid grid =
+        grid_of(shown.from - source.shift, std::min(shown.to - source.shift, end), step);
     // One extra piece on the left, so that the line enters from the edge.
     if (pieces && grid.first > 0) --grid.first;
-    add_lines(plot, {spec, *info, source, i, name, grid, source.line->end(), columns});
+    add_lines(plot, {spec, *info, source, i, name, grid, end, columns});
   }
   compute_value_range(plot, sources, hidden);
   // For a percentage that is always 0, use an axis up to 100: one that ends at 1 would make 1 %

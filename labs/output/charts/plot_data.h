@@ -16,6 +16,7 @@ struct PlotSource {
   std::string name;
   core::Duration shift{};  // Added to its times.
   core::Time from{};  // Not drawn before this plot time, because it was identical to the first run.
+  core::Time quiet_until{};  // The run is known up to here, though its last event may be earlier.
 };
 
 struct PlotLine {

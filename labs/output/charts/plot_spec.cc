@@ -141,6 +141,21 @@ record::NameId name_id(const record::Recording& recording, std::string_view name
   return 0;
 }
 
+bool has_samples(const timeline::Timeline& line, const PlotSpec& spec) {
+  if (line.end() <= core::kStart) return false;
+  if (spec.what == PlotSpec::Kind::roles) return true;
+  const record::NameId name = name_id(line.recording(), spec.name);
+  return std::ranges::any_of(line.recording().header().nodes, [&](const record::NodeInfo& node) {
+    return (spec.nodes != PlotSpec::NodeAggregation::one || node.name == spec.node) &&
+           line.find(node.id, name) != nullptr;
+  });
+}
+
+PlotSpec plot_spec_of(const guide::Direction::Item& plot) {
+  const bool is_roles = plot.what.starts_with("roles ");
+  return parse_plot_spec(is_roles ? plot.what : "metric " + plot.what).value_or(PlotSpec{});
+}
+
 std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& metrics) {
   if (spec.what == PlotSpec::Kind::roles) return "Roles of " + spec.name;
   std::string text = spec.name;
@@ -313,6 +328,13 @@ std::vector<std::string> mentioned_metrics(const guide::Lab& lab) {
         tell(condition.left);
         tell(condition.right);
       }
+  if (!names.empty()) return names;
+  // In a system of one's own, what its users notice comes first.
+  for (const world::Group& group : lab.system.groups)
+    for (const core::Metric* metric : group.kind->metrics)
+      if (group.kind->descriptor.generates_load() && names.size() < 2 &&
+          (metric->unit == "percent" || metric->kind == MetricKind::timing))
+        names.emplace_back(metric->name);
   return names;
 }
 

@@ -50,6 +50,11 @@ record::NameId name_id(const record::Recording& recording, std::string_view name
 // A display title, such as "Replication lag" for consensus_replication_lag_entries.
 std::string title_of(const PlotSpec& spec, const std::vector<MetricInfo>& metrics);
 
+// Whether the run has anything for this plot to draw so far.
+bool has_samples(const timeline::Timeline& line, const PlotSpec& spec);
+// Of a `plot` line in a lab's `show` block.
+PlotSpec plot_spec_of(const guide::Direction::Item& plot);
+
 // The most informative plots for any lab: first the metrics that the lab mentions (`told`), then
 // others based on what its kinds declare and what changes.
 std::vector<PlotSpec> default_plots(const timeline::Timeline& line,

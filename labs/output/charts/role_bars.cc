@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <span>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/plot_data.h"
@@ -113,7 +114,7 @@ StateSequence state_sequence(const timeline::MinMaxPyramid& samples,
 }
 
 // Splits a leader's bar wherever another node leads with a higher epoch.
-void mark_stale_leaders(std::vector<RoleRow>& rows) {
+void mark_stale_leaders(std::span<RoleRow> rows) {
   struct Edge {
     Time at;
     bool begins;
@@ -193,9 +194,13 @@ std::vector<RoleRow> role_rows(const timeline::Timeline& line, const std::string
   RoleBarContext context{line, 0, {}};
   for (const auto& node : line.recording().header().nodes) {
     if (node.group != group) continue;
+    const world::Kind* const kind = catalog::find_kind(node.kind);
+    const std::string_view declared = kind != nullptr ? kind->descriptor.usual_role : "";
     for (const StateInterval& spell : line.state_intervals(node.id)) {
       if (context.usual != 0) break;
-      if (!is_leader_role(node.kind, line.recording().name(spell.role))) context.usual = spell.role;
+      const std::string role = line.recording().name(spell.role);
+      if (declared.empty() ? !is_leader_role(node.kind, role) : role == declared)
+        context.usual = spell.role;
     }
   }
   for (const auto& node : line.recording().header().nodes)
@@ -205,7 +210,13 @@ std::vector<RoleRow> role_rows(const timeline::Timeline& line, const std::string
                       bars_of(time, until, state_sequence(context, line.state_intervals(node.id))),
                       epoch_noun(node.kind)});
     }
-  mark_stale_leaders(rows);
+  for (auto shard = rows.begin(); shard != rows.end();) {
+    const auto end = std::find_if(shard, rows.end(), [&](const RoleRow& row) {
+      return line.first_peer(row.node) != line.first_peer(shard->node);
+    });
+    mark_stale_leaders(std::span<RoleRow>(shard, end));
+    shard = end;
+  }
   return rows;
 }
 
@@ -223,16 +234,17 @@ std::vector<RoleRow> state_gauge_rows(const timeline::Timeline& line, const Metr
 
 std::string role_text(const RoleRow& row, const RoleBar& bar) {
   using Kind = RoleBar::Kind;
-  std::string text = row.name + ": ";
+  std::string text = row.name + (bar.kind == Kind::changing ? " goes through " : " is ");
   if (bar.kind == Kind::down) text += "down";
   else if (bar.kind == Kind::paused) text += "paused" + (bar.role.empty() ? "" : " as " + bar.role);
-  else text += bar.role.empty() ? "no role yet" : bar.role;
+  else text += bar.role.empty() ? "starting" : bar.role;
   if (bar.epoch > 0 && bar.kind != Kind::down && bar.kind != Kind::changing)
-    text += ", " + row.epoch_word + " " + value_text(bar.epoch);
+    text += " in " + row.epoch_word + " " + value_text(bar.epoch);
+  text += ".";
   if (bar.kind == Kind::outdated)
     text += "\nAnother node has a later " + row.epoch_word + ": this one is out of date.";
-  return text + "\n" + strings::format_time(bar.from) + " \u2013 " + strings::format_time(bar.to) +
-         " (" + strings::format_duration(bar.to - bar.from) + ")";
+  return text + "\nThis lasts " + strings::format_duration(bar.to - bar.from) + ", from " +
+         strings::format_time(bar.from) + " to " + strings::format_time(bar.to) + ".";
 }
 
 }  // namespace charts

@@ -67,7 +67,7 @@ class SpaceTimeBuilder {
     for (const auto& flight : ask_.line.in_flight_at(shown.to))
       if (flight.send >= begin_ &&
           (ask_.only == nullptr || std::binary_search(chosen_.begin(), chosen_.end(), flight.send)))
-        on_send(flight.send);
+        on_send(flight);
     for (const auto& [id, open] : open_)
       if (open.shown) close_operation(open, kNoRow, ask_.time.right + 20, false);
   }
@@ -198,21 +198,21 @@ class SpaceTimeBuilder {
   bool is_hidden_type(record::NameId type) const { return hides_ && ask_.hidden->count(type) > 0; }
 
   // A visible send whose end is not visible.
-  void on_send(std::size_t row) {
-    const Event e = event_at(row);
-    if (is_hidden_type(e.type) || !is_node(e.node) || !is_node(e.peer)) return;
-    const float x = x_of(timeline::to_nanos(e.at)), y = lane_y(e.node);
-    if (const std::size_t end = ask_.line.delivery_or_drop_row(row); end != timeline::kNone) {
-      const Event later = event_at(end);
-      if (is_visible(row) || is_visible(end))
-        add_arrow(x, y, e.node, row, ask_.time.x(later.at), e.peer, end, e.type, later.kind,
-                  later.node);
+  void on_send(const timeline::InFlightMessage& flight) {
+    if (is_hidden_type(flight.type) || !is_node(flight.from) || !is_node(flight.to)) return;
+    const std::size_t row = flight.send;
+    const float x = x_of(timeline::to_nanos(flight.left)), y = lane_y(flight.from);
+    if (flight.end != timeline::kNone) {
+      if (is_visible(row) || is_visible(flight.end))
+        add_arrow(x, y, flight.from, row, ask_.time.x(flight.ends), flight.to, flight.end,
+                  flight.type, flight.lost ? EventKind::drop : EventKind::deliver,
+                  flight.lost ? event_at(flight.end).node : flight.to);
     } else if (is_visible(row)) {
       // Its end is not known yet, so it leaves its lane and fades.
-      const float down = lane_y(e.peer) - y;
+      const float down = lane_y(flight.to) - y;
       out_.arrows.push_back({x, y, x + std::abs(down) * 0.15f, y + down * 0.35f,
-                             static_cast<std::uint32_t>(row), kNoRow, e.type,
-                             Arrow::Delivery::under_way, emphasis_of(e.node, row)});
+                             static_cast<std::uint32_t>(row), kNoRow, flight.type,
+                             Arrow::Delivery::under_way, emphasis_of(flight.from, row)});
     }
   }
   // A delivery or a drop draws its message. In most runs event ids are contiguous, so the send is
@@ -220,11 +220,13 @@ class SpaceTimeBuilder {
   [[gnu::always_inline]] void on_message_end(const record::Chunk& chunk, std::size_t row) {
     const std::size_t i = timeline::index_in_chunk(row);
     const std::uint64_t back = chunk.id[i] - chunk.ref[i];
-    if (back <= i && chunk.id[i - back] == chunk.ref[i])
-      return connect_send_to_end(chunk, row - back, chunk, row);
-    on_end_of_offscreen_send(chunk, row);
+    const std::size_t send = back <= row ? row - back : row;
+    const record::Chunk& sends = chunks_.chunk_for(send);
+    if (sends.id[timeline::index_in_chunk(send)] == chunk.ref[i])
+      return connect_send_to_end(sends, send, chunk, row);
+    search_for_send(chunk, row);
   }
-  void on_end_of_offscreen_send(const record::Chunk& chunk, std::size_t row) {
+  void search_for_send(const record::Chunk& chunk, std::size_t row) {
     const std::size_t send = ask_.line.row_of(chunk.ref[timeline::index_in_chunk(row)]);
     if (send != timeline::kNone) connect_send_to_end(chunks_.chunk_for(send), send, chunk, row);
   }

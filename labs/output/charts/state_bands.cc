@@ -67,7 +67,8 @@ StateIndicator indicator_of(const core::Picture& picture, std::string* text) {
                                     return breaker_view.state == core::BreakerViewState::open;
                                   });
   if (!picture.switches.empty()) {
-    say("breakers: ", open, " open, ", std::ssize(picture.switches) - open, " half-open");
+    say("has ", open, " of its breakers open and ", std::ssize(picture.switches) - open,
+        " half-open");
     return open > 0 ? level_indicator("breaker open", Severity::warning, 1)
                     : level_indicator("half-open", Severity::warning, 0.5);
   }
@@ -77,26 +78,26 @@ StateIndicator indicator_of(const core::Picture& picture, std::string* text) {
     const auto dead = std::count_if(
         picture.members.begin(), picture.members.end(),
         [](const core::PeerView& peer_view) { return peer_view.belief == core::Belief::dead; });
-    say("other nodes: ", std::ssize(picture.members) - dead, " suspected, ", dead,
-        " considered dead");
+    say("suspects ", std::ssize(picture.members) - dead, " of the other nodes and considers ", dead,
+        " dead");
     return dead > 0 ? level_indicator("sees a node as dead", Severity::warning, 1)
                     : level_indicator("suspects a node", Severity::warning, 0.5);
   }
   if (const auto& workers = picture.workers) {
-    say("queue ", workers->queued, " of ", workers->room, ", ", workers->busy, " of ",
-        workers->count, " workers busy");
+    say("has ", workers->busy, " of ", workers->count, " workers busy, and ", workers->queued,
+        " waiting in a queue for ", workers->room);
     return load;
   }
   if (!picture.waits.empty()) {
-    say(picture.waits.size(), " waiting for locks");
+    say("has ", picture.waits.size(), picture.waits.size() == 1 ? " wait" : " waits", " for locks");
     return level_indicator("lock waits", Severity::warning, 1);
   }
   if (const auto& log = picture.log) {
-    say("log up to ", log->last, ", committed up to ", log->commit);
+    say("has a log up to entry ", log->last, ", committed up to ", log->commit);
     return count_indicator("log", log->last, log->commit);
   }
   if (const auto& keys = picture.keys) {
-    say(keys->count, " keys");
+    say("holds ", keys->count, keys->count == 1 ? " key" : " keys");
     return count_indicator("keys", keys->count, keys->count);
   }
   return {};

@@ -58,7 +58,7 @@ class StateBands {
   std::size_t made_ = 0;
 };
 
-// The details of a node's reading, such as "queue 64 of 64, 8 of 8 workers busy".
+// The details of a node's reading, to follow its name: "holds 12 keys".
 std::string indicator_text(const record::Recording& run, std::size_t shown_row);
 
 }  // namespace charts

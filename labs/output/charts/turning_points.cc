@@ -80,17 +80,17 @@ void TurningPoints::scan_role_changes(const timeline::Timeline& line) {
   }
   std::sort(fresh.begin(), fresh.end(),
             [](const auto& a, const auto& b) { return a.first->row < b.first->row; });
-  for (const auto& [spell, member] : fresh) on_role_change(*member, *spell, line.recording());
+  for (const auto& [spell, member] : fresh) on_role_change(*member, *spell, line);
 }
 
 void TurningPoints::on_role_change(LeaderCandidate& member, const timeline::StateInterval& spell,
-                                   const record::Recording& run) {
-  const bool leads = spell.up && run.name(spell.role) == member.leading_role;
+                                   const timeline::Timeline& line) {
+  const bool leads = spell.up && line.recording().name(spell.role) == member.leading_role;
   const bool began = leads && (!member.leads || spell.epoch > member.epoch);
   double greatest = 0;
   std::string other;  // Another node that leads, or believes it does.
   for (const LeaderCandidate& candidate : members_) {
-    if (candidate.info->group != member.info->group) continue;
+    if (line.first_peer(candidate.info->id) != line.first_peer(member.info->id)) continue;
     greatest = std::max(greatest, candidate.epoch);
     if (candidate.leads && &candidate != &member) other = candidate.info->name;
   }

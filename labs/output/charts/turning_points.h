@@ -51,7 +51,7 @@ class TurningPoints {
   void find_leader_candidates(const record::Recording& run);
   void scan_role_changes(const timeline::Timeline& line);
   void on_role_change(LeaderCandidate& member, const timeline::StateInterval& spell,
-                      const record::Recording& run);
+                      const timeline::Timeline& line);
   void find_alert_rules(const timeline::Timeline& line);
   void evaluate_alert(AlertRule& alarm);
   void scan_marks(const timeline::Timeline& line);

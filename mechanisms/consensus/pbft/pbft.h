@@ -62,7 +62,9 @@ struct Insides {
   std::uint64_t keys{};
   FIELDS(Insides, view, primary, stable, last, executed, newest, text, keys)
   friend core::Picture picture(const Insides& shown) {
-    return {.log = core::LogTail{shown.last, shown.executed, shown.newest, shown.text}};
+    core::LogTail log{shown.last, shown.executed, shown.newest, shown.text};
+    for (std::uint64_t& epoch : log.epochs) epoch -= epoch > 0;  // Views are counted from 0.
+    return {.log = log};
   }
 };
 

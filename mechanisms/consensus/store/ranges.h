@@ -20,6 +20,7 @@
 #include "mechanisms/consensus/store/placement.h"
 #include "mechanisms/consensus/store/range_records.h"
 #include "mechanisms/core/parts.h"
+#include "mechanisms/core/picture.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/partitioning/load_sample.h"
 
@@ -105,6 +106,7 @@ class Ranges {
   // The leader of a range, if this node knows it.
   std::optional<partitioning::Shard> leader_of(RangeId range) const;
   std::uint64_t shape_change_count() const { return changes_; }  // Of any shape.
+  std::vector<core::ShardCopy> placement() const;
 
   Insides insides() const { return {copies_.numbers().size(), led_.size()}; }
   core::RoleInfo role_info() const { return {led_.empty() ? "follower" : "leader", 0}; }

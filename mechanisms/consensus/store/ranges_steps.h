@@ -228,6 +228,24 @@ std::optional<partitioning::Shard> Ranges<Replica>::leader_of(RangeId range) con
 }
 
 template <class Replica>
+std::vector<core::ShardCopy> Ranges<Replica>::placement() const {
+  using enum core::CopyRole;
+  std::vector<core::ShardCopy> shown;
+  for (const RangeId range : copies_.numbers()) {
+    if (shown.size() == core::ShardCopy::kMaxShown) break;
+    const Replica& replica = *copies_.find(range);
+    core::ShardCopy copy{.id = range, .role = led_.contains(range) ? leader : follower};
+    if (replica.server().leader() == core::kNobody) copy.role = leaderless;
+    if (replica.shape().version == 0) copy.role = arriving;
+    if (first_.order == partitioning::KeyOrder::key) copy.first_key = replica.shape().span.from;
+    if (const auto load = loads_.find(range); load != loads_.end() && copy.role == leader)
+      copy.load = static_cast<std::uint32_t>(load->second.rate());
+    shown.push_back(std::move(copy));
+  }
+  return shown;
+}
+
+template <class Replica>
 void Ranges<Replica>::count_load(Step& step, const std::string& key, bool reads) {
   if (settings_.rebalance == core::Duration{}) return;
   const std::string point = partitioning::point_of(first_.order, key);

@@ -153,7 +153,8 @@ core::Picture picture(const Insides& shown) {
   const core::KeyState state{std::to_string(shown.decree) + "=" + proposal.value,
                              proposal.ballot.round,
                              {{proposal.value, proposal.ballot.proposer, proposal.ballot.round}}};
-  return {.keys = core::KeysSummary{1, {state}}};
+  return {.keys = core::KeysSummary{1, {state}},
+          .values = {{"decree " + std::to_string(shown.decree), proposal.value}}};
 }
 
 }  // namespace synod

@@ -347,6 +347,8 @@ BrokerInsides Broker::insides() const {
     shown.end += replica.log().end();
     shown.bytes += replica.log().bytes();
     shown.newest = replica.insides().newest;
+    if (shown.copies.size() < core::ShardCopy::kMaxShown)
+      shown.copies.push_back({.id = partition, .role = replica.copy_role()});
     if (shown.strips.size() < kMaxStrips)
       shown.strips.push_back(make_log_strip(partition, replica));
   });

@@ -37,10 +37,13 @@ struct BrokerInsides {
   std::vector<core::LogOverview> strips;                           // Its first partitions.
   // That it coordinates, by transactional id.
   std::map<std::string, TransactionPhase> transactions;
+  std::vector<core::ShardCopy> copies;
   FIELDS(BrokerInsides, leads, follows, watermark, end, newest, bytes, members, committed, strips,
-         transactions)
+         transactions, copies)
   friend core::Picture picture(const BrokerInsides& shown) {
-    return {.log = core::LogTail{shown.end, shown.watermark, shown.newest}, .strips = shown.strips};
+    return {.log = core::LogTail{shown.end, shown.watermark, shown.newest},
+            .strips = shown.strips,
+            .placement = {"partition", shown.copies}};
   }
 };
 

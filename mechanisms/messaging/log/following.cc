@@ -178,6 +178,13 @@ void Replica::report_metrics(Step& step) {
   if (leads_) step.gauge(kInSync, static_cast<double>(state_.in_sync.size()));
 }
 
+core::CopyRole Replica::copy_role() const {
+  if (leads_) return core::CopyRole::leader;
+  if (state_.leader == core::kNobody) return core::CopyRole::leaderless;
+  const bool is_in_sync = std::ranges::count(state_.in_sync, id_) > 0;
+  return is_in_sync ? core::CopyRole::follower : core::CopyRole::lagging;
+}
+
 ReplicaInsides Replica::insides() const {
   ReplicaInsides shown{epoch_,
                        state_.leader,

@@ -90,6 +90,7 @@ class Replica {
   void on_timer(Step& step, core::Timer<ReplicaTimer> timer);
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const;
+  core::CopyRole copy_role() const;
   core::RoleInfo role_info() const {
     return {leads_ ? "leader" : state_.leader == core::kNobody ? "idle" : "follower", epoch_};
   }

@@ -247,11 +247,17 @@ std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::siz
   if (const auto job = find_forgotten_job(node, last, truth))
     return "Redelivery: job " + std::to_string(*job) +
            " is hidden for longer than the visibility timeout";
+  if (std::exchange(last.max_attempts, node.max_attempts()) != node.max_attempts()) {
+    last.old_attempts.clear();
+    for (const auto& [job, back] : node.hidden_jobs())
+      last.old_attempts.emplace(job, node.jobs().at(job).attempts);
+  }
   for (const auto& [job, back] : node.hidden_jobs())
-    if (node.jobs().at(job).attempts > node.max_attempts())
+    if (const auto attempts = node.jobs().at(job).attempts;
+        attempts > node.max_attempts() && !last.old_attempts.contains({job, attempts}))
       return "Bounded attempts: job " + std::to_string(job) + " has had " +
-             std::to_string(node.jobs().at(job).attempts) + " attempts, and " +
-             std::to_string(node.max_attempts()) + " are allowed";
+             std::to_string(attempts) + " attempts, and " + std::to_string(node.max_attempts()) +
+             " are allowed";
   return "";
 }
 

@@ -16,6 +16,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -228,6 +229,8 @@ class QueueInvariants {
     std::map<JobId, core::Time> old_deadlines;  // Its hidden jobs when the clock was last set.
     core::Time checked{};
     core::Duration overdue_for{};  // How long it has worked with a job overdue.
+    std::uint32_t max_attempts = 0;
+    std::set<std::pair<JobId, std::uint32_t>> old_attempts;  // Begun under an earlier limit.
   };
   static std::optional<JobId> find_forgotten_job(const Queue& node, LastState& last,
                                                  const core::GroundTruth& truth);

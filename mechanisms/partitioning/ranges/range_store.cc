@@ -115,7 +115,8 @@ void RangeStore::report_leaders() {
 RangeStore::Insides RangeStore::insides() const {
   const auto copies = ranges().range_ids();
   Insides shown{copies.size(),       ranges().led_ranges().size(), 0,
-                queue_.open_count(), queue_.worker_stats(),        leaders_};
+                queue_.open_count(), queue_.worker_stats(),        leaders_,
+                ranges().placement()};
   for (const auto range : copies) shown.keys += ranges().find(range)->store().key_count();
   return shown;
 }

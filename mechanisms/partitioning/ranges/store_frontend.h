@@ -58,9 +58,12 @@ class StoreFrontend {
     std::uint64_t ranges{}, led{}, keys{}, open{};
     core::WorkerStats work;
     partitioning::KeyOwnership leaders;  // The ranges' leaders.
-    FIELDS(Insides, ranges, led, keys, open, work, leaders)
+    std::vector<core::ShardCopy> copies{};
+    FIELDS(Insides, ranges, led, keys, open, work, leaders, copies)
     friend core::Picture picture(const Insides& shown) {
-      return {.workers = shown.work, .keys = core::KeysSummary{shown.keys}};
+      return {.workers = shown.work,
+              .keys = core::KeysSummary{shown.keys},
+              .placement = {"range", shown.copies}};
     }
     friend core::Ring ring(const Insides& shown) {
       return partitioning::make_ring_picture(shown.leaders);

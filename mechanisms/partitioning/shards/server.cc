@@ -473,6 +473,24 @@ void Server::find_hottest_key(Step& step) {
   wanted_.halve();
 }
 
+std::vector<core::ShardCopy> Server::shard_copies() const {
+  std::vector<core::ShardCopy> shown;
+  const auto add = [&](ShardId id, const partitioning::Range& range, core::CopyRole role) {
+    if (shown.size() == core::ShardCopy::kMaxShown) return;
+    shown.push_back({.id = id, .role = role});
+    if (shard_state().known.order == KeyOrder::key) shown.back().first_key = range.from;
+    if (const auto load = loads_.find(id); load != loads_.end())
+      shown.back().load = static_cast<std::uint32_t>(load->second.sample.rate());
+  };
+  for (const auto& [id, owned] : shard_state().held)
+    add(id, owned.shard.range, core::CopyRole::owner);
+  for (const auto& [id, incoming] : shard_state().receiving)
+    add(id, incoming.range, core::CopyRole::arriving);
+  for (const auto& [id, copy] : copies_.all())
+    add(id, copy.shard.range, copy.all_rows ? core::CopyRole::follower : core::CopyRole::arriving);
+  return shown;
+}
+
 Server::Insides Server::insides() const {
   Insides shown;
   shown.copies = static_cast<std::uint32_t>(copies_.complete_count());
@@ -480,6 +498,7 @@ Server::Insides Server::insides() const {
   shown.waiting = static_cast<std::uint32_t>(queue_.workers().waiting_count());
   shown.work = queue_.worker_stats();
   shown.owners = owners_;
+  shown.placement = shard_copies();
   for (const auto& [id, owned] : shard_state().held) {
     ++shown.shards;
     shown.moving += shards_.is_moving(id) ? 1 : 0;

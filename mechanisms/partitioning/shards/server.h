@@ -85,9 +85,12 @@ class Server {
     std::string hottest_key{};
     core::WorkerStats work{};
     partitioning::KeyOwnership owners{};  // The owners of all keys, as far as this node knows.
-    FIELDS(Insides, shards, copies, moving, waiting, rows, hottest_key, work, owners)
+    std::vector<core::ShardCopy> placement{};
+    FIELDS(Insides, shards, copies, moving, waiting, rows, hottest_key, work, owners, placement)
     friend core::Picture picture(const Insides& shown) {
-      return {.workers = shown.work, .keys = core::KeysSummary{shown.rows, {}, shown.hottest_key}};
+      return {.workers = shown.work,
+              .keys = core::KeysSummary{shown.rows, {}, shown.hottest_key},
+              .placement = {"shard", shown.placement}};
     }
     friend core::Ring ring(const Insides& shown) {
       return partitioning::make_ring_picture(shown.owners);
@@ -206,6 +209,7 @@ class Server {
   void send_reports(Step& step);
   void report_metrics(Step& step);
   void find_hottest_key(Step& step);
+  std::vector<core::ShardCopy> shard_copies() const;
 
   core::NodeId id_;
   core::NodeNames names_;

@@ -79,6 +79,11 @@ void Replica::apply_one(Step& step, Index index) {
   const Entry& entry = log_.at(index);
   CachedReply answer;
   const bool skips = settings_.flaws.skip_entry && !is_primary() && index % 7 == 3;
+  if (const auto* repair = std::get_if<RepairEntry>(&entry.payload); repair && !skips) {
+    const auto before = store_.rows_in_range(repair->range % kRanges);
+    clients::report_replaced(step, {before.begin(), before.end()},
+                             {repair->data.begin(), repair->data.end()});
+  }
   if (!skips) answer = store_.apply(index, entry);
   if (const auto* command = std::get_if<Command>(&entry.payload))
     clients::report_applied(step, *command, store_.data());

@@ -211,6 +211,7 @@ void Replica::measure_lag(Step& step) {
   if (is_primary()) {
     step.gauge(kLagEntries, 0);
     step.gauge(kLagBytes, 0);
+    if (freshness_known_) step.gauge(kLagMs, 0);  // It was a replica before.
     return;
   }
   step.gauge(kQueue, static_cast<double>(log_.last() - applied_));

@@ -39,7 +39,10 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
                        .connection = *action.call.connection,
                        .cache = action.cache,
                        .until = queue_.find(ticket)->until};
-  if (action.call.function == Function::acquire) set_lock_state(open, LockState::waiting);
+  if (action.call.function == Function::acquire) {
+    open.awaited_lock = job.request.key;
+    set_lock_state(open, LockState::waiting);
+  }
   if (action.source.fenced) core::parse(open.run.fencing_token(), job.fencing_token.emplace());
   calls_.begin(call_context(step), std::move(job));
 }

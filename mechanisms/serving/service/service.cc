@@ -234,6 +234,21 @@ void Service::on_message(Step& step, core::NodeId from, const Probe& m) {
   drain_results(step);
 }
 
+Service::Insides Service::insides() const {
+  constexpr std::size_t kLocksShown = 8;
+  Insides shown = shown_;
+  if (lock_holders_ + lock_waiters_ == 0) return shown;
+  for (const auto& [ticket, open] : runs_) {
+    if (shown.locks.size() >= kLocksShown) break;
+    if (open.lock == LockState::none) continue;
+    for (const HandlerRun::FollowUp& release : open.run.lock_releases())
+      shown.locks.push_back({.key = release.request.key, .held = {""}, .waiting = {}});
+    if (open.lock == LockState::waiting)
+      shown.locks.push_back({.key = open.awaited_lock, .held = {}, .waiting = {""}});
+  }
+  return shown;
+}
+
 core::RoleInfo Service::role_info() const {
   if (lock_holders_ > 0) return {"holder", 0};
   if (lock_waiters_ > 0) return {"waiting", 0};

@@ -61,12 +61,14 @@ class Service {
     core::WorkerStats work;
     std::vector<core::BreakerView> breakers;
     UpstreamInsides calls;
-    FIELDS(Insides, busy, queued, open, work, breakers, calls)
+    std::vector<core::LockRow> locks{};  // As it believes: a lease may have run out.
+    FIELDS(Insides, busy, queued, open, work, breakers, calls, locks)
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work,
               .switches = shown.breakers,
               .results = shown.calls.results,
-              .gates = shown.calls.gates};
+              .gates = shown.calls.gates,
+              .locks = shown.locks};
     }
     friend core::Ring ring(const Insides& shown) {
       return partitioning::make_ring_picture(shown.calls.owners);
@@ -136,7 +138,7 @@ class Service {
   std::string on_admin_command(Step& step, std::string_view line) {
     return upstreams_.on_admin_command(step, line);
   }
-  Insides insides() const { return shown_; }
+  Insides insides() const;
   core::RoleInfo role_info() const;
 
   using Invariants = PathInvariants<Service>;
@@ -152,6 +154,7 @@ class Service {
     std::vector<std::uint64_t>
         held_messages{};  // In the outbox, until the current step's put ends.
     LockState lock = LockState::none;
+    std::string awaited_lock{};
     friend bool operator==(const OpenRun&, const OpenRun&) = default;
   };
   // A message that is being processed.

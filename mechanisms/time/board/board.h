@@ -88,7 +88,11 @@ class Board {
     core::Duration ahead{};
     FIELDS(Insides, posts, waiting, misplaced, last, ahead)
     friend core::Picture picture(const Insides& shown) {
-      return {.log = core::LogTail{shown.posts + shown.waiting, shown.posts},
+      constexpr std::uint64_t kWaitingShown = 8;
+      std::vector<std::string> texts = shown.last;
+      if (shown.waiting > kWaitingShown) texts.clear();
+      texts.insert(texts.end(), std::min(shown.waiting, kWaitingShown), "held back");
+      return {.log = core::LogTail{shown.posts + shown.waiting, shown.posts, {}, texts},
               .clock = core::ClockCorrection{shown.ahead, {}}};
     }
   };

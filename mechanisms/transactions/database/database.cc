@@ -283,6 +283,22 @@ core::LogOverview make_snapshot_strip(const Mvcc& data) {
 
 }  // namespace
 
+std::vector<core::CommitState> Database::commit_states() const {
+  using enum core::CommitStage;
+  constexpr std::size_t kShown = 6;
+  std::vector<core::CommitState> shown = last_ended_;
+  for (const auto& [id, branch] : branches_) {
+    if (shown.size() == kShown) break;
+    const bool coordinates = branch.coordinator == roster_.self;
+    if (coordinates && !branch.prepared) continue;  // It may never leave this database.
+    const core::CommitStage stage = branch.prepared && !coordinates ? in_doubt : running;
+    shown.push_back({.id = id,
+                     .coordinator = branch.coordinator,
+                     .stage = branch.promised ? precommitted : stage});
+  }
+  return shown;
+}
+
 Insides Database::insides() const {
   constexpr std::size_t kTransactionsShown = 8;
   Insides shown;
@@ -290,6 +306,7 @@ Insides Database::insides() const {
   for (const auto& [id, branch] : branches_) shown.in_doubt += branch.prepared ? 1 : 0;
   shown.versions = data_.store().version_count();
   shown.accounts_sum = sum_;
+  shown.commits = commit_states();
   locks_.add_to_picture(shown.locks, shown.waits);
   shown.index = data_.store().index().picture();
   if (settings_.control == ConcurrencyControl::mvcc) {

@@ -252,6 +252,7 @@ class Database {
   bool is_account(const std::string& key) const;
   static std::string name_of(TransactionId id) { return LockTable::name_of(id); }
   core::WorkerStats worker_stats() const;
+  std::vector<core::CommitState> commit_states() const;
   TransactionInsides make_insides(TransactionId id, const ActiveTransaction& transaction) const;
 
   core::Roster roster_;
@@ -283,7 +284,8 @@ class Database {
   clients::SessionTable<std::optional<TransactionReply>> sessions_;
   std::int64_t first_sum_ = 0, change_ = 0, sum_ = 0;
   std::vector<Outcome> outcomes_;
-  std::vector<core::Packed> local_messages_;  // Messages to itself in this step.
+  std::vector<core::CommitState> last_ended_;  // A few, for its picture.
+  std::vector<core::Packed> local_messages_;   // Messages to itself in this step.
 };
 
 }  // namespace transactions

@@ -37,15 +37,18 @@ struct Insides {
   std::vector<core::KeyState> chains;  // With control=mvcc: the versions of some keys,
   std::vector<core::LogOverview>
       snapshots;  // and as of which commits the oldest transactions read.
+  std::vector<core::CommitState> commits;
   FIELDS(Insides, work, in_doubt, versions, accounts_sum, locks, keys, transactions, waits, index,
-         chains, snapshots)
+         chains, snapshots, commits)
 };
 inline core::Picture picture(const Insides& shown) {
   core::Picture result{.workers = shown.work,
                        .tree = shown.index,
                        .locks = shown.locks,
                        .waits = shown.waits,
-                       .strips = shown.snapshots};
+                       .strips = shown.snapshots,
+                       .commits = shown.commits};
+  for (const KeyInsides& row : shown.keys) result.values.push_back({row.key, row.value});
   if (!shown.chains.empty()) result.keys = core::KeysSummary{shown.index.keys, shown.chains};
   return result;
 }

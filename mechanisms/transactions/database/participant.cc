@@ -219,6 +219,12 @@ void Database::finish_branch(Step& step, TransactionId id, bool commit) {
   append_to_wal(
       step, SaveBranchOutcome{.id = id, .commit = commit, .at = data_.last_commit_timestamp() + 1});
   outcomes_.push_back({id, commit});
+  constexpr std::size_t kEndedShown = 2;
+  if (last_ended_.size() == kEndedShown) last_ended_.erase(last_ended_.begin());
+  last_ended_.push_back(
+      {.id = id,
+       .coordinator = branch.coordinator,
+       .stage = commit ? core::CommitStage::committed : core::CommitStage::aborted});
   if (!branch.participants.empty()) Durable::record_outcome(ended_, id, commit);
   if (commit) {
     install_writes(branch.writes, branch.writer, branch.change);

@@ -37,10 +37,12 @@ enum class TimerKind : std::uint8_t {
 constexpr auto names(TimerKind) { return std::array<std::string_view, 2>{"resume", "revive"}; }
 
 struct Insides {
-  std::uint64_t copies{};
+  std::vector<core::ShardCopy> copies;
   std::vector<core::LogOverview> shards;  // The logs of those that run here.
   FIELDS(Insides, copies, shards)
-  friend core::Picture picture(const Insides& shown) { return {.strips = shown.shards}; }
+  friend core::Picture picture(const Insides& shown) {
+    return {.strips = shown.shards, .placement = {"shard", shown.copies}};
+  }
 };
 
 inline constexpr std::array kShardCommands{
@@ -170,7 +172,7 @@ class Server {
     return refused;
   }
   Insides insides() const {
-    Insides shown{ranges().range_ids().size(), {}};
+    Insides shown{ranges().placement(), {}};
     for (const RangeId shard : shards_.numbers()) {
       const consensus::AnyServer& log = ranges().find(shard)->server();
       shown.shards.push_back(

@@ -374,8 +374,10 @@ core::Picture picture(const Insides& shown) {
     if (result.strips.size() < kSagas)
       result.strips.push_back(
           {(saga.turned_back.empty() ? "" : "undo ") + saga.name, 0, saga.done, saga.of, {}});
-  for (const AccountInsides& account : shown.accounts)
+  for (const AccountInsides& account : shown.accounts) {
+    result.values.push_back({account.key, std::to_string(account.balance)});
     if (!account.locked_by.empty()) result.locks.push_back({account.key, {account.locked_by}, {}});
+  }
   return result;
 }
 

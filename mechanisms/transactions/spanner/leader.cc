@@ -284,7 +284,10 @@ void Spanner::commit_wait(Step& step, TransactionId id) {
     }
   }
   waits_.erase(waits);
-  if (outcome.commit) step.timing(metrics::kCommitWait, core::to_ms(step.now - since));
+  if (outcome.commit) {
+    last_commit_wait_ = step.now - since;
+    step.timing(metrics::kCommitWait, core::to_ms(last_commit_wait_));
+  }
   if (it == led->second.branches.end()) return;
   const Branch branch = it->second;
   send_to(step, branch.gateway,

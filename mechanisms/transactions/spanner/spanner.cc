@@ -141,6 +141,9 @@ Spanner::Insides Spanner::insides() const {
   } else {
     shown.clock_error = settings_.clock_error;
   }
+  if (settings_.flaws.understate_error) shown.clock_error = {};
+  shown.commit_wait = last_commit_wait_;
+  shown.copies = ranges().placement();
   shown.ranges = ranges().range_ids().size();
   shown.led = ranges().led_ranges().size();
   for (const RangeId range : ranges().range_ids()) shown.keys += find_tablet(range)->key_count();

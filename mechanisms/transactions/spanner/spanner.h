@@ -96,17 +96,20 @@ class Spanner {
   using Timers = core::Types<TimerKind>;
   using Settings = spanner::Settings;
   struct Insides {
-    core::Duration clock_correction{}, clock_error{};
+    core::Duration clock_correction{}, clock_error{}, commit_wait{};
     std::uint64_t ranges{}, led{}, keys{}, running{}, prepared{}, locks{};
     std::vector<core::LockRow> contended;  // The lock tables of ranges with a waiting transaction.
     std::vector<core::WaitEdge> waits;
-    FIELDS(Insides, clock_correction, clock_error, ranges, led, keys, running, prepared, locks,
-           contended, waits)
+    std::vector<core::ShardCopy> copies;
+    FIELDS(Insides, clock_correction, clock_error, commit_wait, ranges, led, keys, running,
+           prepared, locks, contended, waits, copies)
     friend core::Picture picture(const Insides& shown) {
-      return {.clock = core::ClockCorrection{shown.clock_correction, shown.clock_error},
+      return {.clock = core::ClockCorrection{shown.clock_correction, shown.clock_error,
+                                             shown.commit_wait},
               .keys = core::KeysSummary{shown.keys},
               .locks = shown.contended,
-              .waits = shown.waits};
+              .waits = shown.waits,
+              .placement = {"range", shown.copies}};
     }
   };
   using Invariants = spanner::Invariants;
@@ -227,6 +230,7 @@ class Spanner {
   std::map<RangeId, LeaderState> leads_;
   // Commits in commit wait, and since when.
   std::map<TransactionId, std::pair<RangeId, core::Time>> waits_;
+  core::Duration last_commit_wait_{};
   std::vector<PendingRead> reads_;
   std::map<RangeId, ClosedRange> closed_;
   // By gateway, and when it was reported.

@@ -3,6 +3,7 @@
 
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/message_filter.h"
+#include "tests/app/window/pictures.h"
 #include "tests/app/window/whole.h"
 
 namespace window {
@@ -20,6 +21,7 @@ count = 3
 ## First
 
 ```show
+subject logs servers # Each log
 plot roles servers # Who leads
 plot consensus_term # The term
 control servers.pre_vote # Ask first
@@ -34,6 +36,7 @@ count(leader) == 1 # One server leads
 
 ```show
 plot consensus_log_entries # The logs
+subject none
 view events
 control none
 ```
@@ -57,6 +60,22 @@ struct LessonLayout : testing::Test {
       return probe.name.starts_with(prefix);
     });
   }
+  // Expects the border to follow the mouse.
+  void drag(const std::string& border, float right, float down) {
+    ASSERT_TRUE(whole.sees(border)) << border;
+    const TestProbe at = *whole.window().stage().find(border);
+    const ImVec2 from{(at.least.x + at.greatest.x) / 2, (at.least.y + at.greatest.y) / 2};
+    InputQueue& input = whole.window().stage().input;
+    input.move(from.x, from.y);
+    input.button(0, true);
+    whole.window().draw_until_stable();
+    input.move(from.x + right, from.y + down);
+    whole.window().draw_until_stable();
+    input.button(0, false);
+    whole.window().draw_until_stable();
+    EXPECT_NEAR(whole.window().stage().find(border)->least.x, at.least.x + right, 1) << border;
+    EXPECT_NEAR(whole.window().stage().find(border)->least.y, at.least.y + down, 1) << border;
+  }
   record::Folder folder;
   Whole whole;
 };
@@ -70,9 +89,26 @@ TEST_F(LessonLayout, ShowsTheStepsPlotsAndNoOthers) {
   EXPECT_FALSE(whole.sees("switch:Ask first"));
 }
 
+TEST_F(LessonLayout, ShowsItsSubjectOnTheStageAndARowSelectsItsNode) {
+  EXPECT_TRUE(whole.sees("board:Each log")) << whole.all();
+  whole.click("row:S2");
+  EXPECT_EQ(whole.shell().selection().node, 2u);
+  whole.click("button:Next step");
+  EXPECT_TRUE(whole.until([&] { return !whole.sees("board:"); }));
+}
+
+TEST_F(LessonLayout, ASettingThatSinglesOutANodeMarksIt) {
+  whole.want(IssueCommand{"set S2 pre_vote=off"});
+  EXPECT_TRUE(whole.until([&] { return whole.sees("chip:S2:pre_vote = off"); })) << whole.all();
+  whole.want(IssueCommand{"set servers pre_vote=on"});
+  EXPECT_TRUE(whole.until([&] { return count("chip:") == 0; })) << whole.all();
+}
+
 TEST_F(LessonLayout, ItsControlChangesTheSetting) {
   whole.click("switch:Ask first");
   EXPECT_TRUE(whole.until([&] { return whole.view().status.own_commands == 1; }));
+  EXPECT_TRUE(whole.until([&] { return whole.sees("annotation:set servers pre_vote=off"); }))
+      << whole.all();
 }
 
 TEST_F(LessonLayout, OneKeyShowsAllPanelsAndMessagesAndThatIsKept) {
@@ -85,6 +121,65 @@ TEST_F(LessonLayout, OneKeyShowsAllPanelsAndMessagesAndThatIsKept) {
   whole.click("button:Show all panels (P)");
   whole.start_again();
   EXPECT_TRUE(whole.shell().preferences.all_panels);
+}
+
+TEST_F(LessonLayout, EveryBorderFollowsTheMouseAndIsKept) {
+  drag("border:guide", 60, 0);
+  drag("border:plots", -90, 0);
+  drag("border:below", 0, -50);
+  whole.key({kP});
+  drag("border:side", -70, 0);
+  drag("border:below", 0, 120);
+  whole.click("node:S1");
+  drag("border:inspector", 0, 40);
+  const auto shares = [&] {
+    const library::Preferences& p = whole.shell().preferences;
+    return std::array{p.left, p.right, p.bottom, p.lesson_plots, p.inspector, p.first_plot};
+  };
+  const auto dragged = shares();
+  whole.start_again();
+  EXPECT_EQ(shares(), dragged);
+}
+
+TEST_F(LessonLayout, EveryPanelCanBeHiddenAndEnlarged) {
+  const std::map<std::string, std::string> signs{{"Guide and settings", "button:Next step"},
+                                                 {"Stage", "node:S1"},
+                                                 {"Plots", "plot:Who leads"},
+                                                 {"Diagram and lists", "choice:Bookmarks"}};
+  whole.key({kP});
+  for (const auto& [panel, sign] : signs) {
+    whole.click("button:Panels");
+    whole.click("check:" + panel);
+    for (const auto& [other, its] : signs) EXPECT_EQ(whole.sees(its), other != panel) << its;
+    whole.click("check:" + panel);
+    EXPECT_TRUE(whole.sees(sign));
+    save_picture(whole.window().stage(), "panels-menu");
+    whole.click("enlarge:" + panel);
+    for (const auto& [other, its] : signs) EXPECT_EQ(whole.sees(its), other == panel) << its;
+    whole.click("button:Restore");
+  }
+  whole.click("button:Panels");
+  whole.click("check:Inspector");
+  whole.click("enlarge:Stage");
+  whole.start_again();
+  EXPECT_EQ(whole.shell().preferences.hidden_panels, std::vector<std::string>{"inspector"});
+  EXPECT_EQ(whole.shell().preferences.enlarged_panel, "stage");
+}
+
+TEST_F(LessonLayout, ATabOfTheFooterOpensAndClosesItsPanel) {
+  whole.click("choice:Checks");
+  EXPECT_TRUE(whole.sees("text:GUARANTEES OF THE NODES"));
+  whole.click("choice:Checks");
+  EXPECT_FALSE(whole.sees("text:GUARANTEES OF THE NODES"));
+}
+
+TEST_F(LessonLayout, APlotWaitsForItsFirstSample) {
+  whole.want(OpenLab{"first-message", {}, false, {}});
+  ASSERT_TRUE(whole.until([&] { return whole.sees("node:C1"); }));
+  EXPECT_EQ(count("plot:"), 0u);
+  whole.want(IssueCommand{"send C1 put x 1"});
+  whole.want(Play{true});
+  EXPECT_TRUE(whole.until([&] { return count("plot:") > 0; }));
 }
 
 TEST_F(LessonLayout, TheTopBarSwitchesTheWorld) {

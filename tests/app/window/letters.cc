@@ -34,12 +34,15 @@ struct Quad {
 };
 
 // Whether the edge of a window in front runs through this letter of the nth draw list. What shows
-// of it lies on that edge.
+// of it lies on that edge. A framed child window is opaque, so it hides the letter altogether.
 bool is_cut_by_a_window(const ImDrawData& data, int n, const ImRect& letter) {
   for (const ImGuiWindow* window : GImGui->Windows) {
     const bool in_front = std::count(&data.CmdLists[n] + 1, &data.CmdLists[0] + data.CmdListsCount,
                                      window->DrawList) > 0;
-    if (in_front && window->Rect().Overlaps(letter) && !window->Rect().Contains(letter))
+    const bool is_opaque =
+        (window->Flags & ImGuiWindowFlags_ChildWindow) != 0 && window->WindowBorderSize > 0;
+    if (in_front && window->Rect().Overlaps(letter) &&
+        (is_opaque || !window->Rect().Contains(letter)))
       return true;
   }
   return false;

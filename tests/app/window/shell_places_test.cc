@@ -157,6 +157,38 @@ TEST_F(ShellPlaces, WhatALabIsAboutIsCheckedAsItRuns) {
   EXPECT_TRUE(until([&] { return sees("verdict:not lossless"); })) << all();
 }
 
+TEST_F(ShellPlaces, AChallengeStartsFromTheListInOneClick) {
+  click("section:Challenges");
+  click("challenge:late-message:0");
+  ASSERT_TRUE(until([&] { return shell().player() != nullptr && view().status.attempt; }));
+  EXPECT_EQ(view().lab.name, "late-message");
+  EXPECT_EQ(shell().current_page(), Page::workbench);
+}
+
+TEST_F(ShellPlaces, AnAnimationOfALiveRunFollowsItsStep) {
+  want(OpenLab{"acks-and-loss", {}, false, {}});
+  want(Play{true});
+  ASSERT_TRUE(until([&] { return view().at > core::kStart + 1s; }));
+  want(Play{false});
+  const auto animate = [&](const std::string& name) {
+    want(ExportRun{});
+    click("radio:Animation");
+    for (const auto& [field, value] : {std::pair{"folder", data("")}, {"name", name}}) {
+      click(std::string("field:export ") + field);
+      key({kCtrl, kA});
+      type(value);
+    }
+    click("button:Save");
+    window().draw_until_idle();
+    click("button:Close");
+    return std::filesystem::file_size(data(name));
+  };
+  const auto plain = animate("plain.gif");
+  want(ToggleAllPanels{});
+  ASSERT_FALSE(shell().workbench().subjects.empty());
+  EXPECT_NE(animate("boards.gif"), plain);
+}
+
 TEST_F(ShellPlaces, ALabResumesAtTheStepWhereItWasLeft) {
   want(OpenLab{"raft-losing-the-leader", {}, false, {}});
   want(SetSpeed{0});
@@ -165,7 +197,7 @@ TEST_F(ShellPlaces, ALabResumesAtTheStepWhereItWasLeft) {
   want(GuideNext{});
   ASSERT_TRUE(until([&] { return view().status.guide.step == 1; }));
   want(GoToPage{Page::labs});
-  click("action:Continue:raft-losing-the-leader");
+  click("continue:raft-losing-the-leader");
   ASSERT_TRUE(until([&] { return view().status.rebuilding >= 1 && view().status.guide.step == 1; }))
       << all();
   EXPECT_TRUE(view().status.guide.done_at[0]);
@@ -209,7 +241,7 @@ TEST_F(ShellPlaces, ARunThatWasClosedIsListedAsFinished) {
 }
 
 TEST_F(ShellPlaces, TheNextStartOffersToResumeWithTheSameMomentAndSelection) {
-  EXPECT_FALSE(sees("button:Continue")) << "nothing was done yet";
+  EXPECT_FALSE(sees("continue:run")) << "nothing was done yet";
   want(OpenLab{"raft-elections", {}, false, {}});
   want(Play{true});
   want(SetSpeed{8});
@@ -223,7 +255,7 @@ TEST_F(ShellPlaces, TheNextStartOffersToResumeWithTheSameMomentAndSelection) {
   window().draw_until_stable();
   start_again();
   EXPECT_EQ(shell().player(), nullptr) << "it is offered, and not forced";
-  click("button:Continue");
+  click("continue:run");
   ASSERT_TRUE(until([&] {
     return shell().player() != nullptr && view().at == core::kStart + 1500ms && view().indexed >= 1;
   })) << all();
@@ -233,10 +265,10 @@ TEST_F(ShellPlaces, TheNextStartOffersToResumeWithTheSameMomentAndSelection) {
   EXPECT_EQ(shell().selection().filter, "node:S3");
   // After it is reopened and left again, it is offered again, unless its file is gone.
   start_again();
-  EXPECT_TRUE(until([&] { return sees("button:Continue"); }));
+  EXPECT_TRUE(until([&] { return sees("continue:run"); }));
   std::filesystem::remove(shell().preferences.last.run);
   window().draw_until_stable();
-  EXPECT_FALSE(sees("button:Continue"));
+  EXPECT_FALSE(sees("continue:run"));
 }
 
 TEST_F(ShellPlaces, AUserLabGoesToTheTrashAndIsRestored) {
@@ -246,6 +278,7 @@ TEST_F(ShellPlaces, AUserLabGoesToTheTrashAndIsRestored) {
   want(GoToPage{Page::labs});
   ASSERT_EQ(own_labs(data("labs")), 1u);
   const std::string path = std::filesystem::directory_iterator(data("labs"))->path().string();
+  click("section:My systems");
   ASSERT_TRUE(until([&] { return sees("delete:" + path); })) << all();
   want(DeleteLab{path});
   EXPECT_EQ(own_labs(data("labs")), 0u);

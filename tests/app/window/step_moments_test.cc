@@ -311,7 +311,7 @@ TEST(StepMoments, TheExplanationLinksToTheEventsOfThisRun) {
       follow(world::command_text(whole.view().lab.steps[0].commands[0].command));
   EXPECT_EQ(command.kind, record::EventKind::command);
   EXPECT_EQ(command.at, core::kStart + 1s);
-  const record::Event first = follow("It begins: Messages are lost"),
+  const record::Event first = follow("First sign: Messages are lost"),
                       sixth = follow("Messages are lost");
   EXPECT_EQ(first.kind, record::EventKind::drop);
   EXPECT_EQ(sixth.kind, record::EventKind::drop);

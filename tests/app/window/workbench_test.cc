@@ -7,6 +7,7 @@
 #include "app/window/panels/topology/overload.h"
 #include "app/window/platform/headless_shell.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 
@@ -125,12 +126,10 @@ TEST(StageLegend, OpensOnTheStage) {
 // For the first node of a group, with the current settings.
 OverloadCommand overload_of(Playing& playing, const std::string& node) {
   const RunView view = playing.view();
-  const ClusterLayout places = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
   SettingsTracker settings;
   const auto& now = settings.settings_at(view);
   for (const auto& info : view.run.header().nodes)
-    if (info.name == node)
-      return overload_command(view, places, {info.id}, now, settings.initial_values());
+    if (info.name == node) return overload_command(view, {info.id}, now, settings.initial_values());
   return {};
 }
 
@@ -150,7 +149,7 @@ TEST(Overload, FillsTheQueueOfANodeWithWorkersAndThenEnds) {
   Playing playing("retry-storm");
   playing.run_to(2s);
   const auto command = overload_of(playing, "S1");
-  EXPECT_TRUE(command.give.starts_with("set S1 time=")) << command.give;
+  EXPECT_TRUE(command.give.starts_with("send U1 surge ")) << command.give;
   EXPECT_EQ(command.relax, "");
   playing.want(IssueCommand{command.give});
   playing.run_to(7s);
@@ -160,10 +159,15 @@ TEST(Overload, FillsTheQueueOfANodeWithWorkersAndThenEnds) {
   ASSERT_NE(queue, nullptr);
   queue->samples.value_at(playing.view().at, length);
   EXPECT_GT(length, 200);
-  EXPECT_EQ(overload_of(playing, "S1").relax, "set S1 time=20ms");
+  EXPECT_EQ(overload_of(playing, "S1").relax, "send U1 surge off");
+  const double during = answered(playing.view(), "user_requests_total", "U1");
+  playing.want(IssueCommand{"send U1 surge off"});
+  playing.run_to(9s);
+  EXPECT_LT(answered(playing.view(), "user_requests_total", "U1"), during / 2);
+  EXPECT_EQ(overload_of(playing, "S1").relax, "");
 }
 
-TEST(Overload, SlowsANodeWithoutWorkers) {
+TEST(Overload, MultipliesTheRequestsOfANodeWithoutWorkers) {
   Playing playing("raft-elections");
   playing.run_to(2s);
   std::string leader;
@@ -172,11 +176,90 @@ TEST(Overload, SlowsANodeWithoutWorkers) {
       leader = info.name;
   const double before = answered(playing.view(), "user_answers_total", "C1");
   const auto command = overload_of(playing, leader);
-  EXPECT_TRUE(command.give.starts_with("slow " + leader + " ")) << command.give;
   playing.want(IssueCommand{command.give});
   playing.run_to(3200ms);
-  EXPECT_LT(answered(playing.view(), "user_answers_total", "C1"), before * 0.6);
-  EXPECT_EQ(overload_of(playing, leader).relax, "slow " + leader + " off");
+  EXPECT_GT(answered(playing.view(), "user_answers_total", "C1"), before * 5);
+}
+
+TEST(Overload, ReachesOnlyTheChosenShardInBothWorlds) {
+  for (const bool loopback : {false, true}) {
+    session::SessionConfig config;
+    config.lab = catalog::load_lab("hot-shard");
+    config.loopback = loopback;
+    Playing playing(std::make_unique<session::Session>(std::move(config)));
+    const auto requests_at = [&](const char* node) {
+      return answered(playing.view(), "requests_total", node);
+    };
+    playing.want(Play{true});
+    ASSERT_TRUE(playing.until([&] { return requests_at("S2") > 20; }));
+    const std::string command = overload_of(playing, "S2").give;
+    playing.want(IssueCommand{command});
+    EXPECT_TRUE(playing.until([&] {
+      return requests_at("S2") > 150 &&
+             requests_at("S2") > 3 * std::max(requests_at("S1"), requests_at("S3"));
+    })) << command;
+  }
+}
+
+TEST(Overload, FromTheMenuOpensTheBreakerOnTheDashboardOfEverythingAtOnce) {
+  OpenWorkbench shown(1280, 800);
+  Shell& shell = shown.screen.shell();
+  shell.preferences.all_panels = false;
+  shown.open("everything-at-once", 6s);
+  std::string leader;
+  const RunView view = shell.player()->view();
+  for (const auto& info : view.run.header().nodes)
+    if (view.run.name(view.moment.nodes[info.id - 1].spell.role) == "leader" &&
+        info.group == "stores")
+      leader = info.name;
+  shown.click("node:" + leader, 1);
+  shown.click("menu:Overload");
+  shell.enqueue(Play{true});
+  EXPECT_TRUE(
+      eventually([&] { return answered(shell.player()->view(), "breaker_state", "A1") == 2; },
+                 [&] { shown.screen.frame(0.05); }));
+  EXPECT_EQ(std::ranges::count_if(shown.screen.stage().probes(),
+                                  [](const TestProbe& probe) {
+                                    return probe.name.starts_with("area:") &&
+                                           probe.greatest.y < 800;
+                                  }),
+            4);
+  save_picture(shown.screen.stage(), "everything-at-once");
+}
+
+TEST(StageTooltips, AreSentences) {
+  OpenWorkbench shown(1280, 800);
+  shown.open("raft-elections", 2s);
+  for (const char* thing : {"node:S1", "node:C1", "link:1-2"}) {
+    const TestProbe at = *shown.find(thing);
+    shown.screen.stage().input.move((at.least.x + at.greatest.x) / 2,
+                                    (at.least.y + at.greatest.y) / 2);
+    shown.screen.draw_until_idle();
+    ASSERT_NE(shown.find("tooltip:"), nullptr) << thing;
+    for (const std::string_view line : strings::split(shown.find("tooltip:")->name, '\n'))
+      EXPECT_TRUE(line.ends_with('.') || line.starts_with("began ")) << line;
+  }
+}
+
+TEST(Shards, EachHasALeaderOfItsOwn) {
+  session::SessionConfig config;
+  config.lab = guide::read_lab("shards",
+                               "# Shards\n```system\n[[group]]\nname = \"servers\"\nkind = "
+                               "\"raft\"\ncount = 3\nshards = 2\n```\n",
+                               catalog::kind_resolver());
+  Playing playing(std::make_unique<session::Session>(std::move(config)));
+  playing.run_to(2s);
+  playing.want(IssueCommand{"crash leader"});
+  playing.run_to(4s);
+  const RunView view = playing.view();
+  TurningPoints points;
+  points.catch_up(view.line);
+  for (const TurningPoint& point : points.all()) EXPECT_FALSE(point.text.ends_with("both lead"));
+  int leaders = 0;
+  for (const RoleRow& row :
+       role_rows(view.line, "servers", {{core::kStart, view.end}, 0, 1000}, view.end))
+    leaders += row.bars.back().kind == RoleBar::Kind::leading ? 1 : 0;
+  EXPECT_EQ(leaders, 2) << "neither is outdated by the other's term";
 }
 
 }  // namespace

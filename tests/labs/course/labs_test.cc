@@ -45,6 +45,7 @@ Outcome walk(const guide::Lab& lab, std::uint64_t seed, bool do_commands = true,
   guide::RunOptions options;
   options.do_commands = do_commands;
   options.slice = slice;
+  options.seed = seed;
   return {guide::run_lab(lab, world, facts, options), roles.seen, world.nodes()};
 }
 
@@ -151,6 +152,7 @@ const std::set<std::string> kLabsWithNothingToTakeAway{
     "clock-drift", "raft-log-repair", "replica-catches-up"};
 
 TEST_P(CatalogLab, ItFailsWithoutItsRemedy) {
+  if (lab.is_incident()) return;  // See incidents_test.cc.
   if (lab.without.empty()) {
     EXPECT_TRUE(kLabsWithNothingToTakeAway.contains(lab.name))
         << "say in `without` which setting takes away what helps";
@@ -162,7 +164,7 @@ TEST_P(CatalogLab, ItFailsWithoutItsRemedy) {
 }
 
 TEST_P(CatalogLab, ItHasTwoToFiveSteps) {
-  EXPECT_GE(lab.steps.size(), 2u);
+  EXPECT_GE(lab.is_incident() ? lab.challenges[0].bugs.size() : lab.steps.size(), 2u);
   EXPECT_LE(lab.steps.size(), 5u);
 }
 
@@ -200,7 +202,7 @@ TEST_P(CatalogLab, EveryAnswerHasItsOwnExplanation) {
         }
       }
     }
-  EXPECT_FALSE(explanations.empty()) << "a lab asks for at least one prediction";
+  EXPECT_EQ(explanations.empty(), lab.is_incident()) << "a lab asks for at least one prediction";
 }
 
 // The inline code in a page's prose, such as `crash leader`.

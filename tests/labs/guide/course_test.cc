@@ -23,7 +23,6 @@ bool has_mistake(const std::vector<guide::Lab>& labs, const std::string& words) 
 TEST(Course, ALabComesAfterItsPrerequisites) {
   const std::vector<guide::Lab> labs{lab_of("a", 1), lab_of("b", 2, {"a"}),
                                      lab_of("c", 3, {"a", "b"}), lab_of("d", 4)};
-  EXPECT_EQ(guide::prerequisite_depths(labs), (std::vector<std::size_t>{0, 1, 2, 0}));
   EXPECT_EQ(guide::all_prerequisites(labs, "c"), (std::set<std::string>{"a", "b"}));
   EXPECT_TRUE(guide::validate_course(labs).empty());
 }
@@ -33,8 +32,6 @@ TEST(Course, ItsErrorsAreReported) {
   EXPECT_TRUE(has_mistake({lab_of("a", 1, {"b"}), lab_of("b", 2)}, "a comes before b"));
   EXPECT_TRUE(has_mistake({lab_of("a", 1, {"b"}), lab_of("b", 2, {"a"})}, "a builds on itself"));
   EXPECT_TRUE(has_mistake({lab_of("a", 1), lab_of("b", 1)}, "have the same number"));
-  EXPECT_EQ(guide::prerequisite_depths({lab_of("a", 1, {"b"}), lab_of("b", 2, {"a"})}).size(), 2u)
-      << "a circle has an end, too";
 }
 
 }  // namespace

@@ -44,6 +44,9 @@ TEST(Direction, AMistakeIsRefusedWithItsLine) {
            {term + term + term + term + term, "line 16: a step has at most 4 plots"},
            {"plot", "needs an argument"},
            {"plots x", "did you mean `plot`"},
+           {"subject log servers # Logs", "did you mean `logs`"},
+           {"subject logs # Logs", "needs its nodes"},
+           {"subject logs server # Logs", "no group `server`"},
            {"view sky", "no view `sky`"},
            {"control servers.timeout # Timeout", "no setting `servers.timeout`"},
            {"messages RequestVote, Vote", "no message `Vote`"}})
@@ -79,8 +82,9 @@ TEST(Direction, EveryStepOfTheCourseHasAPlotAndNoneStaysEmpty) {
     world.add_listener(&samples);
     const LabResult result = run_lab(lab, world, stats, {});
     for (std::size_t i = 0; i < result.steps.size(); ++i) {
-      EXPECT_FALSE(lab.steps[i].show.plots.empty()) << lab.name << ", step " << i + 1;
-      for (const Direction::Item& plot : lab.steps[i].show.plots) {
+      const Direction& show = lab.is_incident() ? lab.challenges[i].show : lab.steps[i].show;
+      EXPECT_FALSE(show.plots.empty()) << lab.name << ", step " << i + 1;
+      for (const Direction::Item& plot : show.plots) {
         const std::vector<std::string> words = core::split_words(plot.what);
         if (words[0] == "roles") continue;
         std::string node;

@@ -73,7 +73,7 @@ std::string command_texts(const record::Recording& run) {
 
 TEST_F(Journey, FromTheGalleryToTheComparison) {
   Screen screen({});
-  screen.click("lab:raft-losing-the-leader");
+  screen.click("entry:Break a Raft cluster");
   ASSERT_TRUE(screen.wait(
       [](const Seen& s) { return s.number("place") == 1 && s.number("step_done") == 1; }));
   const std::string first_run = screen.seen().facts["run"];
@@ -127,7 +127,7 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
   };
   fill("field:export folder", screen.home());
   fill("field:export name", "exported");
-  screen.click("button:Export");
+  screen.click("button:Save");
   ASSERT_TRUE(screen.wait([&](const Seen& s) {
     return std::filesystem::exists(out) && s.has("text:" + out);
   }));  // Wait for the dialog to grow.

@@ -66,6 +66,17 @@ class Walker {
     click(last ? "button:Finish" : "button:Next step");
     wait([&](const Seen& s) { return s.number("step") == static_cast<double>(next); });
   }
+  bool resolves_incident(const guide::Challenge& incident, std::uint64_t seed) {
+    click("button:Take the page");
+    wait([&](const Seen& s) {
+      return std::ranges::any_of(incident.alerts,
+                                 [&](const auto& alert) { return s.has("alert:" + alert.goal); });
+    });
+    click("button:" + incident.bugs[guide::bug_for_seed(incident, seed)].remedy);
+    choose_full_speed();
+    click("button:Play");
+    return screen_.wait_for("challenge:won");
+  }
   bool sees_the_summary() { return screen_.wait_for("button:All labs"); }
 
  private:
@@ -105,6 +116,10 @@ TEST_P(LabWalk, TheMouseAloneReachesTheEnd) {
   if (!Screen::available()) GTEST_SKIP() << "no Xvfb or xdotool here";
   const guide::Lab lab = catalog::load_lab(GetParam());
   Walker walker(lab.name);
+  if (lab.is_incident()) {
+    EXPECT_TRUE(walker.resolves_incident(lab.challenges[0], lab.seed));
+    return;
+  }
   walker.read_intro(lab);
   for (std::size_t i = 0; i < lab.steps.size(); ++i) {
     walker.predict(lab.steps[i]);

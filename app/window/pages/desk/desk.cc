@@ -22,6 +22,7 @@ void TransactionDesk::open() {
 }
 
 void TransactionDesk::load_anomaly(std::size_t anomaly) {
+  if (!anomaly_ && !script_.steps.empty()) own_script_ = script_;
   script_ = desk::parse_script(desk::anomalies()[anomaly].script);
   anomaly_ = anomaly;
   moment_ = script_.steps.size();
@@ -29,6 +30,14 @@ void TransactionDesk::load_anomaly(std::size_t anomaly) {
   playing_ = false;
   edited_.reset();
   refused_ = {};
+}
+
+void TransactionDesk::restore_own_script() {
+  script_ = *std::exchange(own_script_, {});
+  anomaly_.reset();
+  edited_.reset();
+  moment_ = script_.steps.size();
+  columns_ = std::max<std::size_t>(2, script_.transaction_count());
 }
 
 // Runs the steps again when they or the level have changed.
@@ -132,6 +141,7 @@ void TransactionDesk::draw_script() {
     text(std::string(anomaly.title) + " (" + std::string(anomaly.name) + ")", theme().text,
          ui().fonts.title);
     paragraph(anomaly.help);
+    if (own_script_ && button("Back to your own steps")) restore_own_script();
   } else {
     text("Your own steps", theme().text, ui().fonts.title);
     paragraph("Drag a step to reorder it, click to edit it, or add one below.");

@@ -41,6 +41,7 @@ class TransactionDesk {
   };
 
   void load_anomaly(std::size_t anomaly);
+  void restore_own_script();
   void rerun_if_changed();
   void find_anomalies();
   void advance_playback();
@@ -60,6 +61,7 @@ class TransactionDesk {
   void draw_database();  // database.cc
 
   bool open_ = false, playing_ = false;
+  std::optional<desk::Script> own_script_;  // Set aside while an example is shown.
   desk::Script script_;
   std::size_t columns_ = 2;             // Number of transaction columns.
   std::size_t level_ = 2;               // Of desk::kLevels.

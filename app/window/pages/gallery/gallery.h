@@ -1,48 +1,25 @@
-// The start page: all labs by family with their progress, and recent runs.
+// The Labs page: a sidebar of subjects, a search field, and the section that the user has chosen.
+// What it offers is data: see labs/guide/syllabus.h.
 #pragma once
 #include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "app/library/library.h"
-#include "app/library/progress.h"
-#include "app/window/pages/gallery/emblem.h"
+#include "app/window/pages/gallery/cards.h"
 #include "app/window/pages/gallery/lab_search.h"
-#include "app/window/shell/view.h"
-#include "app/window/widgets/ui_context.h"
+#include "app/window/pages/gallery/review.h"
+#include "app/window/pages/gallery/tiles.h"
+#include "labs/guide/syllabus.h"
 
 namespace window {
 
-// A lab as the gallery shows it.
-struct LabCard {
-  std::string name, title, summary, family;
-  std::string note;  // `9 min · beginner`
-  std::size_t steps = 0, done = 0, hints = 0;
-  bool begun = false, finished = false;
-  bool own = false;    // The user's own lab: its name is its path, and it can be deleted.
-  bool first = false;  // Suggested to newcomers who have not started any lab.
-  std::vector<EmblemShape> emblem;
-};
-std::string duration_and_level_text(const guide::Lab& lab);
-// Grouped by family.
-std::vector<LabCard> lab_cards(const std::vector<guide::Lab>& labs,
-                               const std::map<std::string, library::LabProgress>& progress);
-// Those with these names, in that order.
-std::vector<LabCard> found_cards(const std::vector<LabCard>& cards,
-                                 const std::vector<std::string>& names);
-// Each card's row in its family's grid. Moving up or down keeps the column if possible.
-struct CardGrid {
-  std::size_t columns = 1;
-  std::vector<std::size_t> families;  // The family of each card.
-  std::size_t neighbor_index(std::size_t from, int right, int down) const;
-};
-
-// Notices about the previous session, shown above the labs.
+// What is left from earlier work.
 struct StartupNotices {
   // The run to continue; null if none, or if a run is already open.
   const library::LastView* last = nullptr;
-  std::string report;  // A crash report; empty if none or dismissed.
+  std::string report;   // A crash report; empty if none or dismissed.
+  std::string draft{};  // The title of the canvas's latest draft, if any.
 };
 
 // How far the build is of what a lab needs.
@@ -52,40 +29,72 @@ struct LabBuildStatus {
   bool failed = false;
 };
 
-struct Gallery {
-  std::map<std::string, LabBuildStatus> builds;  // For each lab that is not ready.
-
-  void draw(const std::vector<guide::Lab>& labs,
-            const std::map<std::string, library::LabProgress>& progress,
+class Gallery {
+ public:
+  Gallery();
+  void draw(const std::vector<guide::Lab>& labs, const ProgressByLab& progress,
             const std::vector<library::RunEntry>& runs, ActionQueue& actions,
             const StartupNotices& offers = {});
 
- private:
-  void draw_header(ActionQueue& actions);
-  void draw_review_question(const std::vector<guide::Lab>& labs,
-                            const std::map<std::string, library::LabProgress>& progress,
-                            ActionQueue& actions);
-  void draw_undo_delete(ActionQueue& actions);
-  void delete_lab(const LabCard& card, ActionQueue& actions);
-  void draw_labs(const std::vector<LabCard>& cards, ActionQueue& actions);
-  void draw_card(const LabCard& card, std::size_t index, ImVec2 at, ImVec2 size,
-                 ActionQueue& actions);
-  void draw_recent_runs(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
-  void handle_arrow_keys(const std::vector<LabCard>& cards, const CardGrid& grid,
-                         ActionQueue& actions);
+  std::map<std::string, LabBuildStatus> builds;  // For each lab that is not ready.
 
-  std::string search_;
+ private:
+  struct Section {
+    enum class Kind : std::uint8_t { start, subject, path, challenges, review } kind{};
+    std::size_t index = 0;  // Of the subject or path.
+    bool operator==(const Section&) const = default;
+  };
+  // What one frame is drawn from.
+  struct Frame {
+    const std::vector<guide::Lab>& labs;
+    const ProgressByLab& progress;
+    const StartupNotices& offers;
+    ActionQueue& actions;
+    LabCards cards;
+    const library::RunEntry* interrupted;  // Null if no run was.
+
+    bool last_run_was_interrupted() const {
+      return interrupted != nullptr && offers.last != nullptr &&
+             offers.last->run == interrupted->path;
+    }
+  };
+
+  void go_to(Section section);
+  void add_own_subjects(const std::vector<guide::Lab>& labs);
+  void draw_search_box();
+  void draw_search_results(const Frame& frame);
+  void draw_section(const Frame& frame);
+  void draw_challenges(const Frame& frame) const;
+  // sidebar.cc
+  void draw_sidebar(const Frame& frame);
+  void draw_subject_links(const Frame& frame, bool practice);
+  void draw_link(const std::string& title, Section section, std::size_t done, std::size_t total);
+  // start.cc
+  void draw_entries(const Frame& frame) const;
+  void draw_paths(const Frame& frame);
+  void draw_continue(const Frame& frame);
+  // notices.cc
+  static void draw_startup_notices(const Frame& frame);
+  void draw_undo_delete(ActionQueue& actions);
+  void delete_lab(const guide::Lab& lab, ActionQueue& actions);
+  // lab_grid.cc
+  void draw_labs(const LabCards& cards, ActionQueue& actions);
+  void draw_card(const LabCard& card, const Tile& tile, ActionQueue& actions);
+  void handle_arrow_keys(const LabCards& cards, std::size_t columns, ActionQueue& actions);
+
+  guide::Syllabus syllabus_;
+  Section section_;
+  std::string search_;  // Its results cover the section.
   LabSearch index_;
-  std::size_t view_ = 0;  // Cards, or the map.
-  // The prediction under review, the current choice, and whether it was dismissed for this session.
-  std::optional<library::DueReview> review_;
-  std::optional<std::size_t> picked_;
-  bool answered_ = false, put_away_ = false;
-  LabCard deleted_;            // The last deleted lab, which can be restored
-  double deleted_at_ = 0;      // for a while.
-  std::size_t focused_ = 0;    // The card that Enter opens.
-  bool keys_used_ = false;     // Focus is shown only after keyboard use.
-  bool scroll_to_it_ = false;  // Scroll the focused card into view in this frame.
+  MistakeReview review_;
+  struct DeletedLab {
+    std::string path, title;
+    double at = 0;
+  };
+  std::optional<DeletedLab> deleted_;  // While its undo is offered.
+  std::size_t focused_ = 0;            // The card that Enter opens.
+  bool keys_used_ = false;             // Focus is shown only after keyboard use.
+  bool scroll_to_focus_ = false, scroll_to_top_ = false;
 };
 
 }  // namespace window

@@ -31,7 +31,7 @@ std::vector<std::string> run_statement(sqlite3* db, const char* sql,
 std::string keywords_of(const guide::Lab& lab) {
   std::string words = lab.family + (lab.loopback ? " loopback" : "");
   for (const guide::Term& term : catalog::glossary())
-    if (term.lab == lab.name) words += " " + term.name;
+    if (term.lab == lab.name) words += " " + strings::join(term.forms, " ");
   for (const world::Group& group : lab.system.groups)
     words += " " + std::string(group.kind->descriptor.products);
   return words;
@@ -50,20 +50,43 @@ std::string prose_of(const guide::Lab& lab) {
 
 // `how does Kafka lose` -> `"kafka"* "lose"*`. Only letters and digits remain, so nothing that a
 // person types is taken for the syntax of FTS5.
-std::string match_expression(std::string query) {
-  constexpr std::array kFillers{"a",   "an",  "and", "are",  "can",  "do",  "does",
-                                "how", "i",   "in",  "is",   "it",   "my",  "of",
-                                "so",  "the", "to",  "what", "when", "why", "with"};
+std::vector<std::string> search_terms(std::string query) {
+  constexpr std::array kFillers{"a",   "an",     "and", "are",  "can",  "do",  "does",
+                                "how", "i",      "in",  "is",   "it",   "my",  "of",
+                                "so",  "the",    "to",  "what", "when", "why", "with",
+                                "all", "during", "get", "gets", "if",   "on",  "same"};
   std::ranges::replace_if(
       query, [](unsigned char c) { return c < 128 && !std::isalnum(c); }, ' ');
   const std::string lower = strings::to_lower(query);
-  std::string meant, all;
+  std::vector<std::string> meant, all;
   for (const std::string_view word : strings::split_nonempty(lower, ' ')) {
-    const std::string term = '"' + std::string(word) + "\"* ";
-    all += term;
-    if (std::ranges::find(kFillers, word) == kFillers.end()) meant += term;
+    const std::string term = '"' + std::string(word) + "\"*";
+    all.push_back(term);
+    if (std::ranges::find(kFillers, word) == kFillers.end()) meant.push_back(term);
   }
   return meant.empty() ? all : meant;
+}
+
+std::vector<std::string> ranked_labs(sqlite3* index, const std::string& query) {
+  constexpr std::size_t kWordsOfAQuestion = 3, kEnoughResults = 6;
+  const std::vector<std::string> terms = search_terms(query);
+  // The index knows only stems, so a title or the start of a summary with the very words that were
+  // typed is put first. BM25 favors short texts, so labs without steps, which explain nothing, are
+  // put last.
+  const auto match = [&](std::string_view between) {
+    return run_statement(index,
+                         "select name from labs(?1) order by instr(lower(title), lower(?2)) = 0, "
+                         "instr(lower(summary), lower(?2)) != 1, has_steps desc, "
+                         "bm25(labs, 8, 10, 8, 4, 1), rowid",
+                         {strings::join(terms, between), query});
+  };
+  std::vector<std::string> found = match(" ");
+  if (terms.size() < kWordsOfAQuestion) return found;
+  // A question is rarely asked in the author's words, so some of them may be missing.
+  for (const std::string& name : match(" OR "))
+    if (found.size() < kEnoughResults && std::ranges::count(found, name) == 0)
+      found.push_back(name);
+  return found;
 }
 
 }  // namespace
@@ -74,11 +97,12 @@ void LabSearch::build_index(const std::vector<guide::Lab>& labs) {
   index_.reset(db, sqlite3_close);
   run_statement(db,
                 "create virtual table labs using fts5(name, title, summary, keywords, prose, "
-                "tokenize = porter)");
+                "has_steps unindexed, tokenize = porter)");
   run_statement(db, "begin");
   for (const guide::Lab& lab : labs)
-    run_statement(db, "insert into labs values (?, ?, ?, ?, ?)",
-                  {lab.name, lab.title, lab.summary, keywords_of(lab), prose_of(lab)});
+    run_statement(db, "insert into labs values (?, ?, ?, ?, ?, ?)",
+                  {lab.name, lab.title, lab.summary, keywords_of(lab), prose_of(lab),
+                   lab.steps.empty() ? "0" : "1"});
   run_statement(db, "commit");
 }
 
@@ -88,12 +112,7 @@ const std::vector<std::string>& LabSearch::find(const std::vector<guide::Lab>& l
   for (const guide::Lab& lab : labs) size += lab.text.size() + lab.system.groups.size();
   const bool is_outdated = index_ == nullptr || size != indexed_size_;
   if (is_outdated) build_index(labs);
-  // The index knows only stems, so a title with the very words that were typed is put first.
-  if (is_outdated || query != query_)
-    results_ = run_statement(index_.get(),
-                             "select name from labs(?) order by instr(lower(title), lower(?)) = 0, "
-                             "bm25(labs, 8, 10, 8, 4, 1), rowid",
-                             {match_expression(query), query});
+  if (is_outdated || query != query_) results_ = ranked_labs(index_.get(), query);
   indexed_size_ = size;
   query_ = query;
   return results_;

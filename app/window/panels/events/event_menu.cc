@@ -35,7 +35,7 @@ void draw_tooltip_with_heading(const std::string& label) {
     const std::size_t end = std::min(label.find('\n', from), label.size());
     const std::string_view part = std::string_view(label).substr(from, end - from);
     text(part, line == 0 ? theme().text : theme().muted,
-         line == 0 ? ui().fonts.strong : ui().fonts.mono);
+         line == 0 ? ui().fonts.strong : ui().fonts.body);
     from = end + 1;
   }
   add_test_probe("tip:" + label.substr(0, label.find('\n')), ImGui::GetWindowPos(),

@@ -16,14 +16,6 @@ namespace {
 
 using AttemptState = guide::AttemptStatus::State;
 
-const guide::Challenge* current_challenge(const RunView& view) {
-  if (!view.status.attempt) return nullptr;
-  const auto it = std::find_if(
-      view.lab.challenges.begin(), view.lab.challenges.end(),
-      [&](const guide::Challenge& c) { return c.title == view.status.attempt->title; });
-  return it == view.lab.challenges.end() ? nullptr : &*it;
-}
-
 std::string describe_scoring_rule(const guide::ScoringRule& score) {
   if (score.kind == guide::ScoringRule::Kind::commands) return "Fewest commands";
   if (score.kind == guide::ScoringRule::Kind::time) return "Shortest time";
@@ -50,18 +42,6 @@ void draw_budget(std::string_view name, const std::string& used, double part) {
   gap(4);
 }
 
-// The user's best score, or the number of attempts if the challenge was never won.
-std::string format_best_score(const guide::Challenge& challenge,
-                              const library::LabProgress& progress) {
-  const auto it = progress.challenges.find(challenge.title);
-  if (it == progress.challenges.end() || it->second.tries == 0) return "";
-  const auto& best = it->second;
-  if (!best.won)
-    return std::to_string(best.tries) + (best.tries == 1 ? " try" : " tries") + ", not won yet";
-  if (best.score != challenge.score.text) return "won";
-  return "your best: " + guide::score_text(challenge.score, best.best);
-}
-
 // Turns the rules of a challenge into sentences, such as "You may change the cache." for
 // `set cache.`.
 std::string describe_permissions(const std::vector<std::string>& rules, const std::string& opening,
@@ -84,6 +64,25 @@ std::string describe_permissions(const std::vector<std::string>& rules, const st
 
 }  // namespace
 
+const guide::Challenge* current_challenge(const RunView& view) {
+  if (!view.status.attempt) return nullptr;
+  const auto it = std::find_if(
+      view.lab.challenges.begin(), view.lab.challenges.end(),
+      [&](const guide::Challenge& c) { return c.title == view.status.attempt->title; });
+  return it == view.lab.challenges.end() ? nullptr : &*it;
+}
+
+std::string format_best_score(const guide::Challenge& challenge,
+                              const library::LabProgress& progress) {
+  const auto it = progress.challenges.find(challenge.title);
+  if (it == progress.challenges.end() || it->second.tries == 0) return "";
+  const auto& best = it->second;
+  if (!best.won)
+    return std::to_string(best.tries) + (best.tries == 1 ? " try" : " tries") + ", not won yet";
+  if (best.score != challenge.score.text) return "won";
+  return "your best: " + guide::score_text(challenge.score, best.best);
+}
+
 bool challenge_hides_settings(const RunView& view) {
   const auto* const challenge = current_challenge(view);
   return challenge != nullptr && !challenge->bugs.empty() &&
@@ -94,6 +93,7 @@ void GuidePanel::draw_challenge(const RunView& view, const library::LabProgress&
                                 ActionQueue& actions, const std::function<void()>& below) {
   const guide::Challenge* const challenge = current_challenge(view);
   if (challenge == nullptr) return empty("This lab has no such challenge.");
+  if (challenge->is_incident()) return draw_incident(view, *challenge, progress, actions);
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
   TaskState now;
   now.attempt = 1 + static_cast<std::size_t>(view.status.attempt->state);
@@ -105,6 +105,7 @@ void GuidePanel::draw_challenge(const RunView& view, const library::LabProgress&
   draw_markdown(challenge->prose, theme().text);
   gap(8);
   draw_rules(view, *challenge, progress);
+  if (draw_controls && !challenge_hides_settings(view)) draw_controls();
   if (below && !challenge_hides_settings(view)) {
     gap(24);
     below();

@@ -17,14 +17,6 @@ namespace {
 constexpr core::Duration kAftermath = std::chrono::milliseconds(500);
 constexpr core::Duration kShortestFrame = std::chrono::seconds(4);
 
-// Its first command, or else its start.
-core::Time step_action_time(const session::GuideStatus& status) {
-  for (const session::StepMilestone& moment : status.moments)
-    if (moment.step == status.step && moment.kind == session::StepMilestone::Kind::command)
-      return moment.at;
-  return status.began;
-}
-
 // Four labeled bars in fixed positions.
 void draw_phase_bars(const GuidePage& page) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
@@ -223,7 +215,8 @@ void GuidePanel::pause_for_explanation(const GuidePage& page, const RunView& vie
     if (selection.follow) selection.to = selection.from + explaining_->span;
     return explaining_.reset();
   }
-  if (!page.done || !view.live || !view.slowed.empty() || view.loopback) return;
+  if (!page.done || !view.live || !view.slowed.empty()) return;
+  if (!view.status.gateways.empty()) return;  // Real clients would time out.
   if (view.playing && view.at < *status.done_at[status.step] + kAftermath) return;
   explaining_ = {view.status.own_commands, selection.to - selection.from, view.playing};
   if (view.playing) actions.enqueue(Play{false});
@@ -245,7 +238,10 @@ void GuidePanel::begin_section(const char* id, ImVec2 at, ImVec2 size, ImVec2 ma
 void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
                       Selection& selection, ActionQueue& actions,
                       const std::function<void()>& below) {
-  if (view.status.attempt) return draw_challenge(view, progress, actions, below);
+  if (view.status.attempt) {
+    draw_challenge(view, progress, actions, below);
+    return guard_resting_mouse();
+  }
   memory_ = answers_for_run(view);
   const bool entered = view.status.guide.step != last_step_;
   if (entered) {
@@ -291,6 +287,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
   }
   if (more > 0) draw_bottom_fade();
   ImGui::EndChild();
+  add_test_probe("guide text", at, {at.x + size.x, at.y + room - more});
   if (more > 0) {
     begin_section("more", {at.x, at.y + room - more}, {size.x, more}, px(20, 0));
     read_on_ = read_on_button();
@@ -305,6 +302,7 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
     ImGui::GetWindowDrawList()->AddLine({at.x, at.y + size.y - task},
                                         {at.x + size.x, at.y + size.y - task}, theme().line);
   }
+  guard_resting_mouse();
   pause_for_prediction(page, entered, view, progress, actions);
   pause_for_explanation(page, view, selection, actions);
 }
@@ -549,9 +547,9 @@ void GuidePanel::draw_lab_summary(const GuidePage& page, const RunView& view,
       line(std::to_string(e.right) + " of " + std::to_string(e.asked) + " predictions right");
     ImGui::Unindent(px(26));
   }
-  draw_solution_comparison(view);
   draw_challenges(view, progress, actions);
   draw_question_recap(page, view.lab, memory_);
+  draw_solution_comparison(view);  // It arrives late, and would move whatever came after it.
 }
 
 }  // namespace window

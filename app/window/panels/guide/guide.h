@@ -32,6 +32,9 @@ struct GuidePanel {
                         ActionQueue& actions);
   void draw_challenges(const RunView& view, const library::LabProgress& progress,
                        ActionQueue& actions);
+  // incident.cc
+  void draw_incident(const RunView& view, const guide::Challenge& challenge,
+                     const library::LabProgress& progress, ActionQueue& actions);
   // guide.cc
   // Begins a region with the panel's margins that scrolls when necessary.
   static void begin_section(const char* id, ImVec2 at, ImVec2 size, ImVec2 margin);
@@ -100,13 +103,22 @@ struct GuidePanel {
   };
   TaskState task_state(const GuidePage& page) const;
   float task_height(const TaskState& now, ImVec2 least, ImVec2 greatest);
+  void guard_resting_mouse();
 
   static constexpr int kFramesToSettle = 3;  // New content's height is known only after drawing.
   TaskState task_state_;
+  // Where the mouse was when the task last changed, until it moves, and when that was.
+  std::optional<ImVec2> resting_at_;
+  double changed_at_ = 0;
   int settling_ = 0;  // Frames left after a click in which the task may change height.
   float task_room_ = 0, task_tall_ = 0;  // The drawn height and the content height.
 };
 
+// Null unless the run is an attempt at one.
+const guide::Challenge* current_challenge(const RunView& view);
+// The user's best score, or the number of attempts if the challenge was never won.
+std::string format_best_score(const guide::Challenge& challenge,
+                              const library::LabProgress& progress);
 // True during a challenge whose answer is a setting, so settings must stay hidden.
 bool challenge_hides_settings(const RunView& view);
 

@@ -2,11 +2,13 @@
 // the buttons. It stays visible however long the text is, and never shifts under the mouse.
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include "app/window/panels/guide/guide.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "imgui_internal.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 
@@ -15,6 +17,7 @@ namespace {
 
 constexpr float kMaxOfPanel = 0.62f;  // The rest is for the text.
 constexpr float kRoomForInstructions = 280;
+constexpr double kSecondsToNotice = 0.5;
 
 // One at a time, because the next question may reveal the previous answer.
 const GuidePage::Question* next_question(const GuidePage& page) {
@@ -84,6 +87,13 @@ GuidePanel::TaskState GuidePanel::task_state(const GuidePage& page) const {
 // The height follows the content only while the mouse is elsewhere, or after a click has changed
 // the content.
 float GuidePanel::task_height(const TaskState& now, ImVec2 least, ImVec2 greatest) {
+  const auto subject = [](const TaskState& task) {
+    return std::tuple(task.step, task.moment, task.question, task.intro, task.attempt);
+  };
+  if (subject(now) != subject(task_state_)) {
+    resting_at_ = ImGui::GetIO().MousePos;
+    changed_at_ = ui().clock;
+  }
   if (now != task_state_) {
     task_state_ = now;
     settling_ = kFramesToSettle;
@@ -97,6 +107,17 @@ float GuidePanel::task_height(const TaskState& now, ImVec2 least, ImVec2 greates
   const float most =
       now.moment == GuidePhase::act ? std::max(height - px(kRoomForInstructions), px(100)) : height;
   return std::floor(std::min({task_room_, height * kMaxOfPanel, most}));
+}
+
+// A click on a button that has just appeared under a resting mouse was meant for what was there
+// before. Call it after the panel is drawn.
+void GuidePanel::guard_resting_mouse() {
+  if (!resting_at_) return;
+  const ImVec2 mouse = ImGui::GetIO().MousePos;
+  const bool has_moved = std::hypot(mouse.x - resting_at_->x, mouse.y - resting_at_->y) > px(4);
+  if (has_moved || ui().clock - changed_at_ > kSecondsToNotice) return resting_at_.reset();
+  if (ImGui::IsMouseClicked(0) && ImGui::IsMouseHoveringRect(region_min(), region_max(), false))
+    ImGui::ClearActiveID();
 }
 
 void GuidePanel::draw_task(const GuidePage& page, const RunView& view, ActionQueue& actions) {

@@ -114,7 +114,8 @@ void draw_locks(const std::vector<core::LockRow>& locks) {
     const std::size_t count = lock.held.size() + lock.waiting.size();
     for (std::size_t i = 0; i < count; ++i) {
       const bool holds = i < lock.held.size();
-      const std::string& text = holds ? lock.held[i] : lock.waiting[i - lock.held.size()];
+      std::string text = holds ? lock.held[i] : lock.waiting[i - lock.held.size()];
+      if (text.empty()) text = "this node";
       if (at.x + label_width(text) + px(26) > right) {
         draw_text(list, {at.x, at.y + px(4)}, "+" + std::to_string(count - i), t.muted,
                   ui().fonts.small);

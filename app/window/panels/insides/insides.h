@@ -18,14 +18,7 @@ struct NodeInsides {
   core::Duration skew{};  // Its clock's offset from true time.
 };
 
-// Draws one row of the membership matrix.
-struct MemberView {
-  core::NodeId node{};
-  bool up = false, opened = false;     // `opened`: its insides are being shown.
-  std::vector<core::PeerView> doubts;  // All others it takes for alive.
-};
-
-// One node, or compares two. Returns the key that was clicked, if any.
+// Draws one node, or compares two. Returns the key that was clicked, if any.
 std::string draw_insides(const RunView& view, const std::vector<NodeInsides>& nodes);
 
 // A tile for each part of these nodes, and below them the chosen part in full. With two nodes,
@@ -42,10 +35,8 @@ void draw_logs(const std::vector<NodeInsides>& nodes);
 bool logs_diverge(const core::LogTail& a, const core::LogTail& b);
 std::string draw_keys(const RunView& view, const std::vector<NodeInsides>& nodes);
 void draw_hash_ring(const RunView& view, const NodeInsides& node);
-// membership.cc
+// breakers.cc
 void draw_breakers(const RunView& view, const core::Picture& picture, const std::string& whose);
-// Nothing while no node is doubted.
-void draw_membership_matrix(const RunView& view, const std::vector<MemberView>& rows);
 // graphs.cc
 void draw_search_tree(const core::Tree& tree);
 void draw_locks(const std::vector<core::LockRow>& locks);

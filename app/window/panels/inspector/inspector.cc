@@ -30,7 +30,7 @@ bool is_stale_leader(const RunView& view, const record::NodeInfo& node,
                      const timeline::NodeSnapshot& now) {
   if (!is_leader_role(node.kind, view.run.name(now.spell.role))) return false;
   for (const auto& other : view.run.header().nodes) {
-    if (other.group != node.group || other.id == node.id ||
+    if (view.line.first_peer(other.id) != view.line.first_peer(node.id) || other.id == node.id ||
         other.id - 1 >= view.moment.nodes.size())
       continue;
     const auto& spell = view.moment.nodes[other.id - 1].spell;

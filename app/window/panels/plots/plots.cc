@@ -18,6 +18,31 @@ constexpr float kPlotHead = 40, kLane = 30;
 
 TimeRange visible_range(const Selection& selection) { return {selection.from, selection.to}; }
 
+// The names of a strip's rows stand where other plots have their values.
+float row_names_width(const RunView& view, const PlotSpec& spec,
+                      const std::vector<MetricInfo>& metrics) {
+  const MetricInfo* const info = find_metric(metrics, spec.name);
+  if (info != nullptr && info->states.empty()) return 0;
+  float width = 0;
+  for (const record::NodeInfo& node : view.run.header().nodes)
+    if (info == nullptr ? node.group == spec.name : std::ranges::count(info->nodes, node.id) > 0)
+      width = std::max(width, text_size(node.name, ui().fonts.small).x);
+  return std::min(width, px(88));
+}
+
+// The plots that the lab's steps show, and then others that change in this run.
+std::vector<PlotSpec> plots_for_lab(const RunView& view, const std::vector<MetricInfo>& metrics) {
+  std::vector<PlotSpec> specs;
+  const auto add = [&](const PlotSpec& spec) {
+    if (std::ranges::count(specs, spec.name, &PlotSpec::name) == 0) specs.push_back(spec);
+  };
+  for (const guide::LabStep& step : view.lab.steps)
+    for (const guide::Direction::Item& plot : step.show.plots) add(charts::plot_spec_of(plot));
+  for (const PlotSpec& spec : default_plots(view.line, metrics, mentioned_metrics(view.lab)))
+    add(spec);
+  return specs;
+}
+
 }  // namespace
 
 void follow_playhead(const RunView& view, Selection& selection) {
@@ -72,7 +97,7 @@ void PlotsPanel::choose_default_plots(const RunView& view) {
   metrics_ = metrics_of(view.line);
   if (by_hand_ || !(first || early)) return;
   std::vector<PlotState> wanted;
-  for (auto& spec : default_plots(view.line, metrics_, mentioned_metrics(view.lab))) {
+  for (auto& spec : plots_for_lab(view, metrics_)) {
     const auto had = std::find_if(plots.begin(), plots.end(), [&](const PlotState& plot_state) {
       return plot_state.spec == spec;
     });
@@ -88,12 +113,17 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
   FrameContext frame{view, selection, actions, {}, {}, {}, {}, {}, view.at};
   frame.sources.push_back(
       {&view.line, hues.empty() ? "this run" : view.branches[view.branch].name, {}, {}});
+  if (view.status.live && view.line.rows() == view.run.size())
+    frame.sources[0].quiet_until = view.end;
   for (const OverlaidRun& overlay : view.overlays)
     if (overlay.line != nullptr)
       frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
   frame.area = {std::floor(least.x + px(kGutter)),
                 std::floor(least.y + px(is_single() ? 8 : kPlotHead)),
                 std::floor(greatest.x - px(kRightEdge)), greatest.y};
+  for (const PlotState& plot : plots)
+    frame.area.left = std::max(
+        frame.area.left, std::floor(least.x + px(22) + row_names_width(view, plot.spec, metrics_)));
   frame.time = {visible_range(selection), frame.area.left,
                 std::max(frame.area.left + 8, frame.area.right)};
   frame.bands = faults_.bands(view.line, frame.time, view.end);
@@ -110,8 +140,10 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
   faults_.catch_up(view.line);
   FrameContext frame = begin_frame(view, selection, actions);
   over_area_ = false;
-  if (!is_single()) draw_header(frame);
-  draw_time_axis(frame);
+  if (!is_single()) {
+    draw_header(frame);
+    draw_time_axis(frame);
+  }
   draw_list(frame);
   handle_wheel(frame);
   const bool writes =
@@ -185,7 +217,8 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
   charts::paint_bands(painter, frame.bands, frame.time, frame.view.end,
                       {lane.left, middle - px(1.5f), lane.right, middle + px(1.5f)}, 0.55f);
   const float pill = text_size(strings::format_time(frame.view.at), font).x / 2 + px(8);
-  const float now = std::max(frame.time.x(frame.view.at), lane.left - px(40) + pill);
+  const float now = safe_clamp(frame.time.x(frame.view.at), lane.left - px(40) + pill,
+                               lane.right + px(10) - pill);
   for (const TimeTick& tick :
        time_ticks(frame.time.shown,
                   static_cast<std::size_t>(std::max(1.0f, (lane.right - lane.left) / px(64))))) {
@@ -237,7 +270,7 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
 
 void PlotsPanel::draw_list(FrameContext& frame) {
   const ImVec2 least = region_min(), greatest = region_max();
-  const float top = frame.area.top + px(kLane);
+  const float top = frame.area.top + (is_single() ? 0 : px(kLane));
   ImGui::SetCursorScreenPos({least.x, top});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
   ImGui::BeginChild(
@@ -245,7 +278,11 @@ void PlotsPanel::draw_list(FrameContext& frame) {
       ImGuiWindowFlags_NoScrollWithMouse | (is_single() ? ImGuiWindowFlags_NoScrollbar : 0));
   ImGui::PopStyleVar();
   if (scroll_ != 0) ImGui::SetScrollY(ImGui::GetScrollY() + std::exchange(scroll_, 0.0f));
-  if (plots.empty()) {
+  // A plot that the person has not asked for appears with its first sample.
+  const auto is_listed = [&](const PlotState& plot) {
+    return by_hand_ || plot.height > 0 || charts::has_samples(frame.view.line, plot.spec);
+  };
+  if (std::ranges::none_of(plots, is_listed)) {
     empty(metrics_.empty() ? "This lab has no metrics."
           : by_hand_       ? "No plots. Add one with + plot."
                            : "No metric has changed yet. Plots appear as soon as one does.");
@@ -253,6 +290,7 @@ void PlotsPanel::draw_list(FrameContext& frame) {
   frame.area.top = top;
   frame.area.bottom = greatest.y;
   for (std::size_t i = 0; i < plots.size(); ++i) {
+    if (!is_listed(plots[i])) continue;
     const ImVec2 at = ImGui::GetCursorScreenPos();
     // Skip plots that are scrolled out of view.
     const bool visible =
@@ -287,8 +325,9 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
     for (const float x : {left, right})
       if (x >= area.left && x <= area.right) through(x, x + 1, faded(theme().accent, 0.8f));
   }
-  const float top = area.top - px(kLane) - px(1), left = area.left - px(40),
-              right = area.right + px(10);
+  const float top = is_single() && !plots.empty() ? plots[0].area.bottom - px(20)
+                                                  : area.top - px(kLane) - px(1),
+              left = area.left - px(40), right = area.right + px(10);
   const auto pill = [&](float x, const std::string& text, Color back, Color front) {
     // It is drawn in the lane above.
     list.PushClipRect({left, top}, {right + px(4), area.bottom}, false);
@@ -298,9 +337,12 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
   };
   const float now = frame.time.x(frame.view.at);
   if (now >= area.left - 1 && now <= area.right + 1) {
-    through(now, now + std::max(1.0f, std::round(px(1))), faded(theme().text, 0.75f));
-    const Area box = pill(now, strings::format_time(frame.view.at), theme().text, theme().ground);
-    add_test_probe("moment", {box.left, box.top}, {box.right, box.bottom});
+    through(now, now + std::max(1.0f, std::round(px(1))),
+            faded(theme().text, is_single() ? 0.35f : 0.75f));
+    if (!is_single()) {
+      const Area box = pill(now, strings::format_time(frame.view.at), theme().text, theme().ground);
+      add_test_probe("moment", {box.left, box.top}, {box.right, box.bottom});
+    }
   }
   const float at = frame.time.x(hovered_);
   if (hovers_ && drag_ != Drag::pan && at >= area.left && at < area.right) {

@@ -66,9 +66,16 @@ struct PlotsPanel {
   void draw_time_markers(FrameContext& frame);         // Draws the marks that span all plots.
   void draw_plot(FrameContext& frame, std::size_t i);  // Defined in single_plot.cc
   void draw_title(FrameContext& frame, std::size_t i, const std::string& title,
-                  const std::string& unit, const std::string& tip);
+                  const std::string& unit, const std::string& tip, bool is_value = false);
+  std::string written_title(const RunView& view, const PlotSpec& spec,
+                            const std::string& usual) const;
   void draw_spoiler_placeholder(FrameContext& frame, std::size_t i);
   void draw_metric(FrameContext& frame, std::size_t i, const Area& area);
+  // lesson_plot.cc
+  static void simplify_for_lesson(PlotData& data);
+  void draw_lesson_marks(FrameContext& frame, const Area& area);
+  // For the title's line: the value with its unit. Empty if the plot needs a legend instead.
+  std::string headline_value(const FrameContext& frame, const PlotState& plot_state);
   void draw_legend(FrameContext& frame, PlotState& plot_state);
   void draw_role_strips(FrameContext& frame, std::size_t i, float top, const MetricInfo* info);
   struct LegendItem {              // A legend entry.

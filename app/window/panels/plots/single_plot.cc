@@ -11,6 +11,7 @@ namespace window {
 namespace {
 
 constexpr float kTitle = 24, kLines = 66, kEntry = 17, kBelow = 6, kRow = 15, kRowGap = 3;
+constexpr float kTimeLabels = 17;  // Below a lesson's plot.
 
 bool list_contains(const std::vector<std::string>& list, const std::string& word) {
   return std::find(list.begin(), list.end(), word) != list.end();
@@ -39,18 +40,38 @@ void PlotsPanel::draw_plot(FrameContext& frame, std::size_t i) {
                  top + px(kTitle) + std::floor(lines)});
   plot_state.height = plot_state.whole.bottom - top;
   legend_height_ = std::clamp(plot_state.whole.bottom - plot_state.area.bottom,
-                              px(kEntry + kBelow + 4), px(3 * kEntry + kBelow + 4));
+                              px(kTimeLabels + kBelow), px(kTimeLabels + 3 * kEntry + kBelow + 4));
+  if (is_single() && plot_state.area.bottom > plot_state.area.top)
+    draw_lesson_marks(frame, plot_state.area);
+}
+
+// The lab's own title, if it has one. A single word of a metric's name, such as "Local", says too
+// little, so the metric's description replaces it.
+std::string PlotsPanel::written_title(const RunView& view, const PlotSpec& spec,
+                                      const std::string& usual) const {
+  if (is_single()) return single_title_;
+  for (const guide::LabStep& step : view.lab.steps)
+    for (const guide::Direction::Item& plot : step.show.plots) {
+      const PlotSpec other = charts::plot_spec_of(plot);
+      if (other.name == spec.name && other.node == spec.node && other.total == spec.total)
+        return plot.words;
+    }
+  const MetricInfo* const info = find_metric(metrics_, spec.name);
+  if (info == nullptr || info->help.empty() || usual.find(' ') != usual.npos) return usual;
+  return info->help.substr(0, info->help.size() - (info->help.ends_with('.') ? 1 : 0));
 }
 
 void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::string& usual_title,
-                            const std::string& unit, const std::string& tip) {
-  const std::string& title = is_single() ? single_title_ : usual_title;
+                            const std::string& unit, const std::string& tip, bool is_value) {
+  const std::string title = written_title(frame.view, plots[i].spec, usual_title);
+  ImFont* const unit_font = is_value ? ui().fonts.strong : ui().fonts.small;
   const PlotState& plot_state = plots[i];
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const float y = plot_state.whole.top + px(5), side = ImGui::GetFrameHeight();
+  const float y = plot_state.whole.top + px(is_single() ? 1 : 5),
+              side = is_single() ? 0 : ImGui::GetFrameHeight();
   const float right = frame.area.right, left = plot_state.whole.left + px(18);
-  const float unit_width = text_size(unit, ui().fonts.small).x,
-              lower = ui().fonts.strong->FontSize - ui().fonts.small->FontSize;
+  const float unit_width = text_size(unit, unit_font).x,
+              lower = ui().fonts.strong->FontSize - unit_font->FontSize;
   const bool unit_fits = right - side - unit_width > left + px(80);
   ImGui::SetCursorScreenPos({left, y});
   const float room = right - side - px(6) - left - (unit_fits ? unit_width + px(8) : 0);
@@ -59,11 +80,12 @@ void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::strin
                  {plot_state.whole.right, plot_state.whole.top + px(kTitle)});
   if (!tip.empty()) tooltip(tip);
   if (unit_fits)
-    draw_text(list, {right - side - px(2), y + std::round(lower * 0.75f)}, unit, theme().faint,
-              ui().fonts.small, 1);
+    draw_text(list, {right - side - px(2), y + std::round(lower * 0.75f)}, unit,
+              is_value ? theme().accent : theme().faint, unit_font, 1);
   if (is_single()) return;
   ImGui::SetCursorScreenPos({right - side + px(6), y - px(5)});
-  if (icon_button(Icon::more, "more " + title, {}, "Log scale, CSV, picture, size, remove\u2026")) {
+  if (icon_button(Icon::more, "more " + usual_title, {},
+                  "Log scale, CSV, picture, size, remove\u2026")) {
     open_menu_ = true;
     menu_plot_ = i;
     menu_at_ = frame.view.at;
@@ -92,18 +114,29 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
   PlotState& plot_state = plots[i];
   ImDrawList& list = *ImGui::GetWindowDrawList();
   plot_state.area = area;
-  plot_state.folded = plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown,
-                                area.right - area.left, px(4.5f), plot_state.hidden, columns_);
+  plot_state.folded =
+      plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown, area.right - area.left,
+                px(is_single() ? 10 : 4.5f), plot_state.hidden, columns_);
+  if (is_single()) simplify_for_lesson(plot_state.folded);
   const PlotData& folded = plot_state.folded;
   const MetricInfo* const info = find_metric(metrics_, plot_state.spec.name);
   std::string unit = folded.unit;
   if (plot_state.spec.log) unit += unit.empty() ? "log" : " \u00b7 log";
-  if (info != nullptr && info->kind == core::Metric::Kind::timing && !plot_state.spec.samples)
+  if (info != nullptr && info->kind == core::Metric::Kind::timing && !plot_state.spec.samples &&
+      !is_single())
     unit += " \u00b7 p50 p99";
   std::string tip = plot_state.spec.name + (folded.help.empty() ? "" : "\n" + folded.help);
   if (folded.piece > core::Duration{})
     tip += "\nEach value covers " + strings::format_duration(folded.piece) + ".";
-  draw_title(frame, i, folded.title, unit, tip);
+  // In the list, a plot with nothing in this time span shrinks to its title.
+  if (std::isnan(folded.least) && !by_hand_ && plot_state.hidden.empty() && drag_ == Drag::none) {
+    draw_title(frame, i, folded.title, "not measured in this span", tip);
+    plot_state.area = {};
+    plot_state.whole.bottom = area.top + px(kBelow);
+    return;
+  }
+  const std::string value = is_single() ? headline_value(frame, plot_state) : "";
+  draw_title(frame, i, folded.title, value.empty() ? unit : value, tip, !value.empty());
   handle_input(frame, "area", area, i);
   add_test_probe("area:" + folded.title, {area.left, area.top}, {area.right, area.bottom});
   DrawListPainter painter(list);
@@ -116,16 +149,20 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
                                .end = frame.view.end,
                                .area = area,
                                .log = plot_state.spec.log,
-                               .hues = hues});
+                               .hues = hues,
+                               .shade_below = is_single()});
   if (std::isnan(folded.least)) {
-    const std::string text =
-        info == nullptr             ? "This run has no metric " + plot_state.spec.name + "."
-        : plot_state.hidden.empty() ? is_single() ? "none so far" : "no samples in this time span"
-                                    : "all lines are hidden";
+    add_test_probe("empty plot:" + plot_state.spec.name, {area.left, area.top},
+                   {area.right, area.bottom});
+    const std::string text = info == nullptr
+                                 ? "This run has no metric " + plot_state.spec.name + "."
+                             : plot_state.hidden.empty() ? "no samples in this time span"
+                                                         : "all lines are hidden";
     draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, text,
               theme().faint, ui().fonts.small, 0.5f);
   }
-  draw_legend(frame, plot_state);
+  if (value.empty()) draw_legend(frame, plot_state);
+  else plot_state.whole.bottom = area.bottom + px(kTimeLabels + kBelow);
 }
 
 // Returns true when pressed. Advances `at` to the right or to the next line.
@@ -135,11 +172,12 @@ bool PlotsPanel::draw_legend_item(FrameContext& frame, PlotState& plot_state,
   const Fonts& fonts = ui().fonts;
   const float swatch = px(14), space = px(6);
   // Values change as the cursor moves, but the entries should stay in place.
-  const float value_room = entry.value.empty()
-                               ? 0
-                               : std::max(text_size(entry.value, fonts.small_mono).x,
-                                          text_size("000.00", fonts.small_mono).x) +
-                                     space;
+  const float value_room =
+      entry.value.empty()
+          ? 0
+          : std::max(text_size(entry.value, fonts.small_mono).x,
+                     text_size(is_single() ? "000" : "000.00", fonts.small_mono).x) +
+                space;
   const float most = frame.area.right - frame.area.left;
   const float width =
       std::min(most, swatch + space + text_size(entry.name, fonts.small).x + value_room + px(10));
@@ -244,7 +282,7 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
 }
 
 void PlotsPanel::draw_legend(FrameContext& frame, PlotState& plot_state) {
-  ImVec2 at{frame.area.left, plot_state.area.bottom + px(4)};
+  ImVec2 at{frame.area.left, plot_state.area.bottom + px(is_single() ? kTimeLabels + 2 : 4)};
   std::string pressed;
   std::vector<std::string> names;
   for (const LegendItem& entry : legend_items(frame, plot_state)) {
@@ -286,15 +324,20 @@ void PlotsPanel::draw_role_strips(FrameContext& frame, std::size_t i, float top,
                   frame.area.right - frame.area.left, px(4.5f), plot_state.hidden, columns_);
   plot_state.folded.title = title_of(plot_state.spec, metrics_);
   const float gap_below = px(kRowGap);
-  const float share = (region_max().y - top - px(kTitle + kBelow)) /
+  const float share = (region_max().y - top - px(kTitle + kTimeLabels + kBelow)) /
                       static_cast<float>(std::max<std::size_t>(rows.size(), 1));
   const float row = std::floor(is_single() ? std::clamp(share - gap_below, px(11), px(2 * kRow))
                                            : px(kRow) * static_cast<float>(plot_state.spec.tall));
   plot_state.area = {frame.area.left, top + px(kTitle), frame.area.right,
                      top + px(kTitle) + static_cast<float>(rows.size()) * (row + gap_below)};
-  draw_title(frame, i, plot_state.folded.title, "",
+  std::string state;
+  if (is_single() && rows.size() == 1)
+    for (const RoleBar& bar : rows[0].bars)
+      if (bar.from <= frame.at) state = bar.role;
+  draw_title(frame, i, plot_state.folded.title, state,
              info != nullptr ? info->help
-                             : "Each node's role over time. A stale leader has its own color.");
+                             : "Each node's role over time. A stale leader has its own color.",
+             true);
   handle_input(frame, "area", plot_state.area, i);
   const bool hovered = ImGui::IsItemHovered();
   add_test_probe("area:" + plot_state.folded.title, {plot_state.area.left, plot_state.area.top},
@@ -310,7 +353,9 @@ void PlotsPanel::draw_role_strips(FrameContext& frame, std::size_t i, float top,
   }
   for (const RoleRow& line : rows) {
     draw_text(list, {plot_state.whole.left + px(18), y + (row - ui().fonts.small->FontSize) / 2},
-              line.name, theme().muted, ui().fonts.small);
+              ellipsize_to_width(line.name, plot_state.area.left - plot_state.whole.left - px(20),
+                                 ui().fonts.small),
+              theme().muted, ui().fonts.small);
     const Area strip{plot_state.area.left, y, plot_state.area.right, y + row};
     painter.push_clip(strip);
     const float split = others.empty() ? row : std::floor(row * 0.6f);

@@ -9,18 +9,29 @@
 #include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
 std::string event_tooltip_text(const timeline::Timeline& line, const SpaceTimeShapes& shapes,
                                const timeline::CausalCone& cone, std::uint32_t row) {
-  std::string text = event_details(line, row);
-  for (const std::string& more :
-       {outcome_text(line, shapes, row),
-        causal_order_text(cone, line.recording().at(row).event.node, row)})
-    if (!more.empty()) text += "\n" + more;
-  return text;
+  if (row >= line.rows()) return "";
+  const record::Row at = line.recording().at(row);
+  using Kind = record::EventKind;
+  std::string text = describe_event(line, at.event);
+  // Only these have words as their body. The others have fields, which the inspector shows.
+  for (const Kind kind : {Kind::command, Kind::note, Kind::refuse, Kind::crash, Kind::violation})
+    if (at.event.kind == kind && !at.body.empty())
+      text += ": " + sent_message_text(line, at.event, at.body);
+  text = strings::truncate(text, 110) + ".\nThis happens at " + strings::format_time(at.event.at) +
+         ", at Lamport time " + std::to_string(at.event.stamp) + ".";
+  if (const std::string outcome = outcome_text(line, shapes, row); !outcome.empty())
+    text += "\nIt " + outcome + ".";
+  if (const std::string order = causal_order_text(cone, at.event.node, row); !order.empty())
+    text += "\n" + order + ".";
+  return text + "\nClick to see its details and its causes." +
+         wall_time_tooltip(line.recording(), at.event.at);
 }
 
 // The role of a lane's node at that time.
@@ -41,7 +52,7 @@ std::string insides_tooltip_text(const RunView& view, const Lane& lane,
   for (const charts::StateSlice* slice : slices)
     if (const auto& node = slice->nodes[lane.nodes.front() - 1];
         slice->from <= at && at < slice->to && !node.reading.label.empty())
-      return lane.name + ": " + charts::indicator_text(view.run, node.row);
+      return lane.name + " " + charts::indicator_text(view.run, node.row) + ".";
   return "";
 }
 

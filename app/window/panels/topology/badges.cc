@@ -56,7 +56,7 @@ DrawnBadge locks_badge(const std::vector<core::LockRow>& locks) {
   DrawnBadge badge{Figure::locks, strings::format_count(locks.size(), "lock"), waiting > 0, {}};
   if (const core::LockRow& only = locks.front(); locks.size() == 1 && !only.key.empty())
     badge.words = only.key + ": " +
-                  (!only.held.empty() ? only.held.front()
+                  (!only.held.empty() ? (only.held[0].empty() ? "held" : only.held[0])
                    : waiting > 0      ? "waiting"
                                       : "none");
   else if (waiting > 0) badge.words += ", " + std::to_string(waiting) + " waiting";

@@ -24,7 +24,9 @@ std::string describe_link_faults(const world::LinkFaults& f) {
   // Build text only for active faults: most links are only cut, and there may be thousands.
   if (f.clogged) say("clogged");
   if (f.delay != Duration{}) say("+" + strings::format_duration(f.delay));
-  if (!f.distribution.empty()) say("+" + f.distribution);
+  constexpr std::size_t kLongestFormula = 24;
+  if (!f.distribution.empty())
+    say(f.distribution.size() > kLongestFormula ? "random delay" : "+" + f.distribution);
   if (f.jitter != Duration{}) say("jitter " + strings::format_duration(f.jitter));
   if (f.loss > 0) say("loss " + strings::format_percent(f.loss));
   if (f.duplicate > 0) say("twice " + strings::format_percent(f.duplicate));

@@ -212,7 +212,10 @@ constexpr Point kOverviewScale{1.5f,
 
 // Several boxes that use each other through endpoints or client libraries.
 bool needs_overview(const world::System& system) {
-  constexpr std::size_t kManyBoxes = 6;
+  constexpr std::size_t kManyBoxes = 6, kManyNodes = 10;
+  std::size_t nodes = 0;
+  for (const world::Group& group : system.groups) nodes += group.count;
+  if (nodes < kManyNodes) return false;
   const auto joins_mechanisms = [](const world::Group& group) {
     return !group.contract.offer.endpoints.empty() ||
            std::ranges::any_of(group.connections, [](const core::Connection& connection) {

@@ -262,8 +262,9 @@ std::string CutTool::tooltip_text() const {
   if (hover_.cut >= cuts_.size()) return "";
   const Cut& cut = cuts_[hover_.cut];
   if (hover_.heal) return heal_command(*nodes_, cut);
-  return cut_direction_command(*nodes_, cut, cut.a_to_b, cut.b_to_a) + "\nsince " +
-         strings::format_time(cut.since) + "\nclick: options \u00b7 drag: move it to other links";
+  return "These links have been cut since " + strings::format_time(cut.since) + " (" +
+         cut_direction_command(*nodes_, cut, cut.a_to_b, cut.b_to_a) +
+         ").\nClick for options, or drag the cut to other links.";
 }
 
 // --- Painting.

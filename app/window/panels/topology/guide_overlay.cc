@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "app/window/panels/topology/status_line.h"
+#include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -23,30 +24,32 @@ float intersection_area(const Box& a, const Box& b) {
 // than their labels.
 Box place_beside(const DrawnNode& node, Point half, const Drawing& drawing,
                  const LabelLayout& layout) {
-  const Point reach = node_half_size(node) + half + Point{px(14), px(14)};
   Box best;
   float least = 0;
-  for (const Point way :
-       {Point{0, -1}, {0, 1}, {1, 0}, {-1, 0}, {0.8f, -1}, {-0.8f, -1}, {0.8f, 1}, {-0.8f, 1}}) {
-    const Point middle = clamp_to_window(node.at + Point{way.x * reach.x, way.y * reach.y}, half,
-                                         layout.window, ui().scale);
-    const Box box{middle - half, middle + half};
-    float covered = intersection_area(box, layout.title);
-    for (const DrawnNode& other : drawing.nodes) {
-      const Point size = node_half_size(other);
-      covered +=
-          intersection_area(box, {other.at - size, other.at + size}) * (&other == &node ? 40 : 4);
-      // Its log and its last words.
-      const Point side{other.outer_left ? -px(100) : px(100), px(30)};
-      if (!other.box) covered += intersection_area(box, box_around(other.at, other.at + side)) / 2;
+  for (const float far : {14.0f, 36.0f, 64.0f, 100.0f})
+    for (const Point way :
+         {Point{0, -1}, {0, 1}, {1, 0}, {-1, 0}, {0.8f, -1}, {-0.8f, -1}, {0.8f, 1}, {-0.8f, 1}}) {
+      const Point reach = node_half_size(node) + half + Point{px(far), px(far)};
+      const Point middle = clamp_to_window(node.at + Point{way.x * reach.x, way.y * reach.y}, half,
+                                           layout.window, ui().scale);
+      const Box box{middle - half, middle + half};
+      float covered = px(far) * px(20);
+      if (!TextSpace::is_free(to_imvec(box.least), to_imvec(box.greatest)))
+        covered += 4 * box.width() * box.height();
+      for (const DrawnNode& other : drawing.nodes) {
+        const Point size = node_half_size(other);
+        covered +=
+            intersection_area(box, {other.at - size, other.at + size}) * (&other == &node ? 40 : 4);
+        // Its log and its last words.
+        const Point side{other.outer_left ? -px(100) : px(100), px(30)};
+        if (!other.box)
+          covered += intersection_area(box, box_around(other.at, other.at + side)) / 2;
+      }
+      if (best.width() == 0 || covered < least) {
+        best = box;
+        least = covered;
+      }
     }
-    for (const auto* labels : {&layout.titles, &layout.pills, &layout.legend})
-      for (const Box& label : *labels) covered += intersection_area(box, label);
-    if (best.width() == 0 || covered < least) {
-      best = box;
-      least = covered;
-    }
-  }
   return best;
 }
 
@@ -59,6 +62,7 @@ void paint_callout(ImDrawList& list, const std::string& text, const DrawnNode& n
       half = to_point(font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, text.c_str())) * 0.5f +
              padding;
   const Box box = place_beside(node, half, drawing, layout);
+  TextSpace::take(to_imvec(box.least), to_imvec(box.greatest));
   const Point ring = node_half_size(node) + Point{px(7), px(7)},
               way = normalized(box.center() - node.at);
   list.AddRect(to_imvec(node.at - ring), to_imvec(node.at + ring), t.warn,

@@ -116,6 +116,7 @@ void Topology::on_drag() {
 void Topology::on_click(Selection& selection) {
   using What = HitResult::Kind;
   const HitResult on = gesture_.on;
+  clicked = on.what != What::ground && on.what != What::legend;
   switch (on.what) {
     case What::ground:
       selection.node = selection.link_from = selection.link_to = core::kNobody;

@@ -1,11 +1,13 @@
 // A large view of a node's insides over the stage, or a comparison of two nodes, at the current
 // time.
 #include "app/window/panels/insides/insides.h"
-#include "app/window/panels/topology/node_label.h"
+#include "app/window/panels/subject/paint_board.h"
+#include "app/window/panels/topology/text/node_label.h"
 #include "app/window/panels/topology/topology.h"
 #include "app/window/platform/input_queue.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/subject/subject.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -19,7 +21,7 @@ void Topology::open_insides(Ids nodes) {
 Box Topology::insides_popup_bounds() const {
   const Box& window = lens_.window;
   const float width = std::min(px(insides_nodes_.size() > 1 ? 540 : 430), window.width() - px(24));
-  const float top = window.least.y + px(44),
+  const float top = window.least.y + px(55),
               tall = std::min(inside_tall_, window.greatest.y - top - px(12));
   const auto at = [&](float x) { return Box{{x, top}, {x + width, top + std::max(tall, px(60))}}; };
   const auto hides = [&](const Box& box) {
@@ -86,18 +88,19 @@ void Topology::draw_insides_header(const RunView& view) {
 
 // Of the whole group of the first node that is open.
 void Topology::draw_group_membership(const RunView& view) {
-  std::vector<MemberView> rows;
-  for (const auto& info : view.run.header().nodes) {
-    if (info.group != view.run.node(insides_nodes_[0])->group) continue;
-    const bool up = view.moment.nodes[info.id - 1].spell.up;
-    rows.push_back(
-        {info.id,
-         up,
-         std::find(insides_nodes_.begin(), insides_nodes_.end(), info.id) != insides_nodes_.end(),
-         {}});
-    if (up) rows.back().doubts = small_.picture(view, info).members;
-  }
-  draw_membership_matrix(view, rows);
+  const std::string& group = view.run.node(insides_nodes_[0])->group;
+  const auto has_doubts = [&](const record::NodeInfo& info) {
+    return info.group == group && !small_.picture(view, info).members.empty();
+  };
+  if (std::ranges::none_of(view.run.header().nodes, has_doubts)) return;
+  const subject::Board board =
+      subject::BoardReader({.word = "beliefs", .groups = {group}}, view.line).board_at(view.moment);
+  const Point at = to_point(ImGui::GetCursorScreenPos());
+  const Point size{ImGui::GetContentRegionAvail().x,
+                   std::min(board_height(board.rows.size()), px(320))};
+  paint_board(board, "What each node believes of the others", {at, at + size}, board.rows.size());
+  ImGui::SetCursorScreenPos(to_imvec(at));
+  ImGui::Dummy(to_imvec(size));
 }
 
 void Topology::draw_insides_body(const RunView& view, Selection& selection, ActionQueue& actions) {

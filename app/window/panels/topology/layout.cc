@@ -150,10 +150,11 @@ LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> 
       width += item_width;
     }
     float x = std::max(left, right - width);
-    const float head = y > window.least.y + px(20) ? header_height(window, ui().scale) - px(24)
+    const float head = y > window.least.y + px(20)
+                           ? std::min(header_height(window, ui().scale) - px(24), px(56))
                        : window.height() < px(170) ? 0
                                                    : px(40);
-    // No room; rely on tooltips.
+    // No room above the status line; rely on tooltips.
     if (left + widths[0] > right || y + tall > window.least.y + head) break;
     for (const float item_width : widths) {
       layout.legend[i++] = {{x, y}, {x + item_width - px(4), y + tall}};

@@ -14,8 +14,7 @@
 namespace window {
 
 // paint_node.cc
-void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window,
-                const Box& title, float room);
+void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& title);
 void paint_square(ImDrawList& list, Point at, LogEntryState square);
 
 namespace {
@@ -110,7 +109,7 @@ void paint_sample_node(ImDrawList& list, Point at, NodeStyle look, bool paused) 
   node.detail = 1;
   node.look = look;
   node.paused = paused;
-  paint_node(list, node, false, {}, {}, 0);
+  paint_node(list, node, false, {});
 }
 
 void paint_symbol(ImDrawList& list, const LegendRow& row, Point c) {

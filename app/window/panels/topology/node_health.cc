@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "app/window/panels/topology/node_label.h"
+#include "app/window/panels/topology/text/node_label.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/kinds.h"

@@ -8,7 +8,8 @@
 #include "app/window/panels/topology/badges.h"
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/node_health.h"
-#include "app/window/panels/topology/node_label.h"
+#include "app/window/panels/topology/text/node_label.h"
+#include "app/window/panels/topology/text/stage_tooltips.h"
 #include "app/window/widgets/charts.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/text/format.h"
@@ -29,6 +30,7 @@ std::string number_to_setting(core::BytesView body) { return {body.begin(), body
 
 // Group-wide facts that each node is compared with.
 struct GroupSummary {
+  std::size_t nodes = 0;
   double epoch = 0;
   std::uint64_t last = 0;
   std::map<record::NameId, std::size_t> roles{};  // Nodes per role.
@@ -84,7 +86,7 @@ void add_notable_keys(const core::KeysSummary& keys, const GroupSummary& facts, 
   });
   if (!few)
     node.words = strings::format_count(keys.count, "key") +
-                 (keys.hottest.empty() ? "" : " \u00b7 hot: " + keys.hottest);
+                 (keys.hottest.empty() ? "" : " \u00b7 top: " + keys.hottest);
 }
 
 std::vector<DrawnTimerRing> timer_rings(const RunView& view, const NameCache& names,
@@ -132,6 +134,27 @@ void add_workers(const core::WorkerStats& more, core::WorkerStats& sum) {
   sum.room += more.room;
 }
 
+// The latest change of a setting in this step, on the nodes that got it. If those are many, it
+// singles out none.
+void add_setting_chips(const RunView& view, const ClusterLayout& places, Drawing& out) {
+  constexpr std::size_t kMaxNodes = 2, kMaxLength = 28;
+  const std::vector<std::size_t>& rows = view.line.setting_change_rows();
+  auto row = std::ranges::lower_bound(rows, view.moment.rows);
+  if (row == rows.begin()) return;
+  const record::Row last = view.run.at(*std::prev(row));
+  if (last.event.at < view.status.guide.began) return;
+  std::set<std::size_t> sites;
+  while (row != rows.begin()) {
+    const record::Event change = view.run.at(*--row).event;
+    if (change.at != last.event.at || change.type != last.event.type) break;
+    if (change.node - 1 < places.site_of.size()) sites.insert(places.site_of[change.node - 1]);
+  }
+  const std::string chip =
+      view.run.name(last.event.type) + " = " + std::string(last.body.begin(), last.body.end());
+  if (sites.size() > kMaxNodes || chip.size() > kMaxLength) return;
+  for (const std::size_t site : sites) out.nodes[site].chips.push_back(chip);
+}
+
 struct NodeBuilder {
   const RunView& view;
   const Selection& selection;
@@ -140,7 +163,7 @@ struct NodeBuilder {
   const Viewport& lens;
   InsidesCache own{};
   std::vector<NodeDetails> seen{};    // Indexed by node ID - 1.
-  std::vector<GroupSummary> facts{};  // By group.
+  std::vector<GroupSummary> facts{};  // By the first node of a group or shard.
   std::vector<Ids> doubted{};         // By node ID - 1: the nodes that consider it dead.
   std::set<core::NodeId> mild{};      // Nodes whose problem is not worth showing
   std::set<std::size_t> worse{};      // in groups with worse problems.
@@ -149,7 +172,7 @@ struct NodeBuilder {
 
   void collect_node_details(int detail) {
     static const core::Picture kNothing;
-    facts.resize(places.groups.size());
+    facts.resize(view.moment.nodes.size() + 1);
     doubted.resize(view.moment.nodes.size());
     seen.reserve(view.moment.nodes.size());
     const std::size_t detail_count =
@@ -163,7 +186,8 @@ struct NodeBuilder {
       seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
       if (places.group_of(info.id).name != info.group) continue;  // Folded into another's card.
-      GroupSummary& group = facts[places.site_for(info.id).group];
+      GroupSummary& group = facts[view.line.first_peer(info.id)];
+      ++group.nodes;
       group.epoch = std::max(group.epoch, spell.epoch);
       if (picture.log) group.last = std::max(group.last, picture.log->last);
       if (!spell.up) continue;
@@ -190,25 +214,25 @@ struct NodeBuilder {
     const auto& spell = moment.spell;
     const auto& role = seen[site.node - 1].role;
     const core::Picture& picture = *seen[site.node - 1].picture;
-    const GroupSummary& group = facts[site.group];
+    const GroupSummary& group = facts[view.line.first_peer(site.node)];
     node.name = info.name;
     node.selected = selection.node == site.node;
     node.picked = lens.picked != nullptr && lens.picked->count(site.node) != 0;
     node.paused = spell.paused;
     using Way = DrawnNode::Appearance;
-    const std::string epoch = epoch_noun(info.kind);
-    const bool leading = is_leader_role(info.kind, role),
+    const auto* const own_kind = catalog::find_kind(info.kind);
+    const std::string epoch(own_kind != nullptr ? own_kind->epoch_word : "epoch");
+    const bool leading = own_kind != nullptr && !role.empty() && role == own_kind->leading_role,
                stale = leading && spell.epoch < group.epoch;
     // The majority role in a group is treated as normal, whatever its name. The exception is a
     // group that should have a leader: if all nodes are candidates, show that, unless there are so
     // many that the labels would overlap.
     const auto alike = group.roles.find(spell.role);
-    const auto* const own_kind = catalog::find_kind(info.kind);
     const bool one_leads = own_kind != nullptr && !own_kind->leading_role.empty();
-    const bool usual =
-        role.empty() || (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
-        ((!one_leads || places.groups[site.group].nodes.size() > kFew) &&
-         alike != group.roles.end() && alike->second * 2 > places.groups[site.group].nodes.size());
+    const bool usual = role.empty() ||
+                       (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
+                       ((!one_leads || places.groups[site.group].nodes.size() > kFew) &&
+                        alike != group.roles.end() && alike->second * 2 > group.nodes);
     node.look = !spell.up                           ? Way::down
                 : stale                             ? Way::stale
                 : leading                           ? Way::lead
@@ -241,11 +265,9 @@ struct NodeBuilder {
                        !node.strips.empty() || node.windows || !node.badges.empty();
     const bool has_tooltip =
         lens.tip_for < places.sites.size() && &places.sites[lens.tip_for] == &site;
-    const NodeLabel label = has_tooltip || (!drawn && !site.box && node.detail == 2)
-                                ? make_node_label(insides_cache().text(view, info),
-                                                  own_kind != nullptr ? own_kind->epoch_word : "")
-                                : NodeLabel{};
-    if (!drawn && !site.box) node.words = label.said;
+    if (!drawn && !site.box && node.detail == 2)
+      node.words = make_node_label(insides_cache().text(view, info),
+                                   own_kind != nullptr ? own_kind->epoch_word : "");
     if (!node.squares.empty() && group.last >= picture.log->last + kSquares)
       node.words =
           strings::format_count(static_cast<double>(group.last - picture.log->last)) + " behind";
@@ -259,7 +281,7 @@ struct NodeBuilder {
       if (trouble.mild) mild.insert(site.node);
       else if (!trouble.words.empty()) worse.insert(site.group);
     }
-    if (has_tooltip) set_tooltip(info, role, label, node);
+    if (has_tooltip) node.tip = node_tooltip(view, node, picture);
     if (site.card) {
       node.kin = places.groups[site.group].clients ? info.group : singular(info.group);
       if (spell.up) node.workers = picture.workers;
@@ -272,25 +294,6 @@ struct NodeBuilder {
     node.kin = info.group + sessions_per_client(view, info.group);
     if (const auto* kind = catalog::find_kind(info.kind); kind != nullptr && spell.up)
       node.second = client_summary(view, names, {site.node}, *kind);
-  }
-
-  void set_tooltip(const record::NodeInfo& info, const std::string& role, const NodeLabel& label,
-                   DrawnNode& node) const {
-    node.tip.push_back(info.name + " \u00b7 " + info.kind +
-                       (role.empty() ? "" : " \u00b7 " + role) +
-                       (node.title.empty() || node.title == role ? "" : " \u00b7 " + node.title));
-    node.tip.push_back("at " + strings::format_time(view.at) + ", since " +
-                       strings::format_time(view.moment.nodes[info.id - 1].spell.since));
-    // Tables would cover the neighbors; the inspector shows them.
-    for (const auto& line : label.lines)
-      if (line.find_first_of("{\"") == std::string::npos && !line.ends_with("[]"))
-        node.tip.push_back(line);
-    if (!node.trouble.empty()) node.tip.push_back(node.trouble);
-    for (const auto& chip : node.chips) node.tip.push_back(chip);
-    for (const auto& ring : node.rings)
-      node.tip.push_back(ring.timer + " fires in " + strings::format_duration(ring.remaining) +
-                         " of " + strings::format_duration(ring.whole));
-    if (!node.said.empty()) node.tip.push_back("log: " + node.said);
   }
 
   void build_collapsed_group(const NodeSite& site, DrawnNode& node) const {
@@ -308,10 +311,7 @@ struct NodeBuilder {
       if (!role.empty() && roles.size() + (down > 0 ? 1 : 0) <= 3)
         node.words += (node.words.empty() ? "" : " \u00b7 ") + std::to_string(count) + " " + role;
     if (down > 0) node.title = std::to_string(down) + " down";
-    node.tip.push_back(node.name + ": double-click opens the group");
-    for (const auto& [role, count] : roles)
-      node.tip.push_back(std::to_string(count) + " " + (role.empty() ? "up" : role));
-    if (down > 0) node.tip.push_back(std::to_string(down) + " down");
+    node.tip = group_tooltip(group, down);
     if (const auto* kind = catalog::find_kind(group.kind); kind != nullptr && group.clients)
       node.second = client_summary(view, names, group.nodes, *kind);
     if (site.card) fill_group_card(group, down, node);
@@ -409,6 +409,7 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
     node.sides = roomy[site.group] || node.look == Way::lead || node.look == Way::stale ||
                  node.selected || node.picked;
   }
+  add_setting_chips(view, places, out);
   // If a node is silent, siblings across the cluster would hide which one it is.
   for (DrawnNode& node : out.nodes)
     if (builder.mild.count(node.node) != 0 && builder.worse.count(node.group) != 0)

@@ -3,79 +3,173 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/analysis/requests/request_reach.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/transaction.h"
 
 namespace window {
 namespace {
 
-constexpr double kTooMuch = 2;  // Load as a multiple of capacity.
+using requests::RequestReach;
+using RequestSample = std::vector<RequestReach>;
 
-struct OfferedLoad {  // Per second.
-  double requests = 0, messages = 0;
+constexpr double kTimesCapacity = 2;
+constexpr double kTimesUsual = 10;  // For nodes that declare no capacity.
+constexpr double kMinExtraRate = 100, kMaxExtraRate = 20'000;
+constexpr std::size_t kSurgeKeys = 4, kSampleRows = 100'000;
+
+const world::Kind* kind_of_node(const RunView& view, core::NodeId node) {
+  const record::NodeInfo* const info = view.run.node(node);
+  return info == nullptr ? nullptr : catalog::find_kind(info->kind);
+}
+
+bool reaches_any(const RequestReach& request, const Ids& nodes) {
+  return std::ranges::any_of(nodes,
+                             [&](core::NodeId node) { return request.nodes.contains(node); });
+}
+
+double share_reaching(const RequestSample& sample, const Ids& nodes) {
+  const auto count = std::ranges::count_if(
+      sample, [&](const RequestReach& request) { return reaches_any(request, nodes); });
+  return sample.empty() ? 0 : static_cast<double>(count) / static_cast<double>(sample.size());
+}
+
+// The load generator that calls these nodes most, or else the busiest. kNobody if there is none.
+core::NodeId main_client(const RunView& view, const RequestSample& sample, const Ids& nodes) {
+  std::map<core::NodeId, std::pair<int, int>> counts;
+  for (const RequestReach& request : sample) {
+    counts[request.client].first += reaches_any(request, nodes) ? 1 : 0;
+    ++counts[request.client].second;
+  }
+  core::NodeId best = core::kNobody;
+  for (const record::NodeInfo& node : view.run.header().nodes) {
+    const world::Kind* const kind = kind_of_node(view, node.id);
+    if (kind == nullptr || !kind->descriptor.generates_load() ||
+        !view.moment.nodes[node.id - 1].spell.up)
+      continue;
+    if (best == core::kNobody || counts[node.id] > counts[best]) best = node.id;
+  }
+  return best;
+}
+
+// Requests per second; 0 for nodes without workers.
+double capacity_of(const RunView& view, const Ids& nodes, const std::vector<NodeSettings>& now) {
+  double capacity = 0;
+  for (const core::NodeId node : nodes) {
+    const world::Kind* const kind = kind_of_node(view, node);
+    if (kind == nullptr) continue;
+    const NodeSettings& values = now[node - 1];
+    const auto count = values.find(kind->descriptor.workers.count),
+               time = values.find(kind->descriptor.workers.time);
+    double workers = 0;
+    core::Duration each{};
+    if (count != values.end() && time != values.end() && core::parse(count->second, workers) &&
+        core::parse(time->second, each) && each.count() > 0)
+      capacity += workers * 1000 / core::to_ms(each);
+  }
+  return capacity;
+}
+
+// The keys that came to these nodes most often, each after a space.
+std::string busiest_keys(const RequestSample& sample, const Ids& nodes) {
+  std::map<std::string, int> counts;
+  for (const RequestReach& request : sample)
+    if (!request.key.empty() && reaches_any(request, nodes)) ++counts[request.key];
+  std::string keys;
+  for (std::size_t i = 0; i < kSurgeKeys && !counts.empty(); ++i) {
+    const auto most =
+        std::ranges::max_element(counts, {}, [](const auto& key) { return key.second; });
+    keys += " " + clients::quote_word(most->first);
+    counts.erase(most);
+  }
+  return keys;
+}
+
+struct SurgePlan {
+  std::string words;  // What follows the rate.
+  double share = 1;   // Of such requests, how many come to the nodes.
 };
 
-// Over the last second. Only messages from calling groups count as requests, not responses or peer
-// traffic.
-OfferedLoad offered_load(const RunView& view, const ClusterLayout& places, core::NodeId node) {
-  OfferedLoad asked;
-  const core::Time from = std::max(core::kStart, view.at - std::chrono::seconds(1));
-  const double seconds = std::max(0.1, std::chrono::duration<double>(view.at - from).count());
-  for (const auto& flow : view.line.traffic_between(from, view.at + core::Duration(1))) {
-    if (flow.to != node || flow.from < 1 || flow.from > places.site_of.size()) continue;
-    const auto& knows = places.group_of(flow.from).to;
-    const bool request =
-        std::find(knows.begin(), knows.end(), places.site_for(node).group) != knows.end();
-    asked.messages += static_cast<double>(flow.sent) / seconds;
-    if (request) asked.requests += static_cast<double>(flow.sent) / seconds;
+SurgePlan plan_surge(const RunView& view, const RequestSample& sample, Ids nodes) {
+  Ids group, peers;
+  for (const record::NodeInfo& node : view.run.header().nodes) {
+    if (node.group == view.run.node(nodes.front())->group) group.push_back(node.id);
+    if (view.line.first_peer(node.id) == view.line.first_peer(nodes.front()))
+      peers.push_back(node.id);
   }
-  return asked;
+  // A follower gets its work through its leader.
+  if (peers != group ? nodes.size() < peers.size() : share_reaching(sample, nodes) == 0)
+    nodes = peers;
+  const world::Kind* const kind = kind_of_node(view, nodes.front());
+  const bool owns_keys = kind != nullptr && kind->descriptor.purpose == core::NodeCategory::data &&
+                         share_reaching(sample, nodes) < share_reaching(sample, group);
+  const Ids& reached = owns_keys ? group : nodes;
+  RequestSample puts = sample;
+  std::erase_if(
+      puts, [](const RequestReach& request) { return request.function != core::Function::put; });
+  // A cache on the way would absorb more reads.
+  const bool needs_puts = share_reaching(puts, group) > 1.2 * share_reaching(sample, group);
+  const double share = share_reaching(needs_puts ? puts : sample, reached);
+  return {.words = (needs_puts ? " put" : "") + (owns_keys ? busiest_keys(sample, nodes) : ""),
+          .share = share > 0 ? share : 1};
 }
 
 // Two digits, as a person would type it.
-std::string seconds_text(double seconds) {
-  const double ms = std::clamp(seconds * 1000, 0.1, 3'600'000.0);
-  const double unit = std::pow(10, std::floor(std::log10(ms)) - 1);
-  return core::text(core::Duration(std::llround(std::ceil(ms / unit) * unit * 1e3) * 1000));
+std::string extra_rate_text(double rate) {
+  rate = std::clamp(rate, kMinExtraRate, kMaxExtraRate);
+  const double unit = std::pow(10, std::floor(std::log10(rate)) - 1);
+  return std::to_string(std::llround(std::round(rate / unit) * unit));
 }
 
-std::string value_of(const NodeSettings& values, std::string_view setting) {
-  const auto it = values.find(setting);
-  return it == values.end() ? "" : it->second;
+bool is_surging(const RunView& view, const record::NodeInfo& client) {
+  bool surging = false;
+  for (const timeline::Mark& mark : view.line.marks()) {
+    if (mark.at > view.at) break;
+    const record::Row row = view.run.at(mark.row);
+    if (mark.kind == timeline::Mark::Kind::crash && row.event.node == client.id) surging = false;
+    if (mark.kind != timeline::Mark::Kind::command) continue;
+    const std::string command(row.body.begin(), row.body.end());
+    for (const std::string& name : {client.name, client.group})
+      if (command.starts_with("send " + name + " surge "))
+        surging = !command.ends_with(" surge off");
+  }
+  return surging;
 }
 
 }  // namespace
 
-// A node with workers gets slower workers, so its queue fills and its configured overload handling
-// applies. Any other node gets slower steps.
-OverloadCommand overload_command(const RunView& view, const ClusterLayout& places, const Ids& nodes,
+OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                                  const std::vector<NodeSettings>& now,
                                  const std::vector<NodeSettings>& first) {
-  const std::string them = format_node_list(view.run.header().nodes, nodes);
-  double slowest = 0;  // Target seconds per request or step.
-  bool slow = false;
-  std::string usual, present;
-  const auto* const kind = catalog::find_kind(view.run.header().nodes[nodes.front() - 1].kind);
-  const auto named = kind != nullptr ? kind->descriptor.workers : core::WorkerSettings{};
-  const bool works = now[nodes.front() - 1].count(named.time) > 0;
-  for (const core::NodeId node : nodes) {
-    const OfferedLoad asked = offered_load(view, places, node);
-    double workers = 1;
-    if (works) core::parse(value_of(now[node - 1], named.count), workers);
-    const double rate = works ? asked.requests : asked.messages;
-    if (rate >= 1) slowest = std::max(slowest, kTooMuch * workers / rate);
-    slow = slow || view.moment.nodes[node - 1].around.slow != core::Duration{};
-    usual = value_of(first[node - 1], named.time);
-    present = value_of(now[node - 1], named.time);
+  const std::size_t end = view.moment.rows;
+  const std::size_t begin = std::max(view.run.first_at_or_after(view.at - std::chrono::seconds(5)),
+                                     end - std::min(end, kSampleRows));
+  RequestSample sample = requests::request_reach(view.run, std::min(begin, end), end);
+  const record::NodeInfo* const client = view.run.node(main_client(view, sample, nodes));
+  if (client == nullptr) return {};
+  std::erase_if(sample, [&](const RequestReach& request) { return request.client != client->id; });
+  const double seconds =
+      sample.empty() ? 1 : std::max(0.1, core::to_ms(view.at - view.run.at(begin).event.at) / 1000);
+  const double capacity = capacity_of(view, nodes, now);
+  const SurgePlan plan = plan_surge(view, sample, nodes);
+  const std::string rate =
+      extra_rate_text(capacity > 0 ? kTimesCapacity * capacity / plan.share
+                                   : kTimesUsual * static_cast<double>(sample.size()) / seconds);
+
+  const world::Kind& kind = *kind_of_node(view, client->id);
+  if (std::ranges::any_of(kind.admin_commands, [](const core::AdminCommand& command) {
+        return command.form.starts_with("surge ");
+      })) {
+    const std::string surge = "send " + client->name + " surge ";
+    return {.give = surge + rate + plan.words,
+            .relax = is_surging(view, *client) ? surge + "off" : ""};
   }
-  const std::string set_time = "set " + them + " " + std::string(named.time) + "=";
-  OverloadCommand command;
-  if (works && present != usual) command.relax = set_time + usual;
-  if (!works && slow) command.relax = "slow " + them + " off";
-  if (slowest > 0)
-    command.give =
-        works ? set_time + seconds_text(slowest) : "slow " + them + " " + seconds_text(slowest);
-  return command;
+  // Other clients can only raise their rate as a whole.
+  const std::string setting(kind.descriptor.load.rate);
+  const std::string set = "set " + client->name + " " + setting + "=";
+  const std::string& usual = first[client->id - 1].at(setting);
+  return {.give = set + rate, .relax = now[client->id - 1].at(setting) == usual ? "" : set + usual};
 }
 
 }  // namespace window

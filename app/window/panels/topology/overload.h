@@ -1,5 +1,5 @@
-// The fault menu's "Overload" item: builds a command that makes a node's load about twice its
-// capacity.
+// The fault menu's "Overload" item: more requests from the system's own clients, of the kind that
+// has lately been reaching the chosen nodes. Nodes with workers get twice what they can serve.
 #pragma once
 #include <string>
 #include <vector>
@@ -11,11 +11,11 @@
 namespace window {
 
 struct OverloadCommand {
-  std::string give;   // Empty if these nodes currently receive no requests.
-  std::string relax;  // Ends the overload; empty if they run at the lab's settings.
+  std::string give;   // Empty if the system has no running client.
+  std::string relax;  // Ends that client's additional load; empty if there is none.
 };
 // `now`, `first`: all nodes' current and initial settings, indexed by node ID - 1.
-OverloadCommand overload_command(const RunView& view, const ClusterLayout& places, const Ids& nodes,
+OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                                  const std::vector<NodeSettings>& now,
                                  const std::vector<NodeSettings>& first);
 

@@ -5,6 +5,7 @@
 
 #include "app/window/panels/topology/node_health.h"
 #include "app/window/widgets/charts.h"
+#include "app/window/widgets/event_text.h"
 #include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/metric_alerts.h"
@@ -16,6 +17,7 @@ namespace {
 using core::Time;
 
 constexpr std::size_t kMaxNamed = 3;
+constexpr core::Duration kViolationShown = std::chrono::seconds(1);
 
 // A problem shared by several nodes is listed once, with its earliest start time.
 void add_status_item(std::vector<StatusItem>& items, StatusItem status_item) {
@@ -122,18 +124,21 @@ void add_link_problems(const RunView& view, std::vector<StatusItem>& items) {
                          [](const auto& a, const auto& b) { return a.second < b.second; });
     const bool one_node = entry.links > 2 && most->second == entry.links;
     const auto* const info = view.run.node(most->first);
-    add_status_item(
-        items,
-        {one_node && info != nullptr ? info->name : strings::format_count(entry.links, "link"),
-         description, entry.since, false});
+    std::string who =
+        one_node && info != nullptr ? info->name : strings::format_count(entry.links, "link");
+    if (entry.ends.size() == 2)
+      who = node_name(view.run, entry.ends.begin()->first) + "\u2013" +
+            node_name(view.run, entry.ends.rbegin()->first);
+    add_status_item(items, {who, description, entry.since, false});
   }
 }
 
 // When the last leader stopped leading; kStart if there never was one.
-Time last_leader_time(const RunView& view, const NameCache& names, const GroupLayout& group) {
+Time last_leader_time(const RunView& view, const NameCache& names, const GroupLayout& group,
+                      const Ids& peers) {
   constexpr std::size_t kMax = 2000;  // Bounds the spells scanned; endless elections create many.
   Time last{};
-  for (const core::NodeId id : group.nodes) {
+  for (const core::NodeId id : peers) {
     const auto& spells = view.line.state_intervals(id);
     std::size_t i = spells.size(), looked = 0;
     while (i > 0 && spells[i - 1].since > view.at) --i;
@@ -148,10 +153,14 @@ Time last_leader_time(const RunView& view, const NameCache& names, const GroupLa
 
 void add_leader_problems(const RunView& view, const ClusterLayout& places, const NameCache& names,
                          const Drawing& drawing, std::vector<StatusItem>& items) {
-  for (const GroupLayout& group : places.groups) {
+  std::map<core::NodeId, Ids> shards;
+  for (const GroupLayout& group : places.groups)
+    for (const core::NodeId id : group.nodes) shards[view.line.first_peer(id)].push_back(id);
+  for (const auto& [first, peers] : shards) {
+    const GroupLayout& group = places.group_of(first);
     Time newest{};
     bool led = false;
-    for (const core::NodeId id : group.nodes) {
+    for (const core::NodeId id : peers) {
       const auto& spell = view.moment.nodes[id - 1].spell;
       if (!spell.up || !is_leader_role(group.kind, names.at(spell.role).text)) continue;
       led = true;
@@ -159,13 +168,14 @@ void add_leader_problems(const RunView& view, const ClusterLayout& places, const
     }
     if (led) {
       for (const DrawnNode& node : drawing.nodes)
-        if (places.groups[node.group].name == group.name &&
-            node.look == DrawnNode::Appearance::stale)
+        if (node.look == DrawnNode::Appearance::stale && view.line.first_peer(node.node) == first)
           add_status_item(items, {node.name, node.title, newest, false});
       continue;
     }
-    if (const Time since = last_leader_time(view, names, group); since > core::kStart)
-      add_status_item(items, {"", "no leader", since, true});
+    if (const Time since = last_leader_time(view, names, group, peers); since > core::kStart)
+      add_status_item(items,
+                      {peers == group.nodes ? "" : format_node_list(view.run.header().nodes, peers),
+                       peers == group.nodes ? "no leader" : "have no leader", since, true});
   }
 }
 
@@ -219,6 +229,10 @@ std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayo
   std::stable_sort(items.begin(), items.end(), [](const StatusItem& a, const StatusItem& b) {
     return a.grave != b.grave ? a.grave : a.since < b.since;
   });
+  if (const auto& violated = view.status.violated;
+      violated && view.at >= *violated && view.at < *violated + kViolationShown)
+    items.insert(items.begin(),
+                 {.who = "", .what = "Violated: " + view.status.violation, .since = Time::min()});
   return items;
 }
 

@@ -29,7 +29,9 @@ class Topology {
   const ClusterLayout& cluster_layout() const { return places_; }
   const Camera& camera() const { return lens_.camera; }
 
-  bool veiled = false;  // A prediction is open: see guide_overlay.h.
+  bool veiled = false;        // A prediction is open: see guide_overlay.h.
+  bool clicked = false;       // Set by a left click, and cleared by the workbench.
+  bool shows_insides = true;  // Small, beside each node. Not while a board shows them large.
   MessageFilter messages;
 
  private:
@@ -62,6 +64,7 @@ class Topology {
   void open_menu(Selection& selection);
   void move_site(std::size_t site, Point to);
   void toggle_group(std::size_t group);
+  void paint_stage(ImDrawList& list, const RunView& view);
   void paint_hint() const;
   void publish_hover(const RunView& view, Selection& selection);
   std::string hover_tooltip(const RunView& view) const;

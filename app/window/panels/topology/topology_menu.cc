@@ -1,5 +1,6 @@
 #include "app/window/panels/topology/topology_menu.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "app/window/panels/topology/overload.h"
@@ -83,6 +84,7 @@ void TopologyMenu::open_for_background() { begin(Target::ground); }
 void TopologyMenu::open_for_nodes(Ids nodes) {
   begin(Target::nodes);
   nodes_ = std::move(nodes);
+  overload_.reset();
   tab_ = 0;
 }
 void TopologyMenu::open_for_link(Ids from, Ids to) {
@@ -104,6 +106,11 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(6, 1));
   open_ = ImGui::BeginPopup(kId, ImGuiWindowFlags_NoMove);
   if (open_) {
+    // It was placed for its first tab, and another may be taller.
+    const ImVec2 at = ImGui::GetWindowPos();
+    const float lowest = ImGui::GetIO().DisplaySize.y - ImGui::GetWindowHeight();
+    if (!ImGui::IsWindowAppearing() && at.y > lowest)
+      ImGui::SetWindowPos({at.x, std::max(0.0f, lowest)});
     if (key_pressed(kEscape) && !ImGui::IsAnyItemActive()) ImGui::CloseCurrentPopup();
     switch (about_) {
       case Target::ground:
@@ -317,13 +324,12 @@ void TopologyMenu::draw_lifecycle_items(const RunView& view, const ClusterLayout
                     !others.empty());
   if (!places.group_of(nodes_.front()).clients) {
     const auto& settings = settings_.settings_at(view);
-    const OverloadCommand overload =
-        overload_command(view, places, nodes_, settings, settings_.initial_values());
-    if (!overload.relax.empty()) issue_command_row("End the overload", overload.relax, actions);
-    else
-      issue_command_row("Overload",
-                        overload.give.empty() ? "it receives no requests" : overload.give, actions,
-                        !overload.give.empty());
+    if (!overload_)
+      overload_ = overload_command(view, nodes_, settings, settings_.initial_values());
+    issue_command_row("Overload",
+                      overload_->give.empty() ? "no client is running" : overload_->give, actions,
+                      !overload_->give.empty());
+    if (!overload_->relax.empty()) issue_command_row("End the overload", overload_->relax, actions);
   }
   gap(8);
   draw_amount_slider({"Slow", "slow " + them, 1, 2000, SliderSpec::Unit::ms}, slow, actions);

@@ -6,6 +6,7 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/cuts.h"
+#include "app/window/panels/topology/overload.h"
 #include "app/window/shell/view.h"
 
 namespace window {
@@ -65,6 +66,7 @@ class TopologyMenu {
   std::map<std::string, double> drafts_;
   std::string input_text_;  // The text field's content.
   SettingsTracker settings_;
+  std::optional<OverloadCommand> overload_;  // Worked out once, so that it holds still.
 };
 
 }  // namespace window

@@ -41,10 +41,22 @@ class LinkPaths {
       ends_.push_back({lens.camera.to_screen(site.at),
                        site.box ? -1 : distance_to_rim(site, lens, {1, 0}),
                        lens.window.contains(lens.camera.to_screen(site.at))});
-    for (const auto& link : view.moment.links)
+    for (const auto& link : view.moment.links) {
       if (link.faults.clogged) clogged_.insert({link.from, link.to});
+      if (link.faults.delay > Duration{}) delays_[{link.from, link.to}] = link.faults.delay;
+    }
   }
-  [[gnu::always_inline]] LinkPath path_between(core::NodeId from, core::NodeId to) const {
+  // One over the distance between their centers, or 0.
+  float nearness(core::NodeId from, core::NodeId to) const {
+    const Point way = ends_[places_.site_of[to - 1]].at - ends_[places_.site_of[from - 1]].at;
+    const float square = way.x * way.x + way.y * way.y;
+    return square > 0 ? 1 / std::sqrt(square) : 0;
+  }
+  LinkPath path_between(core::NodeId from, core::NodeId to) const {
+    return path_between(from, to, nearness(from, to));
+  }
+  [[gnu::always_inline]] LinkPath path_between(core::NodeId from, core::NodeId to,
+                                               float near) const {
     const std::size_t a = places_.site_of[from - 1], b = places_.site_of[to - 1];
     const End &one = ends_[a], &other = ends_[b];
     LinkPath track;
@@ -62,8 +74,7 @@ class LinkPaths {
     }
     // Use scalars: Point temporaries would go through memory, and this runs thousands of times.
     const float x = other.at.x - one.at.x, y = other.at.y - one.at.y;
-    const float whole = std::sqrt(x * x + y * y), part = whole > 0 ? 1 / whole : 0;
-    const float way_x = x * part, way_y = y * part;
+    const float whole = (x * x + y * y) * near, way_x = x * near, way_y = y * near;
     const float start =
         one.rim >= 0 ? one.rim : distance_to_rim(places_.sites[a], lens_, {way_x, way_y});
     const float end =
@@ -74,6 +85,11 @@ class LinkPaths {
     track.way = {way_x * far, way_y * far};
     track.seen = true;
     return track;
+  }
+  double added_delay_ns(core::NodeId from, core::NodeId to) const {
+    if (delays_.empty()) return 0;
+    const auto delay = delays_.find({from, to});
+    return delay == delays_.end() ? 0 : static_cast<double>(delay->second.count());
   }
   bool clogged(core::NodeId from, core::NodeId to) const {
     return !clogged_.empty() && clogged_.count({from, to}) != 0;
@@ -92,6 +108,7 @@ class LinkPaths {
   std::vector<End> ends_;
   mutable std::map<std::pair<std::size_t, std::size_t>, Route> detours_;  // By their sites.
   std::set<std::pair<core::NodeId, core::NodeId>> clogged_;
+  std::map<std::pair<core::NodeId, core::NodeId>, Duration> delays_;
 };
 
 bool is_valid_node_id(const RunView& view, core::NodeId id) {
@@ -127,17 +144,27 @@ void add_message_dots(const RunView& view, const NameCache& names, const Viewpor
     for (const auto& name : *lens.hidden)
       hidden[std::min(static_cast<std::size_t>(names.find(name)), names.size())] = 1;
   for (record::NameId id = 1; lens.messages != nullptr && id < names.size(); ++id)
-    if (names.at(id).message && !lens.messages->shows(names.at(id).text)) hidden[id] = 1;
+    if (!lens.messages->shows(names.at(id).text)) hidden[id] = 1;
   hidden[0] = 0;
   const std::size_t nodes = view.moment.nodes.size();
   std::size_t placed = 0;
   out.dots.resize(flights.size());  // Overwrites the previous frame's dots.
+  // In a short loop of their own, the processor works on several roots at once.
+  std::vector<float> nearness(flights.size());
+  std::ranges::transform(flights, nearness.begin(), [&](const timeline::InFlightMessage& flight) {
+    return flight.from - 1 < nodes && flight.to - 1 < nodes
+               ? tracks.nearness(flight.from, flight.to)
+               : 0;
+  });
+  auto next_nearness = nearness.begin();
   for (const auto& flight : flights) {
+    const float near = *next_nearness++;
     if (flight.type < hidden.size() && hidden[flight.type]) continue;
     if (flight.from - 1 >= nodes || flight.to - 1 >= nodes) continue;
-    const LinkPath track = tracks.path_between(flight.from, flight.to);
+    const LinkPath track = tracks.path_between(flight.from, flight.to, near);
     if (!track.seen) continue;
-    float part = flight_progress(flight, view.at, usual);
+    float part =
+        flight_progress(flight, view.at, usual + tracks.added_delay_ns(flight.from, flight.to));
     // Messages on a clogged link wait at its midpoint.
     if (tracks.clogged(flight.from, flight.to))
       part = std::min(0.5f, flight_progress({flight.send, timeline::kNone, flight.from, flight.to,
@@ -270,6 +297,7 @@ void add_loss_crosses(const RunView& view, const ClusterLayout& places, const Vi
 void add_request_flows(const RunView& view, const ClusterLayout& places, const Viewport& lens,
                        Drawing& out) {
   const Time from = std::max(core::kStart, view.at - kFlowWindow);
+  if (view.at == from) return;  // The very first request has no rate.
   const double window = std::max(seconds(view.at - from), 1e-3);
   const auto asks = [&](core::NodeId a, core::NodeId b) {
     const auto& to = places.group_of(a).to;
@@ -306,8 +334,8 @@ void add_request_flows(const RunView& view, const ClusterLayout& places, const V
   }
 }
 
-void add_flows(const RunView& view, const ClusterLayout& places, const Viewport& lens,
-               const LinkPaths& tracks, Drawing& out) {
+void add_flows(const RunView& view, const ClusterLayout& places, const NameCache& names,
+               const Viewport& lens, const LinkPaths& tracks, Drawing& out) {
   const Time from = std::max(core::kStart, view.at - kFlowWindow);
   const double window = std::max(seconds(view.at - from), 1e-3);
   std::map<std::pair<std::size_t, std::size_t>, DrawnFlow> merged;  // For collapsed groups.
@@ -324,6 +352,7 @@ void add_flows(const RunView& view, const ClusterLayout& places, const Viewport&
   const bool collapsed = places.sites.size() != view.moment.nodes.size();
   for (const auto& item : view.line.traffic_between(from, view.at + Duration(1))) {
     if (!is_valid_node_id(view, item.from) || !is_valid_node_id(view, item.to)) continue;
+    if (lens.messages != nullptr && !lens.messages->shows(names.at(item.most).text)) continue;
     // Handled by add_request_flows.
     if (places.site_for(item.from).card && places.site_for(item.to).card) continue;
     DrawnFlow flow;
@@ -418,7 +447,7 @@ void add_traffic(const RunView& view, const ClusterLayout& places, const NameCac
   if (std::any_of(places.sites.begin(), places.sites.end(),
                   [](const NodeSite& site) { return site.card; }))
     add_request_flows(view, places, lens, out);
-  if (lens.flow > 0) add_flows(view, places, lens, tracks, out);
+  if (lens.flow > 0) add_flows(view, places, names, lens, tracks, out);
   if (lens.flow >= 1 || out.in_flight == kMaxDots)
     out.in_flight = view.line.in_flight_count(view.at);
   add_loss_crosses(view, places, lens, tracks, out);

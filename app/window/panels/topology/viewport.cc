@@ -82,7 +82,8 @@ float header_height(const Box& window, float scale, bool crowd) {
   return std::min((crowd ? 76 : 100) * scale, window.height() * 0.26f);
 }
 
-Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale) {
+Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale,
+                     bool with_insides) {
   const Box bounds = places.bounds();
   bool boxes_left = false;
   for (const NodeSite& site : places.sites)
@@ -92,14 +93,15 @@ Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale
   // sides.
   const bool words_inside = std::all_of(places.sites.begin(), places.sites.end(),
                                         [](const NodeSite& s) { return s.card; });
+  const float sides = with_insides ? 122 : 56;
   const float left = (words_inside ? 26
                       : boxes_left ? 62
                       : crowd      ? 20
-                                   : 122) *
+                                   : sides) *
                      scale,
               right = (words_inside ? 26
                        : crowd      ? 20
-                                    : 122) *
+                                    : sides) *
                       scale;
   const float below = crowd                                  ? 36
                       : window.height() >= kHintFrom * scale ? 54
@@ -111,7 +113,14 @@ Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale
               height = std::max(60.0f, window.height() - top - bottom);
   Camera camera;
   camera.zoom = std::min({width / bounds.width(), height / bounds.height(), 1.25f * scale});
-  const Point middle{window.least.x + left + width / 2, window.least.y + top + height / 2};
+  Point middle{window.least.x + left + width / 2, window.least.y + top + height / 2};
+  // Small circles have no labels at their sides, so they can use that room themselves.
+  const float small_zoom = std::min({(window.width() - 2 * 52 * scale) / bounds.width(),
+                                     height / bounds.height(), 20 * scale / kNodeRadius});
+  if (small_zoom > camera.zoom) {
+    camera.zoom = small_zoom;
+    middle.x = window.center().x;
+  }
   camera.at = middle - bounds.center() * camera.zoom;
   return camera;
 }

@@ -39,6 +39,7 @@ Point clamp_to_window(Point middle, Point half, const Box& window, float scale);
 // The height reserved at the top of the panel for the title, the legend and the labels above nodes.
 float header_height(const Box& window, float scale, bool crowd = false);
 // A camera that shows everything, with a margin for labels.
-Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale);
+Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale,
+                     bool with_insides = true);
 
 }  // namespace window

@@ -11,6 +11,8 @@ namespace window {
 namespace {
 
 constexpr double kSaveViewSeconds = 2;
+// The plots of an incident keep the calm before it in view.
+constexpr auto kIncidentSpan = std::chrono::seconds(40);
 
 }  // namespace
 
@@ -21,6 +23,7 @@ void CurrentRun::open(std::unique_ptr<session::Session> session, const std::stri
       saved != context_.preferences.plots.end())
     workbench.plots.set_plot_spec_lines(saved->second);
   selection = {};
+  if (session->symptoms()) selection.to = core::kStart + kIncidentSpan;
   player_ = std::make_unique<Player>(
       std::move(session), context_.closer,
       [this](const std::string& lab) { return context_.library.new_run_path(lab); },

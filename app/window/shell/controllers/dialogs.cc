@@ -55,6 +55,9 @@ void Dialogs::open_export(const std::string& path) {
     source.name = view.lab.name;
     source.shown = {run_.selection.from, run_.selection.to};
     source.marked = run_.selection.range;
+    source.step.show.messages = run_.workbench.topology.messages.types;
+    source.step.show.subjects = run_.workbench.subjects.shown_subjects();
+    source.step.status = view.status.guide;
   } else {
     return context_.actions.enqueue(ShowToast{"No run is open."});
   }

@@ -153,8 +153,7 @@ void Pages::draw_top_bar() {
 }
 
 void Pages::draw_page(bool opening_file) {
-  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding,
-                      page_ == Page::workbench ? ImVec2(0, 0) : px(32, 24));
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, page_ == Page::runs ? px(32, 24) : ImVec2(0, 0));
   ImGui::BeginChild("place", {0, 0}, false,
                     ImGuiWindowFlags_AlwaysUseWindowPadding |
                         (page_ == Page::workbench ? ImGuiWindowFlags_NoScrollbar : 0));
@@ -199,7 +198,8 @@ StartupNotices Pages::startup_notices(bool opening_file) const {
   std::error_code none;
   const bool on = !run_.player() && !opening_file && !context_.preferences.last.run.empty() &&
                   std::filesystem::exists(context_.preferences.last.run, none);
-  return {on ? &context_.preferences.last : nullptr, crash_report_};
+  return {on ? &context_.preferences.last : nullptr, crash_report_,
+          canvas.kept.all().empty() ? "" : canvas.kept.all().front().title};
 }
 
 }  // namespace window

@@ -83,10 +83,4 @@ void ProgressTracker::record_review(const RecordReview& reviewed) {
   library_.save_progress(reviewed.lab, progress);
 }
 
-void ProgressTracker::record_skip(const SkipLab& skipped) {
-  library::LabProgress progress = for_lab(skipped.lab);
-  progress.skipped = skipped.on;
-  library_.save_progress(skipped.lab, progress);
-}
-
 }  // namespace window

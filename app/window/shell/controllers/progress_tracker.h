@@ -22,7 +22,6 @@ class ProgressTracker {
   void record_answer(const RunView& view, const RecordAnswer& answered);
   void record_hint(const RunView& view);
   void record_review(const RecordReview& reviewed);
-  void record_skip(const SkipLab& skipped);
 
  private:
   library::Library& library_;

@@ -7,6 +7,21 @@
 #include "labs/engine/catalog/labs.h"
 
 namespace window {
+namespace {
+
+// Each try at a hidden bug gets another one than the try before.
+std::uint64_t seed_of_next_try(const guide::Lab& lab, const guide::Challenge& challenge,
+                               const ProgressTracker& progress) {
+  constexpr std::size_t kCycle = 1000;  // The count comes from a file.
+  const auto& challenges = progress.for_lab(lab.name).challenges;
+  const auto it = challenges.find(challenge.title);
+  const std::size_t tries = it == challenges.end() ? 0 : it->second.tries % kCycle;
+  std::uint64_t seed = lab.seed;
+  for (std::size_t i = 0; i < tries; ++i) seed = guide::next_seed(challenge, seed);
+  return seed;
+}
+
+}  // namespace
 
 void RunLauncher::open_session(std::unique_ptr<session::Session> session,
                                const std::string& loaded_path) {
@@ -20,28 +35,28 @@ void RunLauncher::start_lab(const OpenLab& open) {
   try {
     session::SessionConfig origin;
     origin.lab = catalog::load_lab(open.lab);
+    if (open.challenge) return start_challenge(origin.lab, *open.challenge);
     guide::apply_settings(origin.lab.system, open.settings);
     origin.seed = open.seed.value_or(origin.lab.seed);
     origin.settings = open.settings;
     origin.loopback = open.loopback;
     origin.first_step = open.step;
     context_.library.add_recent({open.lab, false, origin.lab.title});
+    if (origin.lab.is_incident() && !open.seed)
+      origin.seed = seed_of_next_try(origin.lab, origin.lab.challenges.front(), progress_);
     start_run(std::move(origin));
   } catch (const std::exception& why) {
     context_.actions.enqueue(ShowToast{why.what(), true});
   }
 }
 
-// Starts a new run. Another attempt at a hidden bug may get a different bug.
-void RunLauncher::start_challenge(const guide::Lab& lab, std::size_t which) {
+void RunLauncher::start_challenge(const guide::Lab& lab, std::size_t which,
+                                  std::optional<std::uint64_t> seed) {
   if (which >= lab.challenges.size()) return;
   const guide::Challenge& challenge = lab.challenges[which];
-  const auto& challenges = progress_.for_lab(lab.name).challenges;
-  const auto it = challenges.find(challenge.title);
   session::SessionConfig origin;
   origin.lab = lab;
-  origin.seed =
-      lab.seed + (challenge.bugs.empty() || it == challenges.end() ? 0 : it->second.tries);
+  origin.seed = seed.value_or(seed_of_next_try(lab, challenge, progress_));
   origin.settings = guide::settings_of(challenge, origin.seed);
   origin.challenge = which;
   start_run(std::move(origin));
@@ -50,6 +65,11 @@ void RunLauncher::start_challenge(const guide::Lab& lab, std::size_t which) {
 void RunLauncher::restart(bool loopback) {
   if (!run_.player()) return;
   const session::SessionConfig& origin = run_.player()->session().config();
+  if (origin.lab.is_incident()) {
+    const std::size_t which = origin.challenge.value_or(0);
+    return start_challenge(origin.lab, which,
+                           guide::next_seed(origin.lab.challenges[which], origin.seed));
+  }
   if (origin.challenge) return start_challenge(origin.lab, *origin.challenge);
   session::SessionConfig again;
   again.lab = origin.lab;
@@ -67,7 +87,7 @@ void RunLauncher::start_run(session::SessionConfig origin) {
   try {
     // If the first step asks for a prediction, wait until it is made.
     const bool waits =
-        origin.challenge ||
+        origin.challenge || origin.lab.is_incident() ||
         (origin.first_step == 0 &&
          build_guide_page(origin.lab, {}, true, progress_.for_lab(origin.lab.name), {}).veiled);
     open_session(std::make_unique<session::Session>(std::move(origin)));

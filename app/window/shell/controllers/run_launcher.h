@@ -20,7 +20,8 @@ class RunLauncher {
   // Shows this session on the workbench. `loaded_path`: the file that it was read from, if any.
   void open_session(std::unique_ptr<session::Session> session, const std::string& loaded_path = {});
   void start_lab(const OpenLab& open);
-  void start_challenge(const guide::Lab& lab, std::size_t which);
+  void start_challenge(const guide::Lab& lab, std::size_t which,
+                       std::optional<std::uint64_t> seed = {});
   void restart(bool loopback);
 
   void open_path(const OpenRun& open);

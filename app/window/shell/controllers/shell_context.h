@@ -18,6 +18,8 @@ struct Platform {
   library::Folders folders;  // Where runs, progress and preferences are saved; empty: not saved.
   // Builds missing libraries in the background; empty: nothing is built.
   std::string build_command{};
+  // Hands a path to the desktop. Returns false if it has no way to open files.
+  std::function<bool(const std::string&)> open_externally{};
 };
 
 struct ShellContext {

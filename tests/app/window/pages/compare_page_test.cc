@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 
 struct Compared3 {
-  explicit Compared3(int width = 1500, int height = 900) : stage(width, height) {
+  explicit Compared3(int width = 1500, int height = 1200) : stage(width, height) {
     library::record_raft(folder / "a.run", 5, 3s, {});
     library::record_raft(folder / "b.run", 5, 3s, {{1s, "partition leader | rest"}, {2s, "heal"}});
     library::record_raft(folder / "c.run", 6, 2s, {{500ms, "crash S1"}}, {"raft.heartbeat=20ms"});
@@ -54,6 +54,18 @@ TEST(ComparePanel, ShowsDifferencesAndEverythingOnRequest) {
   three.tester.wheel(three.tester.center("compared:crashes"), -200);
   three.tester.frame(3);
   EXPECT_TRUE(three.tester.sees("compared:1")) << "the first command\n" << three.tester.all();
+}
+
+TEST(ComparePanel, BeginsWithWhatWasChangedAndItsEffects) {
+  Compared3 three;
+  EXPECT_TRUE(
+      three.tester.sees("text:Compared with A, run B adds \"partition leader | rest\" at 1.00 s "
+                        "and adds \"heal\" at 2.00 s."))
+      << three.tester.all();
+  for (const char* part : {"run C lasts 2.00 s instead of 3.00 s, changes seed from 5 to 6 and "
+                           "differs in 2 more ways.",
+                           "text:Client operations succeed at ", " rises from "})
+    EXPECT_NE(three.tester.all().find(part), std::string::npos) << part << three.tester.all();
 }
 
 TEST(ComparePanel, ShowsAMetricsReadableNameBesideItsIdentifier) {

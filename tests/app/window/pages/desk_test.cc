@@ -71,6 +71,10 @@ TEST(TransactionDesk, StepsAreTypedChangedAndRemoved) {
   const std::size_t count = s.window_desk.script().steps.size();
   s.tester.click("remove:1");
   EXPECT_EQ(s.window_desk.script().steps.size(), count - 1);
+  const std::string own = s.steps();
+  s.tester.click("cell:P4@read-committed");
+  s.tester.click("button:Back to your own steps");
+  EXPECT_EQ(s.steps(), own);
 }
 
 TEST(TransactionDesk, LocksAndWaitsAppearAsTheStepsAreTaken) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "app/window/pages/gallery/emblem.h"
 #include "labs/engine/catalog/labs.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/pictures.h"
@@ -10,23 +11,23 @@
 namespace window {
 namespace {
 
-std::vector<guide::Lab> all_labs() {
-  std::vector<guide::Lab> labs;
+const std::vector<guide::Lab>& all_labs() {
+  static std::vector<guide::Lab> labs;
+  if (!labs.empty()) return labs;
   for (const auto& file : catalog::lab_files())
     labs.push_back(guide::read_lab(std::string(file.name), file.text, catalog::kind_resolver()));
   return labs;
 }
 
 struct Browsing {
-  explicit Browsing(int width = 1280, int height = 720, float scale = 1)
-      : stage(width, height), tester(stage, [this] {
-          ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(32, 24));
-          ImGui::BeginChild("place", {0, 0}, false, ImGuiWindowFlags_AlwaysUseWindowPadding);
-          ImGui::PopStyleVar();
-          gallery.draw(labs, progress, runs, commands, offers);
-          ImGui::EndChild();
-        }) {
+  explicit Browsing(int width = 1280, int height = 756, float scale = 1)
+      : stage(width, height),
+        tester(stage, [this] { gallery.draw(labs, progress, runs, commands, offers); }) {
     stage.scale = scale;
+  }
+  void go_to(const std::string& section) {
+    tester.frame();
+    tester.click("section:" + section);
   }
   std::vector<std::string> opened() const {
     std::vector<std::string> all;
@@ -52,7 +53,8 @@ library::LabProgress done(std::size_t steps) {
 TEST(Gallery, EveryLabHasACardWithAnEmblem) {
   const auto cards = lab_cards(all_labs(), {});
   EXPECT_EQ(cards.size(), catalog::lab_files().size());
-  for (const auto& card : cards) EXPECT_FALSE(card.emblem.empty()) << card.name;
+  for (const auto& card : cards)
+    EXPECT_FALSE(make_emblem(card.lab->system, faults_in_lab(*card.lab)).empty()) << card.lab->name;
 }
 
 TEST(Gallery, PointsOutTheFirstLabToNewcomersOnly) {
@@ -67,8 +69,8 @@ TEST(Gallery, KnowsWhichLabsAreStartedAndFinished) {
   const auto cards =
       lab_cards(all_labs(), {{"raft-elections", done(2)}, {"raft-losing-the-leader", done(4)}});
   for (const auto& card : cards) {
-    EXPECT_EQ(card.begun, card.name == "raft-elections") << card.name;
-    EXPECT_EQ(card.finished, card.name == "raft-losing-the-leader") << card.name;
+    EXPECT_EQ(card.begun, card.lab->name == "raft-elections") << card.lab->name;
+    EXPECT_EQ(card.finished, card.lab->name == "raft-losing-the-leader") << card.lab->name;
   }
 }
 
@@ -85,10 +87,16 @@ TEST(LabSearch, FindsAllOfItsWordsInAnyOrderAndCase) {
 TEST(LabSearch, AnswersQuestionsAndKnowsProducts) {
   const auto labs = all_labs();
   LabSearch search;
-  for (const auto& [query, wanted] : {std::pair{"how does Kafka lose messages", "acks-and-loss"},
-                                      {"split brain", "split-brain-and-fencing"},
-                                      {"postgres", "lost-update"},
-                                      {"why is p99 high", "cross-shard-queries"}}) {
+  for (const auto& [query, wanted] :
+       {std::pair{"how does Kafka lose messages", "acks-and-loss"},
+        {"split brain", "split-brain-and-fencing"},
+        {"postgres", "lost-update"},
+        {"2PC", "two-phase-commit-blocks"},
+        {"one customer gets all the traffic on my shard", "hot-shard"},
+        {"why does my consumer get the same message twice?", "at-least-once"},
+        {"is a Redis lock safe during a GC pause?", "two-hold-the-lock"},
+        {"two-phase commit", "two-phase-commit-blocks"},
+        {"why is p99 high", "cross-shard-queries"}}) {
     std::vector<std::string> first = search.find(labs, query);
     first.resize(3);
     EXPECT_EQ(std::ranges::count(first, wanted), 1)
@@ -124,23 +132,19 @@ TEST(Gallery, NoEmblemReachesFarOutOfItsSquareAtAnyNodeCount) {
   }
 }
 
-TEST(Gallery, ArrowsMoveOverFamiliesRowByRow) {
-  CardGrid grid;
-  grid.columns = 3;
-  grid.families = {0, 0, 0, 0, 1, 1};  // Rows: 012 / 3 / 45
-  EXPECT_EQ(grid.neighbor_index(0, 1, 0), 1u);
-  EXPECT_EQ(grid.neighbor_index(1, 0, 1), 3u);
-  EXPECT_EQ(grid.neighbor_index(3, 0, 1), 4u);
-  EXPECT_EQ(grid.neighbor_index(5, 0, -1), 3u);
-  EXPECT_EQ(grid.neighbor_index(3, 0, -1), 0u);
-  EXPECT_EQ(grid.neighbor_index(0, 0, -1), 0u);
-  EXPECT_EQ(grid.neighbor_index(5, 1, 0), 5u);
-  EXPECT_EQ(grid.neighbor_index(5, 0, 1), 5u);
+TEST(Gallery, ArrowsMoveRowByRow) {
+  Browsing b;
+  b.go_to("Basics");
+  for (const auto& [key, index] :
+       {std::pair{kDown, 0}, {kDown, 2}, {kRight, 3}, {kUp, 1}, {kUp, 1}, {kLeft, 0}, {kLeft, 0}}) {
+    b.tester.key({key});
+    EXPECT_TRUE(b.tester.sees("focused:" + b.labs[index].name)) << index;
+  }
 }
 
 TEST(Gallery, ACardOpensItsLab) {
   Browsing b;
-  b.tester.frame();
+  b.go_to("Basics");
   EXPECT_TRUE(b.tester.sees("action:Start here:first-message")) << b.tester.all();
   b.tester.click("lab:first-message");
   EXPECT_EQ(b.opened(), std::vector<std::string>{"first-message"});
@@ -149,7 +153,7 @@ TEST(Gallery, ACardOpensItsLab) {
 TEST(Gallery, AnUnfinishedLabResumesOrRestarts) {
   Browsing b;
   b.progress["first-message"] = done(2);
-  b.tester.frame();
+  b.go_to("Basics");
   EXPECT_TRUE(b.tester.sees("action:Continue:first-message")) << b.tester.all();
   b.tester.click("lab:first-message");
   b.tester.click("again:first-message");
@@ -164,15 +168,15 @@ TEST(Gallery, AnUnfinishedLabResumesOrRestarts) {
 
 TEST(Gallery, EnterOpensTheCardSelectedWithTheArrows) {
   Browsing b;
-  b.tester.frame();
+  b.go_to("Basics");
   b.tester.key({kEnter});
   EXPECT_TRUE(b.opened().empty());  // Nothing is selected yet.
   b.tester.key({kRight});
   b.tester.key({kRight});
   const auto cards = lab_cards(b.labs, {});
-  EXPECT_TRUE(b.tester.sees("focused:" + cards[1].name)) << b.tester.all();
+  EXPECT_TRUE(b.tester.sees("focused:" + cards[1].lab->name)) << b.tester.all();
   b.tester.key({kEnter});
-  EXPECT_EQ(b.opened(), std::vector<std::string>{cards[1].name});
+  EXPECT_EQ(b.opened(), std::vector<std::string>{cards[1].lab->name});
 }
 
 TEST(Gallery, TypingInTheSearchFieldFiltersTheLabs) {
@@ -205,9 +209,8 @@ TEST(Gallery, OffersToResume) {
                                core::kStart + std::chrono::milliseconds(12'480), "S3", ""};
   b.offers.last = &last;
   b.tester.frame();
-  EXPECT_TRUE(b.tester.sees("text:Continue your last run: Elections at 00:12.480"))
-      << b.tester.all();
-  b.tester.click("button:Continue");
+  EXPECT_TRUE(b.tester.sees("text:your last run, at 00:12.480")) << b.tester.all();
+  b.tester.click("continue:run");
   EXPECT_EQ(wanted<ResumeLastRun>(b.commands).size(), 1u);
 }
 
@@ -222,7 +225,7 @@ TEST(Gallery, AnInterruptedRunThatCanBeResumedIsOfferedOnce) {
   b.runs = {run};
   b.offers.last = &last;
   b.tester.frame();
-  EXPECT_FALSE(b.tester.sees("button:Continue"));
+  EXPECT_FALSE(b.tester.sees("continue:run"));
   b.tester.click("button:Open it");
   EXPECT_EQ(wanted<ResumeLastRun>(b.commands).size(), 1u);
 }
@@ -239,13 +242,14 @@ TEST(Gallery, ShowsACrashReportUntilItIsDismissed) {
 }
 
 TEST(Gallery, AUserLabCanBeDeletedFromItsCardAndRestored) {
-  Browsing b(1280, 12000);
+  Browsing b;
   b.labs.push_back(b.labs.front());
   b.labs.back().name = "/home/me/labs/mine.md";
   b.labs.back().title = "Mine";
   b.labs.back().family = "Yours";
-  b.tester.frame();
+  b.go_to("Consensus");
   EXPECT_FALSE(b.tester.sees("delete:raft-elections")) << "the program's own stay";
+  b.go_to("Yours");
   b.tester.click("delete:/home/me/labs/mine.md");
   ASSERT_EQ(wanted<DeleteLab>(b.commands).size(), 1u);
   EXPECT_EQ(wanted<DeleteLab>(b.commands)[0].path, "/home/me/labs/mine.md");
@@ -258,28 +262,98 @@ TEST(Gallery, AUserLabCanBeDeletedFromItsCardAndRestored) {
   EXPECT_FALSE(b.tester.sees("button:Undo"));
 }
 
-TEST(Gallery, ShowsTheFiveLatestRuns) {
-  Browsing b;
-  for (int i = 0; i < 8; ++i) {
-    library::RunEntry run;
-    run.path = "/tmp/" + std::to_string(i);
-    run.name = "run " + std::to_string(i);
-    run.when = 1700000000 + i;
-    run.bytes = 1000000;
-    b.runs.push_back(run);
+TEST(Syllabus, CoversEveryLabAndNamesOnlyLabsThatExist) {
+  const guide::Syllabus syllabus = guide::parse_syllabus(catalog::syllabus_toml());
+  const LabCards cards = lab_cards(all_labs(), {});
+  for (const guide::Lab& lab : all_labs())
+    EXPECT_EQ(std::ranges::count(syllabus.subjects, lab.family, &guide::Syllabus::Subject::family),
+              1)
+        << lab.name;
+  for (const auto& subject : syllabus.subjects)
+    EXPECT_FALSE(cards_of_family(cards, subject.family).empty()) << subject.family;
+  for (const auto& entry : syllabus.entries) {
+    EXPECT_EQ(cards_named(cards, {entry.lab}).empty(), entry.lab.empty()) << entry.lab;
+    EXPECT_EQ(cards_of_family(cards, entry.family).empty(), entry.family.empty()) << entry.family;
   }
+  for (const auto& path : syllabus.paths) {
+    const LabCards steps = cards_named(cards, path.labs);
+    EXPECT_EQ(steps.size(), path.labs.size()) << path.title;
+    EXPECT_TRUE(std::ranges::is_sorted(steps, {}, &LabCard::lab))
+        << path.title << " is not in teaching order";
+  }
+  EXPECT_THROW(guide::parse_syllabus("subjects = [{ family = 'a' }]"), guide::BadLab);
+}
+
+TEST(Syllabus, TheLabsOfAProductsPathNameTheProduct) {
+  const guide::Syllabus syllabus = guide::parse_syllabus(catalog::syllabus_toml());
+  for (const char* product : {"Raft", "Kafka"}) {
+    const auto path = std::ranges::find_if(
+        syllabus.paths, [&](const auto& item) { return item.title.starts_with(product); });
+    ASSERT_NE(path, syllabus.paths.end());
+    for (const LabCard& card : cards_named(lab_cards(all_labs(), {}), path->labs))
+      EXPECT_NE((card.lab->title + card.lab->summary).find(product), std::string::npos)
+          << card.lab->name;
+  }
+}
+
+TEST(Gallery, SearchingForLoopbackExplainsItAndFindsLabsThatRunThere) {
+  Browsing b;
   b.tester.frame();
-  EXPECT_TRUE(b.tester.sees("run:/tmp/7")) << b.tester.all();
-  EXPECT_TRUE(b.tester.sees("run:/tmp/3"));
-  EXPECT_FALSE(b.tester.sees("run:/tmp/2"));
-  b.tester.click("run:/tmp/7");
-  EXPECT_EQ(wanted<OpenRun>(b.commands)[0].path, "/tmp/7");
+  b.tester.click("field:search labs");
+  b.tester.type("loopback");
+  save_picture(b.stage, "gallery-search");
+  EXPECT_TRUE(b.tester.sees("definition:Loopback")) << b.tester.all();
+  b.tester.key({kEnter});
+  EXPECT_TRUE(catalog::load_lab(b.opened().at(0)).loopback);
+}
+
+TEST(Gallery, TheOnCallCardTakesTheFirstUnfinishedIncident) {
+  Browsing b;
+  const LabCards incidents = cards_of_family(lab_cards(b.labs, {}), "incidents");
+  const guide::Lab& first = *incidents.at(0).lab;
+  b.tester.frame();
+  b.tester.click("entry:You are on call");
+  b.progress[first.name] = done(first.steps.size());
+  for (const guide::Challenge& challenge : first.challenges)
+    b.progress[first.name].challenges[challenge.title].won = true;
+  b.tester.click("entry:You are on call");
+  EXPECT_EQ(b.opened(), (std::vector{first.name, incidents.at(1).lab->name}));
+  EXPECT_TRUE(b.tester.sees("text:1 of " + std::to_string(incidents.size())));
+}
+
+TEST(Gallery, APathShowsItsProgressAndWhereToGoOn) {
+  Browsing b;
+  b.progress["acks-and-loss"] = done(99);
+  b.progress["at-least-once"] = done(1);
+  b.offers.draft = "My shop";
+  b.tester.frame();
+  save_picture(b.stage, "gallery-start");
+  EXPECT_NE(b.tester.all().find("text:1 of 8 labs"), std::string::npos);
+  EXPECT_TRUE(b.tester.sees("continue:at-least-once"));
+  EXPECT_TRUE(b.tester.sees("continue:draft"));
+  b.tester.click("path:Kafka without surprises");
+  save_picture(b.stage, "gallery-path");
+  EXPECT_TRUE(b.tester.sees("action:Done:acks-and-loss")) << b.tester.all();
+  EXPECT_TRUE(b.tester.sees("action:Start here:unclean-election"));
+}
+
+TEST(Gallery, ListsEveryChallengeWithItsBestScore) {
+  Browsing b;
+  const guide::Challenge won = catalog::load_lab("late-message").challenges.at(0);
+  b.progress["late-message"].challenges[won.title] = {
+      .tries = 1, .won = true, .best = 2, .score = won.score.text};
+  b.go_to("Challenges");
+  save_picture(b.stage, "gallery-challenges");
+  EXPECT_TRUE(b.tester.sees("text:your best: " + guide::score_text(won.score, 2)));
+  for (const guide::Lab& lab : b.labs)
+    for (std::size_t i = 0; i < lab.challenges.size(); ++i)
+      EXPECT_TRUE(b.tester.sees("challenge:" + lab.name + ":" + std::to_string(i))) << lab.name;
 }
 
 TEST(Gallery, AsksForANewExperiment) {
   Browsing b;
   b.tester.frame();
-  b.tester.click("button:New experiment");
+  b.tester.click("entry:Design a system");
   ASSERT_EQ(wanted<OpenDialog>(b.commands).size(), 1u);
   EXPECT_EQ(wanted<OpenDialog>(b.commands)[0].dialog, "new");
 }
@@ -301,6 +375,8 @@ TEST(Gallery, NothingIsClippedAtAnySizeAndScale) {
     EXPECT_EQ(b.tester.clipped(), "") << width << "x" << height << " at " << scale;
     save_picture(b.stage, "gallery-offers-" + std::to_string(width) + "-" +
                               std::to_string(static_cast<int>(scale * 100)));
+    b.go_to("Consensus");
+    EXPECT_EQ(b.tester.clipped(), "") << width << "x" << height << " at " << scale;
   }
 }
 

@@ -245,10 +245,13 @@ TEST_P(ChallengeByControls, IsWon) {
   }
 }
 
+// Incidents have only their buttons: see tests/app/walk.
 std::vector<std::string> labs_with_challenges() {
   std::vector<std::string> names;
   for (const auto& file : catalog::lab_files())
-    if (file.text.find("\n## Challenge") != file.text.npos) names.emplace_back(file.name);
+    if (file.text.find("\n## Challenge") != file.text.npos &&
+        file.text.find("\n```actions") == file.text.npos)
+      names.emplace_back(file.name);
   return names;
 }
 

@@ -54,6 +54,21 @@ TEST(PlotFold, ANodeThatIsDownHasNoValue) {
             "down");
 }
 
+TEST(PlotFold, ASumOfTotalsKeepsWhatACrashedNodeHadCounted) {
+  PlotRun run;
+  run.metric(1, "consensus_proposals_total", 1000, 7)
+      .metric(2, "consensus_proposals_total", 1000, 1);
+  run.event(2000, record::EventKind::crash, 1).event(4000, record::EventKind::restart, 1);
+  run.metric(1, "consensus_proposals_total", 6000, 2).event(10'000, record::EventKind::note, 1);
+  Folding f(std::move(run));
+  for (const int from : {0, 2500}) {
+    const auto plot =
+        f.fold("metric consensus_proposals_total nodes=sum total", {ms(from), ms(10'000)}, 95);
+    EXPECT_EQ(plot.lines.at(0).at(ms(3000))->last, 8);
+    EXPECT_EQ(plot.lines.at(0).at(ms(9000))->last, 10);
+  }
+}
+
 TEST(PlotFold, ACounterIsDrawnAsARateAndResetsWithItsNode) {
   PlotRun run;
   for (int t = 0; t < 100; ++t)
@@ -320,7 +335,7 @@ TEST(PlotStates, AGaugeOfStatesIsDrawnAsAStrip) {
   }
   EXPECT_EQ(rows[0].bars[1].from, ms(3000));
   EXPECT_EQ(rows[0].bars[3].to, ms(9000));
-  EXPECT_TRUE(role_text(rows[0], rows[0].bars[1]).starts_with("S1: open\n"));
+  EXPECT_TRUE(role_text(rows[0], rows[0].bars[1]).starts_with("S1 is open.\n"));
 }
 
 TEST(PlotStates, AHundredThousandChangesDrawNoMoreBarsThanPixels) {

@@ -558,7 +558,7 @@ TEST_F(SpaceTimeInput, ShowTooltipsForRolesFaultsOperationsAndTheMoment) {
       for (float x = probe.least.x + 5; x < probe.greatest.x && role.empty(); x += 3) {
         tester.move({x, (probe.least.y + probe.greatest.y) / 2});
         tester.frame(2);
-        if (told(stage).find(": leader, term") != std::string::npos) role = told(stage);
+        if (told(stage).find(" is leader in term") != std::string::npos) role = told(stage);
       }
   }
   EXPECT_NE(band.find("partition"), std::string::npos) << band;

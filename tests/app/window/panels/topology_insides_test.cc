@@ -353,10 +353,10 @@ TEST(TopologyInsides, AMatrixShowsWhatEachMemberBelievesOfTheOthers) {
   InsidesScene at("swim-suspicion");
   at.play({{1s, "crash N4"}}, 8s);
   at.double_click("N2");
-  EXPECT_TRUE(at.sees("picture:belief:N7:N5:alive")) << at.tester.all();
-  EXPECT_TRUE(at.sees("picture:belief:N7:N4:dead"));
-  EXPECT_FALSE(at.sees("picture:belief:N4:")) << "a node that is down believes nothing";
-  EXPECT_TRUE(at.sees("picture:N4: 11 say dead"));
+  EXPECT_TRUE(at.sees("tile:N7:N7 believes that N5 is alive")) << at.tester.all();
+  EXPECT_TRUE(at.sees("tile:N7:N7 believes that N4 is dead"));
+  EXPECT_FALSE(at.sees("tile:N4:")) << "a node that is down believes nothing";
+  EXPECT_TRUE(at.sees("text:N4 is down, and that was noticed."));
   EXPECT_EQ(at.tester.clipped(), "");
   save_picture(at.stage, "insides-matrix");
 }

@@ -26,7 +26,9 @@ TEST(AskedAct, IsTheSameFaultAtANodeThatTheStepNames) {
   EXPECT_EQ(act_in_step("Slow S1 down.", "slow S1 10ms", "slow 1 50ms"), Act::asked);
   EXPECT_EQ(act_in_step("Slow S1 down.", "slow S1 10ms", "slow S2 10ms"), Act::detour);
   EXPECT_EQ(act_in_step("Slow S1 down.", "slow S1 10ms", "crash S1"), Act::detour);
-  EXPECT_EQ(act_in_step("Slow a server down.", "slow S1 10ms", "slow S2 10ms"), Act::asked);
+  EXPECT_EQ(act_in_step("", "any servers\nslow S1 10ms", "slow S2 10ms"), Act::asked);
+  EXPECT_EQ(act_in_step("Slow a server down.", "slow S1 10ms", "slow S2 10ms"), Act::detour);
+  EXPECT_THROW(act_in_step("", "any server\nslow S1 10ms", "heal"), guide::BadLab);
 }
 
 TEST(AskedAct, ForAPartitionCutsOffTheSameNodes) {

@@ -16,7 +16,7 @@ TEST(InsidesReading, IsTheMostTellingWordOfAPicture) {
   core::Picture picture{.log = core::LogTail{9, 7}};
   std::string text;
   EXPECT_EQ(indicator_of(picture, &text).settled, 7);
-  EXPECT_EQ(text, "log up to 9, committed up to 7");
+  EXPECT_EQ(text, "has a log up to entry 9, committed up to 7");
   picture.workers = core::WorkerStats{8, 8, 64, 64};
   EXPECT_EQ(indicator_of(picture).tone, StateIndicator::Severity::trouble);
   picture.switches = {{1, core::BreakerViewState::open, false}};

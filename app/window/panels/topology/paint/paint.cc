@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numbers>
 
+#include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 #include "imgui_internal.h"
 
@@ -45,7 +46,7 @@ void emit_line(ImDrawList& list, Point a, Point b, Color color) {
 void paint_link(ImDrawList& list, const DrawnLink& link, bool hovered, bool many, float dash) {
   const Theme& t = theme();
   const bool lit = link.selected || hovered;
-  Color color = faded(t.strong_line, link.idle ? 0.17f : many ? 0.22f : 0.45f);
+  Color color = faded(t.strong_line, link.idle && !many ? 0.3f : many ? 0.22f : 0.45f);
   if (link.faulty) color = faded(t.warn, 0.75f);
   if (lit) color = t.accent;
   if (is_cut(link)) {
@@ -81,18 +82,17 @@ Box link_label_position(const DrawnLink& link, float part) {
 // another label are skipped if they appear elsewhere.
 void paint_link_labels(ImDrawList& list, const Drawing& drawing) {
   constexpr std::size_t kMaxWords = 24;
-  std::vector<Box> taken;
+
   std::vector<std::string_view> labels;
   const auto say = [&](const DrawnLink& link, const Box& box) {
     paint_pill(list, box, theme().sunken, faded(theme().warn, 0.5f));
     draw_text(list, {box.center().x, box.least.y + px(2)}, link.words, theme().warn,
               ui().fonts.small, 0.5f);
-    taken.push_back(box);
+    TextSpace::take(to_imvec(box.least), to_imvec(box.greatest));
     labels.push_back(link.words);
   };
   const auto covers = [&](const Box& box) {
-    return std::any_of(taken.begin(), taken.end(),
-                       [&](const Box& other) { return overlap(box, other); }) ||
+    return !TextSpace::is_free(to_imvec(box.least), to_imvec(box.greatest)) ||
            std::any_of(drawing.nodes.begin(), drawing.nodes.end(), [&](const DrawnNode& node) {
              const Point half = node.box ? node.half : Point{node.radius, node.radius};
              return overlap(box, {node.at - half, node.at + half});
@@ -390,8 +390,9 @@ void paint_dashed(ImDrawList& list, Point a, Point b, Color color, float thickne
 }
 
 // paint_node.cc
-void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window,
-                const Box& title, float room);
+void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& title);
+void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& window, const Box& title,
+                       float room);
 
 void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
                     const NameCache& names, float flow, double phase, HitResult under) {
@@ -415,10 +416,12 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
   for (const auto& gate : drawing.gates) paint_limiter(list, gate);
   paint_messages(list, drawing, names, 1 - flow * 0.85f, under);
   paint_message_losses(list, drawing, names);
-  paint_link_labels(list, drawing);  // On top, so that passing messages do not hide them.
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i)
-    paint_node(list, drawing.nodes[i], under == HitResult{HitResult::Kind::node, i}, layout.window,
-               layout.titles[i], layout.rooms[i]);
+    paint_node(list, drawing.nodes[i], under == HitResult{HitResult::Kind::node, i},
+               layout.titles[i]);
+  for (std::size_t i = 0; i < drawing.nodes.size(); ++i)
+    paint_node_labels(list, drawing.nodes[i], layout.window, layout.titles[i], layout.rooms[i]);
+  paint_link_labels(list, drawing);  // On top, so that passing messages do not hide them.
   paint_legend(list, drawing, layout, names, under);
   if (layout.title.width() > 0)
     draw_text(list, to_imvec(layout.title.least), drawing.title, theme().text, ui().fonts.strong);

@@ -4,6 +4,7 @@
 
 #include "app/window/panels/topology/badges.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -54,7 +55,8 @@ class CardWriter {
     ImFont* const small = ui().fonts.small;
     ImFont* const mono = ui().fonts.small_mono;
     const float name = text_size(label, small).x + px(7), number = text_size(text, mono).x + px(7);
-    draw_text(list_, {left_, y_}, label, theme().muted, small);
+    draw_text(list_, {left_, y_}, ellipsize_to_width(label, width() - number + px(5), small),
+              theme().muted, small);
     draw_text(list_, {right_ - number + px(7), y_}, text, bad ? theme().bad : theme().text, mono);
     const float from = left_ + name, to = right_ - number;
     if (to - from > px(10)) {
@@ -182,7 +184,7 @@ void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered) {
                    to_imvec(node.at));
   float y = top - px(16);
   for (const auto& chip : node.chips) {
-    draw_text(list, {node.at.x, y}, chip, t.warn, f.small_mono, 0.5f);
+    TextSpace::caption(list, {node.at.x, y}, chip, t.warn, f.small_mono, 0.5f);
     y -= px(14);
   }
 }

@@ -4,6 +4,7 @@
 
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/widgets/charts.h"
+#include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
 
@@ -83,13 +84,15 @@ void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at) {
   const bool wrong = size > node.clock->error && size >= std::chrono::milliseconds(5);
   const float label = text_size("clock", ui().fonts.small).x + px(6),
               half = (px(kClockWide) - label) / 2;
-  draw_text(list, {at.x, at.y - px(1)}, "clock", wrong ? t.warn : t.muted, ui().fonts.small);
+  TextSpace::caption(list, {at.x, at.y - px(1)}, "clock", wrong ? t.warn : t.muted,
+                     ui().fonts.small);
   const auto place = [&](core::Duration d) {
     const double part = std::sqrt(std::min(1.0, std::abs(static_cast<double>(d.count())) / 4e8));
     return static_cast<float>(d.count() < 0 ? -part : part) * (half - px(3));
   };
   const float middle = at.x + label + half, y = at.y + px(7);
   const Color ink = wrong ? t.warn : t.accent;
+  TextSpace::take({at.x + label, at.y}, {at.x + px(kClockWide), at.y + px(14)});
   list.AddLine({at.x + label, y}, {at.x + px(kClockWide), y}, faded(t.strong_line, 0.7f), px(1));
   list.AddLine({middle, y - px(4)}, {middle, y + px(5)}, t.muted, px(1));
   const float left = middle + place(off - node.clock->error),
@@ -128,7 +131,7 @@ void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
   const Point size = to_point(text_size(name, font)),
               above{drawn_limiter.at.x - size.x / 2, least.y - size.y - px(3)};
   list.AddRectFilled(to_imvec(above), to_imvec(above + size), faded(t.sunken, 0.8f), px(3));
-  draw_text(list, to_imvec(above), name, drawn_limiter.full() ? t.bad : t.muted, font);
+  TextSpace::caption(list, to_imvec(above), name, drawn_limiter.full() ? t.bad : t.muted, font);
   add_test_probe("gate:" + std::to_string(drawn_limiter.of) + ":" + name + " " + text +
                      (drawn_limiter.full() ? ":full" : ""),
                  least, greatest);

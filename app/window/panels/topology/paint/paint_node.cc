@@ -5,6 +5,7 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/panels/topology/badges.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -104,8 +105,8 @@ void paint_names(ImDrawList& list, const DrawnNode& node) {
   const Color ink = node.look == DrawnNode::Appearance::down ? t.muted : t.text;
   if (node.detail == 0) {
     if (node.look == DrawnNode::Appearance::ordinary && !node.selected && !node.picked) return;
-    draw_text(list, {node.at.x, node.at.y - node.radius - px(15)}, node.name, t.text, f.small,
-              0.5f);
+    TextSpace::caption(list, {node.at.x, node.at.y - node.radius - px(15)}, node.name, t.text,
+                       f.small, 0.5f);
     return;
   }
   const bool two = node.detail == 2 && (second_line_fits(node) ||
@@ -179,6 +180,9 @@ float paint_fault_chips(ImDrawList& list, const DrawnNode& node, const Box& wind
     const float wanted = node.outer_left ? x + px(6) - size.x - px(16) : x - px(6);
     const float left =
         std::max(window.least.x + px(4), std::min(wanted, window.greatest.x - size.x - px(20)));
+    // The window's edge may push it onto its own node.
+    if (std::abs(left - wanted) > px(12)) y = std::max(y, node.at.y + node.radius + px(3));
+    while (!TextSpace::is_free({left, y}, {left + size.x + px(16), y + size.y + px(6)})) y += px(4);
     list.AddRectFilled({left, y}, {left + size.x + px(16), y + size.y + px(6)}, theme().raised,
                        size.y);
     draw_text(list, {left + px(8), y + px(3)}, chip, theme().warn, font);
@@ -193,6 +197,10 @@ float paint_fault_chips(ImDrawList& list, const DrawnNode& node, const Box& wind
 void paint_labels_below(ImDrawList& list, const DrawnNode& node, const Box& title) {
   const float room = px(56),
               y = std::max(node.at.y + node.radius + px(6), title.greatest.y + px(2));
+  const float half = std::max({room, key_tiles_width(node, px(100)),
+                               node.badges.empty() ? 0 : badge_width(node.badges[0], px(90))}) /
+                     2;
+  if (!TextSpace::is_free({node.at.x - half, y}, {node.at.x + half, y + px(kKeyTall)})) return;
   if (node.keys.size() == 1)
     paint_key_tiles(list, node, {node.at.x - key_tiles_width(node, px(100)) / 2, y}, px(100));
   else if (!node.badges.empty() && node.keys.empty())
@@ -217,8 +225,8 @@ void paint_side_labels(ImDrawList& list, const DrawnNode& node, float top, float
     add_test_probe("log:" + node.name, to_imvec(at), {at.x + width, at.y + px(9)});
     y += px(14);
     if (!node.words.empty()) {
-      draw_text(list, {x, y}, ellipsize_to_width(node.words, room, f.small_mono), t.warn,
-                f.small_mono, align);
+      TextSpace::caption(list, {x, y}, ellipsize_to_width(node.words, room, f.small_mono), t.warn,
+                         f.small_mono, align);
       y += px(15);
     }
   }
@@ -237,20 +245,20 @@ void paint_side_labels(ImDrawList& list, const DrawnNode& node, float top, float
   y += paint_logs_and_time_windows(list, node, {x, y}, room);
   if (node.squares.empty() && !node.words.empty()) {
     if (node.node == core::kNobody)
-      draw_text(list, {node.at.x, node.at.y + node.radius + px(14)}, node.words, t.muted, f.small,
-                0.5f);
+      TextSpace::caption(list, {node.at.x, node.at.y + node.radius + px(14)}, node.words, t.muted,
+                         f.small, 0.5f);
     else if (room >= px(50))
       for (const auto& line : lines_that_fit(node.words, room, f.small_mono)) {
-        draw_text(list, {x, y}, line, t.muted, f.small_mono, align);
+        TextSpace::caption(list, {x, y}, line, t.muted, f.small_mono, align);
         y += px(15);
       }
   }
   if (node.said.empty() || node.said_strength <= 0) return;
   if (room < px(40) || y > list.GetClipRectMax().y - px(42)) return;  // The stage's hint is there.
   const std::string caption = ellipsize_to_width(node.said, room, f.small);
-  draw_text(list, {x, y}, caption,
-            faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)), f.small,
-            align);
+  TextSpace::caption(list, {x, y}, caption,
+                     faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)),
+                     f.small, align);
   add_test_probe("said:" + node.name + ":" + node.said, {node.outer_left ? x - room : x, y},
                  {node.outer_left ? x : x + room, y + px(14)});
 }
@@ -294,13 +302,13 @@ void paint_box(ImDrawList& list, const DrawnNode& node, bool hovered) {
   if (wrong) add_test_probe("trouble:" + node.name + ":" + node.trouble, least, greatest);
   float y = greatest.y + px(5);
   for (const auto& chip : node.chips) {
-    draw_text(list, {x, y}, chip, t.warn, f.small_mono);
+    TextSpace::caption(list, {x, y}, chip, t.warn, f.small_mono);
     y += px(14);
   }
   if (!node.said.empty() && node.said_strength > 0)
-    draw_text(list, {x, y}, ellipsize_to_width(node.said, px(190), f.small),
-              faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)),
-              f.small);
+    TextSpace::caption(list, {x, y}, ellipsize_to_width(node.said, px(190), f.small),
+                       faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)),
+                       f.small);
 }
 
 }  // namespace
@@ -318,25 +326,31 @@ void paint_square(ImDrawList& list, Point at, LogEntryState square) {
                  square == LogEntryState::appended ? t.accent : faded(t.strong_line, 0.55f), px(2));
 }
 
-void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& window,
-                const Box& title, float room) {
+// After all nodes, because these labels give way to names and titles.
+void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& window, const Box& title,
+                       float room) {
+  if (node.box) return;
+  const float below_chips =
+      node.detail == 2 || node.beside ? paint_fault_chips(list, node, window) : 0;
+  if (node.detail == 2 && node.sides) paint_side_labels(list, node, below_chips, room);
+  if (node.detail < 2 && node.beside) paint_labels_below(list, node, title);
+}
+
+void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& title) {
   const Point reach = node.box ? node.half : Point{node.radius, node.radius};
   if (ui().probes != nullptr)
     add_test_probe((node.node == core::kNobody ? "group:" : "node:") + node.name,
                    to_imvec(node.at - reach), to_imvec(node.at + reach));
+  if (node.box) TextSpace::take(to_imvec(node.at - reach), to_imvec(node.at + reach));
   if (node.card) return paint_card(list, node, hovered);
   if (node.box) return paint_box(list, node, hovered);
   paint_circle(list, node, hovered);
   if (node.detail == 2) paint_timer_rings(list, node);
   paint_names(list, node);
-  const float below_chips =
-      node.detail == 2 || node.beside ? paint_fault_chips(list, node, window) : 0;
-  if (node.detail == 2 && node.sides) paint_side_labels(list, node, below_chips, room);
-  if (node.detail < 2 && node.beside) paint_labels_below(list, node, title);
   if (title.width() <= 0) return;
   // A background keeps it readable over flows and cuts.
   list.AddRectFilled(to_imvec(title.least - Point{px(3), px(1)}),
-                     to_imvec(title.greatest + Point{px(3), px(1)}), faded(theme().sunken, 0.8f),
+                     to_imvec(title.greatest + Point{px(3), px(1)}), faded(theme().sunken, 0.92f),
                      px(4));
   const bool wrong = !node.trouble.empty();
   if (wrong)

@@ -78,11 +78,11 @@ void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, c
     list.AddCircleFilled({x + px(4), place.center().y}, px(4), ink, 12);
     x += px(kDot);
     const std::string text = ellipsize_to_width(status_item_text(*status_item),
-                                                place.greatest.x - x, f.strong),
+                                                place.greatest.x - more - x, f.strong),
                       when = status_item_time(*status_item);
     draw_text(list, {x, place.least.y}, text, ink, f.strong);
     x += text_size(text, f.strong).x + px(kTimeGap);
-    if (x + text_size(when, f.small).x > place.greatest.x) break;
+    if (x + text_size(when, f.small).x > place.greatest.x - more + 1) break;
     draw_text(list, {x, place.least.y + small_text_baseline_offset()}, when, t.muted, f.small);
     x += text_size(when, f.small).x;
     add_test_probe("wrong:" + status_item_text(*status_item) + ":" + when, {from, place.least.y},

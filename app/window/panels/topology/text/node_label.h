@@ -11,12 +11,8 @@ namespace window {
 // Splits `Shown{term=4 last=7 newest=[1 1 4]}` into name-value pairs.
 std::vector<std::pair<std::string, std::string>> parse_state_fields(std::string_view text);
 
-struct NodeLabel {
-  std::string said;                // "keys 12 · open 3"
-  std::vector<std::string> lines;  // All fields, one per line, for the tooltip.
-};
-
+// Such as "keys 12 · open 3".
 // `epoch_word`: a field to skip because the node already displays it.
-NodeLabel make_node_label(std::string_view shown, std::string_view epoch_word);
+std::string make_node_label(std::string_view shown, std::string_view epoch_word);
 
 }  // namespace window

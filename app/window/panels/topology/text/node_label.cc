@@ -1,4 +1,4 @@
-#include "app/window/panels/topology/node_label.h"
+#include "app/window/panels/topology/text/node_label.h"
 
 #include <algorithm>
 #include <array>
@@ -24,23 +24,6 @@ bool find_number_field(const NameValuePairs& fields, std::string_view name, std:
 constexpr std::array<std::string_view, 13> kTelling{
     "commit",   "last", "applied", "busy", "queued", "open",   "answered",
     "received", "size", "used",    "keys", "hits",   "version"};
-
-void add_number_labels(const NameValuePairs& fields, std::string_view epoch_word,
-                       NodeLabel& label) {
-  std::size_t lines_added = 0;
-  for (const auto wanted : kTelling) {
-    std::uint64_t v = 0;
-    if (lines_added == 2 || !find_number_field(fields, wanted, v)) continue;
-    label.said +=
-        (lines_added++ > 0 ? " \u00b7 " : "") + std::string(wanted) + " " + std::to_string(v);
-  }
-  for (const auto& [name, value] : fields) {
-    std::uint64_t v = 0;
-    if (lines_added > 0 || name == epoch_word || !parse_unsigned(value, v)) continue;
-    label.said = name + " " + value;
-    ++lines_added;
-  }
-}
 
 }  // namespace
 
@@ -75,13 +58,21 @@ std::vector<std::pair<std::string, std::string>> parse_state_fields(std::string_
   return fields;
 }
 
-NodeLabel make_node_label(std::string_view shown, std::string_view epoch_word) {
-  NodeLabel label;
+std::string make_node_label(std::string_view shown, std::string_view epoch_word) {
   const NameValuePairs fields = parse_state_fields(shown);
-  for (const auto& [name, value] : fields) {
-    label.lines.push_back(name + " " + value);
+  std::string label;
+  std::size_t lines_added = 0;
+  for (const auto wanted : kTelling) {
+    std::uint64_t v = 0;
+    if (lines_added == 2 || !find_number_field(fields, wanted, v)) continue;
+    label += (lines_added++ > 0 ? " \u00b7 " : "") + std::string(wanted) + " " + std::to_string(v);
   }
-  add_number_labels(fields, epoch_word, label);
+  for (const auto& [name, value] : fields) {
+    std::uint64_t v = 0;
+    if (lines_added > 0 || name == epoch_word || !parse_unsigned(value, v)) continue;
+    label = name + " " + value;
+    ++lines_added;
+  }
   return label;
 }
 

@@ -1,0 +1,18 @@
+// What the stage says about the thing under the mouse, in sentences. The inspector has the fields.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "app/window/panels/topology/build_drawing.h"
+
+namespace window {
+
+std::vector<std::string> node_tooltip(const RunView& view, const DrawnNode& node,
+                                      const core::Picture& picture);
+std::vector<std::string> group_tooltip(const GroupLayout& group, std::size_t down);
+std::string message_tooltip(const RunView& view, std::size_t send_row);
+std::string loss_tooltip(const RunView& view, const DrawnMessageLoss& loss);
+std::string link_tooltip(const RunView& view, const DrawnLink& link);
+std::string flow_tooltip(const RunView& view, const DrawnFlow& flow);
+
+}  // namespace window

@@ -1,0 +1,123 @@
+#include "labs/analysis/subject/subject.h"
+
+#include <algorithm>
+
+#include "labs/analysis/subject/scene.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
+#include "mechanisms/core/check.h"
+
+namespace subject {
+namespace {
+
+struct Word {
+  std::string name;
+  BoardBuilder build;
+  std::size_t rows = 0;  // 0: one for each node.
+};
+
+const std::vector<Word>& vocabulary() {
+  static const std::vector<Word> all{
+      {"values", values_builder()},
+      {"balances", balances_board},
+      {"operations", operations_builder(), 4},
+      {"transactions", transactions_board},
+      {"placement", placement_board},
+      {"deliveries", deliveries_builder(), 5},
+      {"logs", logs_board},
+      {"offsets", offsets_board, 4},
+      {"locks", locks_board, 3},
+      {"clocks", clocks_board},
+      {"beliefs", beliefs_board},
+  };
+  return all;
+}
+
+SceneNode scene_node(const timeline::Timeline& line, const timeline::NodeSnapshot& snapshot,
+                     core::NodeId id) {
+  const record::Recording& run = line.recording();
+  const timeline::StateInterval& state = snapshot.spell;
+  SceneNode node{.row = {.name = run.node(id)->name, .node = id, .is_down = !state.up},
+                 .lies = !snapshot.around.lie.empty(),
+                 .skew = snapshot.around.skew};
+  const world::Kind* const kind = catalog::find_kind(run.node(id)->kind);
+  if (kind == nullptr) return node;
+  const std::string role = run.name(state.role);
+  node.leads = state.up && !role.empty() && role == kind->leading_role;
+  node.epoch_word = kind->epoch_word;
+  if (!kind->leading_role.empty()) node.row.note = role;
+  if (node.leads) node.row.tone = Tone::strong;
+  if (!state.up || state.paused || node.lies) {
+    node.row.note = !state.up ? "down" : state.paused ? "paused" : "lies";
+    node.row.tone = Tone::bad;
+  }
+  std::size_t shown = state.shown;
+  if (!state.up && state.since > core::kStart)
+    shown = line.snapshot_at(state.since - core::Duration(1)).nodes[id - 1].spell.shown;
+  if (shown < run.size()) node.picture = kind->picture(run.at(shown).body, false);
+  return node;
+}
+
+}  // namespace
+
+Subject parse_subject(std::string_view text) {
+  constexpr std::string_view kKeys = "keys=";
+  Subject subject;
+  for (const std::string_view part : strings::split_nonempty(text, ' ')) {
+    if (subject.word.empty()) subject.word = part;
+    else if (!part.starts_with(kKeys)) subject.groups.emplace_back(part);
+    else subject.keys = strings::split_nonempty<std::string>(part.substr(kKeys.size()), ',');
+  }
+  return subject;
+}
+
+std::vector<std::string> words() {
+  std::vector<std::string> all;
+  for (const Word& word : vocabulary()) all.push_back(word.name);
+  return all;
+}
+
+BoardReader::BoardReader(Subject subject, const timeline::Timeline& line)
+    : subject_(std::move(subject)), line_(&line) {
+  for (const std::string& group : subject_.groups)
+    for (const record::NodeInfo& node : line.recording().header().nodes)
+      if (node.group == group) nodes_.push_back(node.id);
+  const auto word = std::ranges::find(vocabulary(), subject_.word, &Word::name);
+  CHECK(word != vocabulary().end());
+  build_ = word->build;
+  usual_rows_ = word->rows > 0 ? word->rows : nodes_.size();
+}
+
+Board BoardReader::board_at(const timeline::ClusterSnapshot& moment, core::Time since) {
+  if (moment.nodes.size() != line_->recording().header().nodes.size()) return {};
+  Scene scene{.run = line_->recording(), .moment = moment, .since = since, .keys = subject_.keys};
+  for (const core::NodeId id : nodes_) {
+    Row& row = scene.nodes.emplace_back(scene_node(*line_, moment.nodes[id - 1], id)).row;
+    if (row.note.empty() && subject_.groups.size() > 1) row.note = scene.run.node(id)->group;
+  }
+  return build_(scene);
+}
+
+bool Scene::has(core::NodeId id) const {
+  return std::ranges::any_of(nodes, [&](const SceneNode& node) { return node.row.node == id; });
+}
+
+std::string Scene::name_of(core::NodeId id) const {
+  return run.node(id) != nullptr ? run.node(id)->name : "?";
+}
+
+std::string list_names(std::vector<std::string> names) {
+  constexpr std::size_t kNamed = 3;
+  if (const std::size_t count = names.size(); count > kNamed + 1) {
+    names.resize(kNamed);
+    names.push_back(std::to_string(count - kNamed) + " more");
+  }
+  return strings::join_list(names);
+}
+
+std::string list_with_verb(const std::vector<std::string>& names, const std::string& singular,
+                           const std::string& plural) {
+  return list_names(names) + " " + (names.size() == 1 ? singular : plural);
+}
+
+}  // namespace subject
