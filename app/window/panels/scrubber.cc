@@ -28,6 +28,7 @@ void Scrubber::draw(const RunView& view, Selection& selection, ActionQueue& acti
       std::floor(at.x + (named ? px(kName) : 0)), std::floor(at.y + px(4)),
       std::floor(at.x + room.x),
       std::floor(at.y + std::min(px(30), std::max(px(16), room.y - branches_height(view))))};
+  area_without_text = {strip.left, strip.top - px(5), strip.right, strip.bottom + px(2)};
   if (named)
     draw_text(*ImGui::GetWindowDrawList(),
               {at.x - px(7), (strip.top + strip.bottom - ui().fonts.small->FontSize) / 2},

@@ -14,6 +14,8 @@ struct Scrubber {
   // The extra height needed for one line per branch.
   static float branches_height(const RunView& view);
 
+  Area area_without_text{};  // The strip, where it was last drawn.
+
  private:
   void handle_input(const RunView& view, Selection& selection, ActionQueue& actions,
                     const TimeAxis& time, const Area& strip);

@@ -10,7 +10,7 @@
 namespace window {
 namespace {
 
-constexpr float kFooter = 34;
+constexpr float kFooter = 34, kMinPlotHeight = 70;
 constexpr float kViewHeight = 0.85f;  // Without a bar of tabs, the panel below needs less.
 
 // Those of the step's plots that have something to draw.
@@ -84,15 +84,18 @@ void Workbench::draw_lesson(Frame& frame, const guide::Direction& show, Region r
 void Workbench::draw_lesson_plots(Frame& frame, const guide::Direction& show,
                                   const std::vector<std::size_t>& shown, Region rest,
                                   bool stacked) {
-  float remaining = static_cast<float>(shown.size());
+  constexpr std::array kBorders{"border:last plot", "border:last 2 plots", "border:last 3 plots"};
+  std::size_t remaining = shown.size();
   for (const std::size_t i : shown) {
     Region place = rest;
-    if (stacked)
-      rest = place.cut(Edge::bottom, std::floor(place.size.y * (remaining - 1) / remaining));
-    else if (remaining > 1)
+    --remaining;
+    if (remaining > 0 && stacked)
+      rest = frame.borders.split(
+          place, {kBorders[remaining - 1], Edge::bottom, &stacked_plots_[remaining - 1],
+                  place.size.y, kMinPlotHeight * static_cast<float>(remaining), kMinPlotHeight});
+    else if (remaining > 0)
       place = frame.borders.split(
           rest, {"border:plots", Edge::left, &frame.preferences.first_plot, rest.size.x, 200, 200});
-    remaining -= 1;
     lesson_plots_[i].veiled = plots.veiled;
     if (begin_region(("plot " + std::to_string(i)).c_str(), place.at, place.size, theme().ground,
                      {0, 0}))

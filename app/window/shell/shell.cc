@@ -153,9 +153,9 @@ void Shell::draw_frame(double seconds) {
   {
     const KeyboardBlocker blocker(dialog);
     if (single_panel_ && run_.player()) pages_.draw_workbench();
-    else pages_.draw_page(launcher_.pending_path() != nullptr);
+    else pages_.draw_page(launcher_.pending_path() != nullptr, toast_.bar_height());
   }
-  toast_.draw();
+  toast_.draw(std::exchange(run_.workbench.scrubber.area_without_text, {}));
   busy_banner_.draw(run_.player());
   builds_.draw_wait_dialog();
   launcher_.draw_progress(seconds);

@@ -115,6 +115,7 @@ class Workbench {
   std::string only_;
 
   std::array<PlotsPanel, 4> lesson_plots_;
+  std::array<float, 3> stacked_plots_{0.5f, 0.667f, 0.75f};
   std::optional<std::size_t> lesson_step_;     // In the previous frame.
   std::string lesson_view_;                    // The panel below the stage; empty: the plots.
   std::optional<std::string> requested_view_;  // By the user, for the next frame.

@@ -10,6 +10,8 @@
 
 namespace subject {
 
+inline constexpr std::size_t kMaxUsualRows = 10;  // More are hard to read.
+
 struct SceneNode {
   Row row;  // With its name and state, and nothing in it yet.
   bool leads = false, lies = false;
@@ -48,6 +50,7 @@ Board beliefs_board(const Scene& scene);
 // From the events so far, which each builder remembers between calls.
 using BoardBuilder = std::function<Board(const Scene&)>;
 BoardBuilder values_builder();
+BoardBuilder changes_builder();
 BoardBuilder operations_builder();
 BoardBuilder deliveries_builder();
 

@@ -19,6 +19,7 @@ struct Word {
 const std::vector<Word>& vocabulary() {
   static const std::vector<Word> all{
       {"values", values_builder()},
+      {"changes", changes_builder(), 3},
       {"balances", balances_board},
       {"operations", operations_builder(), 4},
       {"transactions", transactions_board},
@@ -85,7 +86,7 @@ BoardReader::BoardReader(Subject subject, const timeline::Timeline& line)
   const auto word = std::ranges::find(vocabulary(), subject_.word, &Word::name);
   CHECK(word != vocabulary().end());
   build_ = word->build;
-  usual_rows_ = word->rows > 0 ? word->rows : nodes_.size();
+  usual_rows_ = word->rows > 0 ? word->rows : std::min(nodes_.size(), kMaxUsualRows);
 }
 
 Board BoardReader::board_at(const timeline::ClusterSnapshot& moment, core::Time since) {

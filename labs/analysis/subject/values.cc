@@ -53,6 +53,26 @@ Tile value_tile(const Row& row, const std::string& key, const Copies& copies,
           .tooltip = "On " + row.name + ", " + key + " is \"" + value + "\"."};
 }
 
+// In a large group, the nodes that are most alike share one row, so that the others stand out.
+void fold_majority(std::vector<Row>& rows) {
+  if (rows.size() <= kMaxUsualRows) return;
+  const auto texts_of = [](const Row& row) {
+    std::vector<std::string> texts{row.note};
+    for (const Tile& tile : row.tiles) texts.push_back(tile.text);
+    return texts;
+  };
+  std::map<std::vector<std::string>, std::size_t> counts;
+  for (const Row& row : rows) ++counts[texts_of(row)];
+  const auto usual = std::ranges::max_element(counts, {}, &decltype(counts)::value_type::second);
+  if (usual->second == 1) return;
+  const auto is_usual = [&](const Row& row) { return texts_of(row) == usual->first; };
+  Row folded = *std::ranges::find_if(rows, is_usual);
+  folded.name = std::to_string(usual->second) + " nodes";
+  folded.node = core::kNobody;
+  std::erase_if(rows, is_usual);
+  rows.insert(rows.begin(), std::move(folded));
+}
+
 Board values_board(const Scene& scene, const CopiesByKey& stored) {
   constexpr std::size_t kKeysShown = 5;
   Board board;
@@ -73,6 +93,7 @@ Board values_board(const Scene& scene, const CopiesByKey& stored) {
   else if (is_replicated) board.summarize("The copies agree.");
   else if (std::ranges::all_of(stored, [](const auto& entry) { return entry.second.empty(); }))
     board.summarize("Nothing is stored.");
+  fold_majority(board.rows);
   return board;
 }
 

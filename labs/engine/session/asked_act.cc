@@ -1,6 +1,7 @@
 #include "labs/engine/session/asked_act.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 namespace session {
@@ -78,6 +79,42 @@ Nodes nodes_meant(const guide::LabStep& step, const NodeSelector& who, const wor
   return meant;
 }
 
+// All nodes in the groups of these.
+Nodes peers_of(const Nodes& nodes, const world::World& world) {
+  Nodes peers;
+  for (const core::NodeId node : nodes)
+    if (!peers.contains(node)) peers.merge(select_if_any(world, {world.nodes()[node - 1].group}));
+  return peers;
+}
+
+std::vector<Nodes> sides_of(const world::Partition& cut, const world::World& world) {
+  std::vector<Nodes> sides;
+  Nodes named;
+  for (NodeSelector side : cut.groups) {
+    std::erase(side, "rest");
+    sides.push_back(select_if_any(world, side));
+    named.insert(sides.back().begin(), sides.back().end());
+  }
+  for (std::size_t i = 0; i < sides.size(); ++i)
+    if (std::ranges::count(cut.groups[i], "rest") > 0)
+      std::ranges::set_difference(peers_of(named, world), named,
+                                  std::inserter(sides[i], sides[i].end()));
+  return sides;
+}
+
+// Whether one side has nodes that are meant, and none of their peers besides. Other nodes may be on
+// any side, since a drawn line leaves them wherever they happen to stand.
+bool cuts_off_only(const Nodes& meant, const world::Partition& given, const world::Partition& asked,
+                   const world::World& world) {
+  if (given.groups.size() > asked.groups.size()) return false;
+  const Nodes peers = peers_of(meant, world);
+  const std::size_t at_most = select_if_any(world, cut_off_by(asked, world)).size();
+  return std::ranges::any_of(sides_of(given, world), [&](Nodes side) {
+    std::erase_if(side, [&](core::NodeId node) { return !peers.contains(node); });
+    return !side.empty() && side.size() <= at_most && std::ranges::includes(meant, side);
+  });
+}
+
 bool is_like(const world::Command& given, const world::Command& asked, const guide::LabStep& step,
              const world::World& world) {
   const std::string setting = setting_of(asked);
@@ -85,8 +122,11 @@ bool is_like(const world::Command& given, const world::Command& asked, const gui
                       : !is_same_setting(setting_of(given), setting))
     return false;
   const Nodes meant = nodes_meant(step, targets_of(asked, world), world);
+  if (given == asked || meant.empty()) return true;
+  if (const auto* const cut = std::get_if<world::Partition>(&given))
+    return cuts_off_only(meant, *cut, std::get<world::Partition>(asked), world);
   const NodeSelector targets = targets_of(given, world);
-  return given == asked || meant.empty() || targets.empty() ||
+  return targets.empty() ||
          std::ranges::any_of(select_if_any(world, targets),
                              [&](core::NodeId node) { return meant.contains(node); });
 }

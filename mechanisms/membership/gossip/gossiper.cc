@@ -91,6 +91,7 @@ bool Gossiper::learn_rumor(Step& step, const Rumor& rumor, core::NodeId from) {
   }
   store_rumor(rumor);
   step.persist(SaveRumor{rumor});
+  step.report_stored("news", rumor.text);  // The last that it has heard.
   if (settings_.spread == SpreadMethod::rumors) spreading_.emplace(rumor.id, 0);
   step.gauge(kKnown, static_cast<double>(rumors_.size()));
   step.gauge(kSpreading, static_cast<double>(spreading_.size()));

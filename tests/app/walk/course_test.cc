@@ -1,10 +1,8 @@
 // Every lab is walked from its first page to its summary, and then through its challenges; every
 // incident with each of its causes.
-#include "app/window/shell/keys.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"
-#include "mechanisms/core/text.h"
-#include "tests/app/walk/visitor.h"
+#include "tests/app/walk/hands.h"
 
 namespace window {
 namespace {
@@ -20,17 +18,36 @@ void click_and_check_the_spot(Visitor& visitor, const std::string& name) {
   }
 }
 
-// Clicks the commands in the text. If they are not all there, or need timing, it asks for help.
+// No hand can give a command at a set fraction of a second after another.
+bool needs_split_second_timing(const std::vector<world::ScriptLine>& script) {
+  return std::ranges::any_of(script, [&](const world::ScriptLine& line) {
+    return &line != &script.front() && !std::holds_alternative<world::MarkCommand>(line.command) &&
+           line.wait > core::Duration{} && line.wait < std::chrono::seconds(1);
+  });
+}
+
+// The place in the text that gives this command when clicked; empty if there is none.
+std::string chip_for(Visitor& visitor, const world::Command& command) {
+  const std::string prefix = "command:";
+  for (const TestProbe& probe : visitor.probes())
+    if (probe.name.starts_with(prefix) &&
+        world::parse_command(probe.name.substr(prefix.size())) == command)
+      return probe.name;
+  return "";
+}
+
+// Clicks the commands that are in the text, and uses controls and menus for the others.
 void act(Visitor& visitor, const guide::LabStep& step) {
-  const auto chip = [](const world::ScriptLine& line) {
-    return "command:" + world::command_text(line.command);
-  };
-  const auto is_clickable = [&](const world::ScriptLine& line) {
-    return line.wait == core::Duration{} && visitor.sees(chip(line));
-  };
-  if (!std::ranges::all_of(step.commands, is_clickable))
-    return visitor.click("button:Do it for me");
-  for (const world::ScriptLine& line : step.commands) visitor.scroll_and_click(chip(line));
+  if (needs_split_second_timing(step.commands)) return visitor.click("button:Do it for me");
+  for (const world::ScriptLine& line : step.commands) {
+    const core::Time due = visitor.view().status.now + line.wait;
+    // The run pauses by itself when the goals are met, and at a violation.
+    for (int i = 0; i < 3 && visitor.view().status.now < due; ++i)
+      visitor.run_to(due - core::kStart);
+    const std::string chip = chip_for(visitor, line.command);
+    if (!chip.empty()) visitor.scroll_and_click(chip);
+    else give_by_hand(visitor, line.command);
+  }
 }
 
 void walk_steps(Visitor& visitor, const guide::Lab& lab) {
@@ -52,51 +69,13 @@ void walk_steps(Visitor& visitor, const guide::Lab& lab) {
   EXPECT_TRUE(visitor.sees("button:All labs"));
 }
 
-// Each of these returns false if the command is not for one node or one group.
-bool open_node_menu(Visitor& visitor, const world::NodeSelector& who, const std::string& tab) {
-  if (who.size() != 1 || !visitor.sees("node:" + who[0])) return false;
-  visitor.click("node:" + who[0], 1);
-  visitor.click("choice:" + tab);
-  return true;
-}
-
-bool use_control(Visitor& visitor, const world::LifecycleCommand& command) {
-  if (command.wipe || !open_node_menu(visitor, command.who, "Life")) return false;
-  visitor.click("menu:" + strings::capitalize(std::string(core::name_of(command.what))));
-  return true;
-}
-
-bool use_control(Visitor& visitor, const world::NodeCommand& command) {
-  if (!open_node_menu(visitor, command.who, "Send a command")) return false;
-  visitor.click("field:request");
-  visitor.type(command.words);
-  visitor.click("button:Send");
-  return true;
-}
-
-bool use_control(Visitor&, const auto&) { return false; }
-
-// ChallengeByControls proves that a control exists for each of those that are typed here.
-void give(Visitor& visitor, const world::Command& command) {
-  if (std::holds_alternative<world::MarkCommand>(command)) return;  // It only lets time pass.
-  const std::size_t before = visitor.view().status.own_commands;
-  if (!std::visit([&](const auto& any) { return use_control(visitor, any); }, command)) {
-    visitor.click("button:Find");
-    visitor.type(world::command_text(command));
-    visitor.press({kEnter});
-  }
-  visitor.press({kEscape});
-  if (visitor.view().status.own_commands == before)
-    visitor.fail("could not give " + world::command_text(command));
-}
-
 void walk_challenge(Visitor& visitor, const guide::Challenge& challenge) {
   visitor.want(StopAtViolation{false});
   visitor.click("button:Start");
   core::Duration time{};
   for (const world::ScriptLine& line : challenge.solution) {
     visitor.run_to(time += line.wait);
-    if (!visitor.sees("challenge:won")) give(visitor, line.command);
+    if (!visitor.sees("challenge:won")) give_by_hand(visitor, line.command);
   }
   if (!challenge.bugs.empty()) {
     visitor.click("radio:" +

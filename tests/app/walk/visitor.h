@@ -67,6 +67,15 @@ class Visitor {
   void click(const std::string& name, int button = 0) {
     click_at(center(probes()[find(name)]), button);
   }
+  void drag(const std::string& name, ImVec2 to) {
+    const ImVec2 from = center(probes()[find(name)]);
+    for (const auto& [at, down] : {std::pair{from, true}, {to, false}}) {
+      input().move(at.x, at.y);
+      settle();
+      input().button(0, down);
+      settle();
+    }
+  }
   // Turns the wheel over the lab's text until the probe is in view, and clicks it.
   void scroll_and_click(const std::function<std::size_t()>& locate) {
     input().move(8, 120);  // In its margin.

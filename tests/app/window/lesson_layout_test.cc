@@ -141,6 +141,16 @@ TEST_F(LessonLayout, EveryBorderFollowsTheMouseAndIsKept) {
   EXPECT_EQ(shares(), dragged);
 }
 
+TEST_F(LessonLayout, StackedPlotsHaveBordersToo) {
+  whole.want(OpenLab{"everything-at-once", {}, false, {}});
+  whole.want(Play{true});
+  ASSERT_TRUE(whole.until([&] { return count("plot:") == 4; }));
+  whole.want(Play{false});
+  drag("border:last 3 plots", 0, -40);
+  drag("border:last 2 plots", 0, 30);
+  drag("border:last plot", 0, 20);
+}
+
 TEST_F(LessonLayout, EveryPanelCanBeHiddenAndEnlarged) {
   const std::map<std::string, std::string> signs{{"Guide and settings", "button:Next step"},
                                                  {"Stage", "node:S1"},

@@ -1,11 +1,14 @@
-// In every lab at 1280x800, when it opens and at the end of each step, in both layouts: no text
-// covers other text and no plot is empty.
+// In every lab at 1280x800, when it opens, at the end of each step and throughout each challenge or
+// incident, in both layouts: no text or toast covers other text, and no plot is empty.
 #include "app/window/platform/headless_shell.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
 
 namespace window {
 namespace {
+
+const std::string kToast =
+    "Restarted with a longer election timeout and replayed your commands up to 00:12.000.";
 
 // The box of a line of text has some room above and below its letters.
 bool texts_collide(const TestProbe& a, const TestProbe& b) {
@@ -18,7 +21,8 @@ std::string clutter_in(const std::vector<TestProbe>& probes) {
   std::vector<const TestProbe*> texts;
   for (const TestProbe& probe : probes) {
     if (probe.name.starts_with("empty plot:")) clutter += "\n  " + probe.name;
-    const bool is_text = probe.name.starts_with("text:") || probe.name.starts_with("moment at ");
+    const bool is_text = probe.name.starts_with("text:") || probe.name.starts_with("moment at ") ||
+                         probe.name == "said:" + kToast;
     if (!is_text) continue;
     for (const TestProbe* other : texts)
       if (texts_collide(probe, *other))
@@ -41,11 +45,26 @@ struct Uncluttered : testing::TestWithParam<std::string> {
     for (const bool all_panels : {false, true}) {
       screen.shell().preferences.all_panels = all_panels;
       screen.draw_until_idle();
+      screen.shell().enqueue(ShowToast{kToast});
+      for (int i = 0; i < 2; ++i) screen.stage().frame([&] { screen.shell().draw(0); });
+      EXPECT_TRUE(screen.stage().find("said:" + kToast));
       const std::string name = GetParam() + "-" + moment + (all_panels ? "-all" : "");
       const std::string clutter = clutter_in(screen.stage().probes());
+      screen.shell().enqueue(ShowToast{});
       if (clutter.empty()) continue;
       ADD_FAILURE() << name << clutter;
       save_picture(screen.stage(), name);
+    }
+  }
+  // Left alone, so that its alerts fire and it ends with a verdict.
+  void look_at_challenge(std::size_t which, core::Duration length) {
+    screen.shell().enqueue(StartChallenge{which});
+    screen.draw_until_idle();
+    auto& run = const_cast<session::Session&>(screen.shell().player()->session());
+    for (const int halves : {0, 1, 2}) {
+      run.run_until(core::kStart + length * halves / 2);
+      while (run.status().working) std::this_thread::sleep_for(1ms);
+      look("challenge-" + std::to_string(which + 1) + "-" + std::to_string(halves));
     }
   }
   HeadlessShell screen{small_window()};
@@ -74,6 +93,8 @@ TEST_P(Uncluttered, NoTextIsCoveredAndNoPlotIsEmpty) {
     screen.shell().enqueue(Play{false});
     screen.draw_until_idle();
   }
+  const std::vector<guide::Challenge> challenges = screen.shell().player()->view().lab.challenges;
+  for (std::size_t i = 0; i < challenges.size(); ++i) look_at_challenge(i, challenges[i].time);
 }
 
 std::vector<std::string> names_of_all_labs() {

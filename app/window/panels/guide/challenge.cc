@@ -100,7 +100,7 @@ void GuidePanel::draw_challenge(const RunView& view, const library::LabProgress&
   now.again = view.end > core::kStart;
   const float task = task_height(now, at, {at.x + size.x, at.y + size.y});
   begin_section("lesson", at, {size.x, size.y - task}, px(20, 18));
-  section_heading("Challenge \u00b7 " + view.lab.title);
+  section_heading("Challenge");
   paragraph(challenge->title, theme().text, ui().fonts.title);
   draw_markdown(challenge->prose, theme().text);
   gap(8);

@@ -58,6 +58,7 @@ std::string command_hint(const world::Command& command, const guide::Direction& 
           [](const world::LifecycleCommand& c) { return node_menu_hint(c.who, "Life"); },
           [](const world::SlowCommand& c) { return node_menu_hint(c.who, "Life"); },
           [](const world::ClockCommand& c) { return node_menu_hint(c.who, "Clock"); },
+          [](const world::FireTimer& c) { return node_menu_hint(c.who, "Clock"); },
           [](const world::DiskCommand& c) { return node_menu_hint(c.who, "Disk"); },
           [](const world::LieCommand& c) { return node_menu_hint(c.who, "Lies"); },
           [](const world::NodeCommand& c) { return node_menu_hint(c.who, "Send a command"); },

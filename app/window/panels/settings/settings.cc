@@ -200,6 +200,7 @@ void SettingsPanel::draw_setting(const TargetGroup& part, const SettingInfo& inf
   const ControlOptions how{
       key,       now.value, now.mixed, now.mixed || now.value != back, validate_kind_setting,
       part.kind, back,      label};
+  add_test_probe("control of " + key, ImGui::GetCursorScreenPos(), ImGui::GetCursorScreenPos());
   if (const auto value = setting_control(info, how, holding_))
     actions.issue_command(world::command_text(world::SetCommand{{part.name}, info.name, *value}));
 }

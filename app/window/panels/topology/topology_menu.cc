@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
+#include "app/window/panels/topology/node_picker.h"
 #include "app/window/panels/topology/overload.h"
 #include "app/window/shell/keys.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/text.h"
@@ -15,6 +18,7 @@ namespace {
 using core::Duration;
 
 constexpr const char* kId = "topology menu";
+constexpr std::size_t kMaxTimerRows = 6;
 
 std::string command_help(std::string_view command) {
   const auto verb = command.substr(0, command.find(' '));
@@ -84,6 +88,8 @@ void TopologyMenu::open_for_background() { begin(Target::ground); }
 void TopologyMenu::open_for_nodes(Ids nodes) {
   begin(Target::nodes);
   nodes_ = std::move(nodes);
+  to_.clear();
+  choosing_.reset();
   overload_.reset();
   tab_ = 0;
 }
@@ -101,7 +107,7 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
                                                ActionQueue& actions) {
   PanelRequests asked;
   if (std::exchange(wanted_, false)) ImGui::OpenPopup(kId);
-  ImGui::SetNextWindowSize({px(about_ == Target::ground ? 340.0f : 400.0f), 0});
+  ImGui::SetNextWindowSize({px(about_ == Target::ground ? 340.0f : 430.0f), 0});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(10, 10));
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(6, 1));
   open_ = ImGui::BeginPopup(kId, ImGuiWindowFlags_NoMove);
@@ -117,7 +123,8 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
         draw_cluster_items(view, actions, asked);
         break;
       case Target::nodes:
-        draw_node_items(view, places, actions, asked);
+        if (choosing_) draw_node_choice(view, places);
+        else draw_node_items(view, places, actions, asked);
         break;
       case Target::link:
         draw_link_fault_items(view, actions);
@@ -226,16 +233,20 @@ void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
 void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& places,
                                    ActionQueue& actions, PanelRequests& asked) {
   const auto& nodes = view.run.header().nodes;
-  text(ellipsize_to_width(format_node_list(nodes, nodes_), ImGui::GetContentRegionAvail().x),
+  text(ellipsize_to_width(format_node_list(nodes, nodes_),
+                          ImGui::GetContentRegionAvail().x - px(110)),
        theme().text, ui().fonts.strong);
+  ImGui::SameLine(0, px(12));
+  if (flat_button("Choose nodes", "Give one command to several nodes")) choosing_ = nodes_;
   gap(8);
-  segmented_control("about", {"Life", "Clock", "Disk", "Lies", "Send a command"}, tab_);
+  segmented_control("about", {"Life", "Clock", "Disk", "Lies", "Links", "Send a command"}, tab_);
   gap(8);
   if (tab_ == 0) draw_lifecycle_items(view, places, actions);
   if (tab_ == 1) draw_clock_fault_items(view, actions);
   if (tab_ == 2) draw_disk_fault_items(view, actions);
   if (tab_ == 3) draw_byzantine_items(view, actions);
-  if (tab_ == 4) draw_admin_command_items(view, places, actions);
+  if (tab_ == 4) draw_far_end_items(view, places, actions);
+  if (tab_ == 5) draw_admin_command_items(view, places, actions);
   const GroupLayout& group = places.group_of(nodes_.front());
   if (!group.collapsed) draw_open_insides_items(view, places, asked);
   if (nodes_.size() == 1 && command_row("Show in the inspector", "click")) {
@@ -252,6 +263,14 @@ void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& pla
     asked.collapse = true;
     ImGui::CloseCurrentPopup();
   }
+}
+
+void TopologyMenu::draw_node_choice(const RunView& view, const ClusterLayout& places) {
+  section_heading("Which nodes?");
+  node_picker(view.run.header().nodes, places, *choosing_);
+  if (!button("Done", {.primary = true, .enabled = !choosing_->empty()})) return;
+  nodes_ = *std::exchange(choosing_, std::nullopt);
+  overload_.reset();
 }
 
 // Read-only items: show the node's insides, alone or next to another's.
@@ -346,6 +365,11 @@ void TopologyMenu::draw_clock_fault_items(const RunView& view, ActionQueue& acti
                      actions);
   gap(6);
   issue_command_row("Strobe", "strobe-skews " + them + " 200ms every 100ms for 5s", actions);
+  std::set<std::string> timers;
+  for (const auto& pending : view.moment.nodes[nodes_.front() - 1].rings)
+    if (timers.size() < kMaxTimerRows) timers.emplace(view.run.name(pending.timer));
+  for (const std::string& timer : timers)
+    issue_command_row("Fire the timer " + timer, "fire " + them + " " + timer, actions);
 }
 
 void TopologyMenu::draw_disk_fault_items(const RunView& view, ActionQueue& actions) {
@@ -420,6 +444,21 @@ void TopologyMenu::draw_admin_command_items(const RunView& view, const ClusterLa
   ImGui::NewLine();
 }
 
+// Leads to the menu of many links at once, or of a link that is hard to hit.
+void TopologyMenu::draw_far_end_items(const RunView& view, const ClusterLayout& places,
+                                      ActionQueue& actions) {
+  const auto& nodes = view.run.header().nodes;
+  muted_text("To which nodes?");
+  gap(4);
+  node_picker(nodes, places, to_);
+  if (command_row("Cut or disturb these links", "", !to_.empty())) about_ = Target::link;
+  std::string sides;
+  for (const auto id : nodes_)
+    sides += (sides.empty() ? "" : " | ") + format_node_list(nodes, {id});
+  if (nodes_.size() > 1) issue_command_row("Cut from each other", "partition " + sides, actions);
+  issue_command_row("Heal all", "heal", actions);
+}
+
 void TopologyMenu::draw_link_fault_items(const RunView& view, ActionQueue& actions) {
   const auto& nodes = view.run.header().nodes;
   const std::string a = format_node_list(nodes, nodes_), b = format_node_list(nodes, to_);
@@ -435,16 +474,18 @@ void TopologyMenu::draw_link_fault_items(const RunView& view, ActionQueue& actio
   const std::string arrow = direction_ == 0 ? " <-> " : " -> ", links = from + arrow + to;
   world::LinkFaults now;
   for (const auto& link : view.moment.links) {
-    const bool there = link.from == nodes_.front() && link.to == to_.front(),
-               back = link.from == to_.front() && link.to == nodes_.front();
+    const bool there =
+        std::ranges::binary_search(nodes_, link.from) && std::ranges::binary_search(to_, link.to);
+    const bool back =
+        std::ranges::binary_search(to_, link.from) && std::ranges::binary_search(nodes_, link.to);
     if ((there && direction_ != 2) ||
         (back && (direction_ == 2 || (direction_ == 0 && now == world::LinkFaults{}))))
       now = link.faults;
   }
   const std::string sides = from + (direction_ == 0 ? " | " : " -> ") + to;
-  issue_command_row("Cut", "partition " + sides, actions, !now.cut);
-  issue_command_row("Cut, breaking connections", "partition " + sides + " reset", actions,
-                    !now.cut);
+  const bool can_cut = !now.cut || nodes_.size() > 1 || to_.size() > 1;
+  issue_command_row("Cut", "partition " + sides, actions, can_cut);
+  issue_command_row("Cut, breaking connections", "partition " + sides + " reset", actions, can_cut);
   issue_command_row("Heal", "heal " + sides, actions, now.cut);
   issue_command_row(now.clogged ? "Unclog" : "Clog", "clog " + links + (now.clogged ? " off" : ""),
                     actions);

@@ -33,6 +33,7 @@ class TopologyMenu {
   void draw_cluster_items(const RunView& view, ActionQueue& actions, PanelRequests& asked);
   void draw_node_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions,
                        PanelRequests& asked);
+  void draw_node_choice(const RunView& view, const ClusterLayout& places);
   void draw_open_insides_items(const RunView& view, const ClusterLayout& places,
                                PanelRequests& asked);
   void draw_lifecycle_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
@@ -41,6 +42,7 @@ class TopologyMenu {
   void draw_byzantine_items(const RunView& view, ActionQueue& actions);
   void draw_admin_command_items(const RunView& view, const ClusterLayout& places,
                                 ActionQueue& actions);
+  void draw_far_end_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
   void draw_link_fault_items(const RunView& view, ActionQueue& actions);
   void draw_delay_distribution_items(const std::string& delay, const std::string& now,
                                      ActionQueue& actions);
@@ -59,6 +61,7 @@ class TopologyMenu {
 
   Target about_ = Target::ground;
   Ids nodes_, to_;
+  std::optional<Ids> choosing_;  // Replaces `nodes_` when the user is done.
   Cut cut_;
   bool wanted_ = false, open_ = false;
   std::size_t tab_ = 0, direction_ = 0;

@@ -152,9 +152,9 @@ void Pages::draw_top_bar() {
   draw_help_and_preferences_buttons(context_.actions);
 }
 
-void Pages::draw_page(bool opening_file) {
+void Pages::draw_page(bool opening_file, float bottom_margin) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, page_ == Page::runs ? px(32, 24) : ImVec2(0, 0));
-  ImGui::BeginChild("place", {0, 0}, false,
+  ImGui::BeginChild("place", {0, -bottom_margin}, false,
                     ImGuiWindowFlags_AlwaysUseWindowPadding |
                         (page_ == Page::workbench ? ImGuiWindowFlags_NoScrollbar : 0));
   ImGui::PopStyleVar();

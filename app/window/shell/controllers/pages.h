@@ -50,7 +50,7 @@ class Pages {
   void dismiss_crash_report();
 
   void draw_top_bar();
-  void draw_page(bool opening_file);
+  void draw_page(bool opening_file, float bottom_margin);
   void draw_workbench();  // Needs an open run.
 
   Gallery gallery;

@@ -7,6 +7,23 @@
 #include "app/window/widgets/widgets.h"
 
 namespace window {
+namespace {
+
+constexpr float kToastPadding = 14;
+
+float toast_wrap_width(float room) { return std::max(px(100), room - 2 * px(kToastPadding)); }
+
+ImVec2 toast_size(const std::string& text, const ImFont& font, float room) {
+  const ImVec2 size = font.CalcTextSizeA(font.FontSize, FLT_MAX, toast_wrap_width(room),
+                                         text.data(), text.data() + text.size());
+  return {size.x + 2 * px(kToastPadding), size.y};
+}
+
+bool toast_fits(const std::string& text, const ImFont& font, const Area& room) {
+  return toast_size(text, font, room.right - room.left).y <= room.bottom - room.top;
+}
+
+}  // namespace
 
 void Toast::show(std::string text, bool is_error) {
   text_ = std::move(text);
@@ -14,33 +31,35 @@ void Toast::show(std::string text, bool is_error) {
   hide_at_ = ui().clock + (is_error ? 8 : 4);
 }
 
-void Toast::draw() {
+float Toast::bar_height() const {
+  if (text_.empty() || toast_fits(text_, *ui().fonts.small, spare_)) return 0;
+  return toast_size(text_, *ui().fonts.body, ImGui::GetIO().DisplaySize.x).y + px(20);
+}
+
+void Toast::draw(const Area& spare) {
+  spare_ = spare;
+  if (ui().clock > hide_at_) text_.clear();
   if (text_.empty()) return;
-  if (ui().clock > hide_at_) return text_.clear();
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
-  const float wrap = std::min(px(720), screen.x - px(120));
-  const ImFont* const font = ImGui::GetFont();
-  const ImVec2 size =
-      font->CalcTextSizeA(font->FontSize, FLT_MAX, wrap, text_.data(), text_.data() + text_.size());
-  ImGui::SetNextWindowPos(
-      {std::floor((screen.x - size.x) / 2 - px(18)), screen.y - px(64) - size.y - px(24)});
-  ImGui::SetNextWindowSize({size.x + px(36), size.y + px(24)});
-  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(18, 12));
-  ImGui::PushStyleColor(ImGuiCol_WindowBg, theme().raised);
-  ImGui::PushStyleColor(ImGuiCol_Border, is_error_ ? theme().bad : theme().line);
-  ImGui::Begin("said", nullptr,
-               ImGuiWindowFlags_NoDecoration | ImGuiWindowFlags_NoMove |
-                   ImGuiWindowFlags_NoSavedSettings | ImGuiWindowFlags_NoFocusOnAppearing |
-                   ImGuiWindowFlags_NoNav);
-  ImGui::PopStyleColor(2);
-  ImGui::PopStyleVar();
-  ImGui::PushTextWrapPos(px(18) + wrap);
-  ImGui::PushStyleColor(ImGuiCol_Text, is_error_ ? theme().bad : theme().text);
-  ImGui::TextUnformatted(text_.data(), text_.data() + text_.size());
-  ImGui::PopStyleColor();
-  ImGui::PopTextWrapPos();
-  add_test_probe("said:" + text_, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
-  ImGui::End();
+  const float bar = bar_height();
+  const Area room = bar > 0 ? Area{0, screen.y - bar + px(4), screen.x, screen.y - px(4)} : spare;
+  ImFont* const font =
+      toast_fits(text_, *ui().fonts.body, room) ? ui().fonts.body : ui().fonts.small;
+  const float width = room.right - room.left;
+  const ImVec2 size = toast_size(text_, *font, width);
+  const ImVec2 least{std::floor(room.left + (width - size.x) / 2), room.top};
+  const ImVec2 greatest{least.x + size.x, room.bottom};
+
+  ImDrawList& list = *ImGui::GetForegroundDrawList();
+  list.AddRectFilled(least, greatest, theme().raised, px(5));
+  list.AddRect(least, greatest, is_error_ ? theme().bad : theme().accent, px(5));
+  list.AddText(font, font->FontSize,
+               {least.x + px(kToastPadding), std::floor((room.top + room.bottom - size.y) / 2)},
+               is_error_ ? theme().bad : theme().text, text_.data(), text_.data() + text_.size(),
+               toast_wrap_width(width));
+  add_test_probe("said:" + text_, least, greatest);
+  // The click also reaches what lies beneath.
+  if (ImGui::IsMouseClicked(0) && ImGui::IsMouseHoveringRect(least, greatest, false)) text_.clear();
 }
 
 }  // namespace window

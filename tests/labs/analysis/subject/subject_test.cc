@@ -91,6 +91,20 @@ TEST(Subject, AStaleCopyStandsOut) {
   EXPECT_EQ(board.rows[1].tiles[0].tone, Tone::pending);
 }
 
+TEST(Subject, InALargeGroupOnlyTheNodesThatDifferHaveTheirOwnRows) {
+  const Board board = PlayedLab("rumors-spread", 2).board("values nodes");
+  const std::ptrdiff_t missed = count_tiles(board, Tone::pending);
+  EXPECT_GT(missed, 0);
+  ASSERT_EQ(std::ssize(board.rows), missed + 1);
+  EXPECT_EQ(board.rows[0].name, std::to_string(40 - missed) + " nodes");
+}
+
+TEST(Subject, AnOverwrittenValueStandsOut) {
+  const Board board = PlayedLab("three-bad-combinations", 1).board("changes orders");
+  EXPECT_EQ(tiles_of(board), "O1: order1, , shipped; O1: order1, shipped, paid");
+  EXPECT_EQ(count_tiles(board, Tone::bad), 1);
+}
+
 TEST(Subject, ARepairedCopyAgreesAgain) {
   EXPECT_EQ(tiles_of(PlayedLab("replica-drift", 2).board("values replicas keys=price")),
             "R1: 100; R2: 100; R3: 100");

@@ -36,6 +36,20 @@ TEST(AskedAct, ForAPartitionCutsOffTheSameNodes) {
   EXPECT_EQ(act_in_step("Cut S1 off.", "isolate S1", "partition S2 | S1 S3"), Act::detour);
 }
 
+TEST(AskedAct, ForAPartitionCutsOffNoOtherServer) {
+  guide::Lab lab = catalog::load_lab("raft-losing-the-leader");
+  world::SimulatedWorld world(lab.system, 1);
+  world.run_for(std::chrono::seconds(2));
+  const auto act = [&](const std::string& given) {
+    return classify_act(lab.steps[1], world::parse_command(given), world);
+  };
+  EXPECT_EQ(act("isolate leader follower"), Act::detour);
+  EXPECT_EQ(act("partition leader | follower | rest"), Act::detour);
+  EXPECT_EQ(act("partition followers | leader"), Act::asked);
+  EXPECT_EQ(act("partition leader | followers clients"), Act::asked);
+  EXPECT_EQ(act("isolate followers"), Act::asked);
+}
+
 TEST(AskedAct, ForARoleIsAnyNodeThatHasIt) {
   int followers = 0, leaders = 0;
   for (const std::string crash : {"crash S1", "crash S2", "crash S3"}) {
