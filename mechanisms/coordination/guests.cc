@@ -16,25 +16,31 @@ std::uint64_t Library::on_operation(Step& step, const clients::KvOperation& oper
   settings.session_timeout = call.timeout;
   const bool begins = call.intent == ExternalCallType::open && call.session == 0;
   const SessionId fresh = begins ? protocol_.new_session(step) : 0;
-  guests_.find(call.guest)->call(step, call, settings, fresh);
+  ExternalSession& guest = *guests_.find(call.guest);
+  guests_by_session_.erase({guest.session().session_id(), call.guest});
+  guest.call(step, call, settings, fresh);
   // Open operations stay open in the history: a later guest may reuse the number.
   if (call.intent == ExternalCallType::leave) {
     writes_.erase(call.guest);
     guests_.remove(step, call.guest);
-  } else guests_.with_part(step, call.guest, [](ExternalSession&) {});  // Its insides have changed.
+  } else {
+    guests_by_session_.emplace(guest.session().session_id(), call.guest);
+    guests_.with_part(step, call.guest, [](ExternalSession&) {});  // Its insides have changed.
+  }
   return call.number == 0 ? 1 : call.number;
 }
 
 // The servers address the client node, not one of its parts.
 void Library::on_guest_reply(Step& step, core::NodeId from, const SessionReply& m) {
-  for (const std::uint64_t number : guests_.numbers()) {
-    ExternalSession& guest = *guests_.find(number);
-    if (guest.session().session_id() != m.line.session) continue;
-    guest.on_receive(step, from, m);
-    record_write_completions(step, number);
-    guests_.with_part(step, number, [](ExternalSession&) {});
-    return;
-  }
+  const auto entry = guests_by_session_.lower_bound({m.line.session, 0});
+  if (entry == guests_by_session_.end() || entry->first != m.line.session) return;
+  const std::uint64_t number = entry->second;
+  ExternalSession& guest = *guests_.find(number);
+  guests_by_session_.erase(entry);
+  guest.on_receive(step, from, m);
+  guests_by_session_.emplace(guest.session().session_id(), number);
+  record_write_completions(step, number);
+  guests_.with_part(step, number, [](ExternalSession&) {});
 }
 
 // Guests' writes go into the history so that other clients' reads can be checked. Each write is a

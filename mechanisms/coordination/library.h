@@ -91,6 +91,7 @@ class Library : public clients::Library<LibraryProtocol> {
   using Base = clients::Library<LibraryProtocol>;
   using Guests = core::Parts<ExternalSession, "guest">;
   Guests guests_;
+  std::set<std::pair<SessionId, std::uint64_t>> guests_by_session_;  // There may be thousands.
 
  public:
   static constexpr std::tuple kParts{&Library::guests_};

@@ -11,6 +11,11 @@
 
 namespace world {
 
+template <class Node>
+concept MayHaveInvariants = core::MadeOfParts<Node> || requires {
+  typename Node::Invariants;
+};
+
 // Checks nodes of one kind: a group's nodes, or the parts with the same name in all of them.
 template <class Node>
 class InvariantsOf;
@@ -54,6 +59,7 @@ class PartsChecker<Node> {
   static std::string check_changed_parts(std::map<std::uint64_t, PartInvariants<P>>& invariants,
                                          P Node::*member, const std::vector<const Node*>& nodes,
                                          std::size_t stepped, const core::GroundTruth& truth) {
+    if (!MayHaveInvariants<typename P::Node>) return "";
     const Node* const node = nodes[stepped];
     std::string broken;
     const auto look_at = [&](std::uint64_t number, PartInvariants<P>& judged, std::uint64_t steps) {

@@ -164,7 +164,7 @@ class KindOf final : public Kind {
     else return {};
   }
   std::unique_ptr<InvariantChecker> make_checker() const override {
-    if constexpr (core::MadeOfParts<Node> || requires { typename Node::Invariants; })
+    if constexpr (MayHaveInvariants<Node>)
       return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf<Node>());
     else return nullptr;
   }

@@ -2,6 +2,7 @@
 #pragma once
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -30,6 +31,9 @@ class Crowd {
   Crowd(std::uint16_t port, Habit habit, std::size_t count, const std::string& requests,
         const std::string& greeting = "")
       : habit_(habit), greeting_(greeting.size()), requests_(greeting + requests), members_(count) {
+    // Otherwise it would take millions of calls to fill the sockets with short requests.
+    while (habit == Habit::deaf && !requests.empty() && requests_.size() < kChunk)
+      requests_ += requests;
     rlimit limit{};
     ::getrlimit(RLIMIT_NOFILE, &limit);
     limit.rlim_cur = limit.rlim_max;
@@ -49,16 +53,25 @@ class Crowd {
   std::uint64_t received() const { return received_; }  // In bytes.
 
  private:
+  static constexpr std::size_t kChunk = 16384;
+
   struct Member {
     int socket = -1;
     std::size_t at = 0;  // Offset in the requests.
   };
 
+  // Only sockets that are ready get a turn. Trying a thousand full ones would keep a core busy, and
+  // a test would measure its own crowd rather than the gateway.
   void work() {
+    const short wanted = habit_ == Habit::deaf ? POLLOUT : POLLOUT | POLLIN;
+    std::vector<pollfd> sockets(members_.size());
     while (!over_) {
       const std::uint64_t before = sent_ + received_;
-      for (Member& member : members_)
-        if (!over_) turn(member);
+      for (std::size_t i = 0; i < members_.size(); ++i)
+        sockets[i] = {members_[i].socket, wanted, 0};
+      ::poll(sockets.data(), sockets.size(), 0);
+      for (std::size_t i = 0; i < members_.size() && !over_; ++i)
+        if (sockets[i].fd < 0 || sockets[i].revents != 0) turn(members_[i]);
       // A client that cannot send yields the CPU.
       std::this_thread::sleep_for(
           std::chrono::microseconds(sent_ + received_ > before ? 500 : 10'000));
@@ -69,10 +82,13 @@ class Crowd {
     if (member.socket < 0) {
       member.socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
       member.at = 0;
+      const int buffer = kChunk;  // The kernel would hold megabytes for each.
+      if (habit_ == Habit::deaf)
+        ::setsockopt(member.socket, SOL_SOCKET, SO_SNDBUF, &buffer, sizeof buffer);
       ::connect(member.socket, reinterpret_cast<const sockaddr*>(&where_), sizeof where_);
       return;
     }
-    char bytes[16384];
+    char bytes[kChunk];
     std::string_view wanted = std::string_view(requests_).substr(member.at, sizeof bytes);
     if (habit_ == Habit::babbling) {
       for (char& c : bytes)
@@ -99,7 +115,7 @@ class Crowd {
 
   const Habit habit_;
   const std::size_t greeting_;  // The length of the greeting, with which these begin:
-  const std::string requests_;
+  std::string requests_;
   sockaddr_in where_{};
   std::vector<Member> members_;
   core::Rng rng_{7};
