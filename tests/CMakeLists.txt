@@ -83,7 +83,7 @@ target_precompile_headers(sample_cases REUSE_FROM plain_layer)
 add_dependencies(scripts_test sample_cases test_runner)
 
 # The benchmarks, each with its baseline: tests/bench/run. A baseline must be fast.
-file(GLOB sources CONFIGURE_DEPENDS bench/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS bench/*.cc)
 add_executable(bench EXCLUDE_FROM_ALL ${sources} support/paths.cc)
 target_compile_options(bench PRIVATE $<$<CONFIG:Release>:-O2>)
 target_link_libraries(bench PRIVATE app gateways mechanisms)

@@ -348,8 +348,7 @@ void add_maelstrom_node(CLI::App& app, MaelstromNodeArguments& a) {
       "with echo and unique-ids. Logs go to standard error.\n\n" +
       node->get_footer());
   node->add_option("--mechanism", a.mechanism,
-                   "raft or paxos (for lin-kv, counters and unique-ids), broadcast, gossip, echo "
-                   "or unique-ids")
+                   "raft, paxos, multi-leader (for g-set), broadcast, gossip, echo or unique-ids")
       ->type_name("NAME")
       ->check(choice_validator(gateways::maelstrom_mechanisms()));
   make_repeatable(node->add_option("--set", a.settings, "MECHANISM.SETTING=VALUE (repeatable)"))

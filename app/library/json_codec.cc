@@ -118,6 +118,7 @@ json encode_json(const Preferences& p) {
           {"all_panels", p.all_panels},
           {"inspector", p.inspector},
           {"first_plot", p.first_plot},
+          {"stacked_plots", p.stacked_plots},
           {"hidden_panels", p.hidden_panels},
           {"enlarged_panel", p.enlarged_panel},
           {"stop_at_violation", p.stop_at_violation},
@@ -148,6 +149,9 @@ Preferences preferences_from_json(const json& j) {
   p.all_panels = json_member_or<bool>(j, "all_panels", p.all_panels);
   p.inspector = bounded("inspector", p.inspector, 0, 0.9f);
   p.first_plot = bounded("first_plot", p.first_plot, 0, 0.9f);
+  const auto stacked = json_member_or<std::vector<float>>(j, "stacked_plots", {});
+  for (std::size_t i = 0; i < std::min(stacked.size(), p.stacked_plots.size()); ++i)
+    p.stacked_plots[i] = std::clamp(stacked[i], 0.0f, 1.0f);
   p.hidden_panels = json_member_or<std::vector<std::string>>(j, "hidden_panels", {});
   p.enlarged_panel = json_member_or<std::string>(j, "enlarged_panel", "");
   p.stop_at_violation = json_member_or<bool>(j, "stop_at_violation", p.stop_at_violation);

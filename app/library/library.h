@@ -2,6 +2,7 @@
 // progress; preferences. Files are replaced by atomic rename, so a crash leaves the old or the new
 // version. Several windows may be open at once; each writes only its own changes.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -86,6 +87,8 @@ struct Preferences {
   bool all_panels = false;     // Even if it does.
   float inspector = 0.5f;      // Its share of the column that it has with the plots.
   float first_plot = 0.5f;     // The share of the first of a step's two plots.
+  // In a stack: the share of the last one, two or three plots in the room that they have with the one above.
+  std::array<float, 3> stacked_plots{0.5f, 0.667f, 0.75f};
   std::vector<std::string> hidden_panels;
   std::string enlarged_panel;  // It fills the workbench. Empty: none does.
   bool stop_at_violation = true;

@@ -18,13 +18,12 @@ struct KnownNames {
 KnownNames collect_names(const world::System& system) {
   KnownNames names;
   names.messages.emplace_back("any");
-  for (const auto& group : system.groups) {
+  for (const auto& group : system.groups)
     names.messages.insert(names.messages.end(), group.kind->messages.begin(),
                           group.kind->messages.end());
-    for (const auto* metric : group.kind->metrics) {
-      names.metrics.emplace_back(metric->name);
-      if (metric->kind == core::Metric::Kind::timing) names.timings.emplace_back(metric->name);
-    }
+  for (const auto* metric : system.metrics()) {
+    names.metrics.emplace_back(metric->name);
+    if (metric->kind == core::Metric::Kind::timing) names.timings.emplace_back(metric->name);
   }
   return names;
 }

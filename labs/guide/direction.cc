@@ -40,10 +40,8 @@ void add_labeled_item(std::vector<Direction::Item>& items, Direction::Item item,
 void validate_plot(const Direction::Item& plot, const world::System& system) {
   const std::vector<std::string> words = core::split_words(plot.what);
   std::vector<std::string> groups, metrics;
-  for (const world::Group& group : system.groups) {
-    groups.push_back(group.name);
-    for (const core::Metric* metric : group.kind->metrics) metrics.emplace_back(metric->name);
-  }
+  for (const world::Group& group : system.groups) groups.push_back(group.name);
+  for (const core::Metric* metric : system.metrics()) metrics.emplace_back(metric->name);
   if (words[0] == "roles")
     return require_one_of(words.size() == 2 ? words[1] : "", groups, "group", plot.line);
   require_one_of(words[0], metrics, "metric", plot.line);

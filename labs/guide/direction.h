@@ -21,8 +21,8 @@ struct System;
 
 namespace guide {
 
-inline constexpr std::array<std::string_view, 4> kViews{"space-time", "requests", "events",
-                                                        "checks"};
+inline constexpr std::array<std::string_view, 5> kViews{"space-time", "requests", "events",
+                                                        "checks", "editors"};
 
 struct Direction {
   struct Item {

@@ -163,8 +163,7 @@ std::vector<std::string> figure_names(const Lab& lab) {
   std::vector<std::string> names;
   for (const BuiltInFigure& figure : kRunFigures) names.emplace_back(figure.name);
   std::set<std::string> metrics;
-  for (const auto& group : lab.system.groups)
-    for (const auto* metric : group.kind->metrics) metrics.emplace(metric->name);
+  for (const auto* metric : lab.system.metrics()) metrics.emplace(metric->name);
   for (const auto& name : metrics) {
     if (is_counter(name)) {
       names.push_back(name);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
@@ -90,10 +91,11 @@ void parse_disk_config(const toml::table& table, int first_line, world::DiskConf
     disk.files = parse_value<bool>(*node, first_line, "files", "true or false");
 }
 
-void parse_gateway_limits(const toml::table& table, int first_line, world::GatewayLimits& limits) {
+template <class Settings>
+void parse_section(const toml::table& table, int first_line, Settings& settings) {
   for (const auto& [key, node] : table) {
     const std::string name(key.str());
-    if (const auto why = core::set_setting(limits, name, scalar_text(node, first_line, name));
+    if (const auto why = core::set_setting(settings, name, scalar_text(node, first_line, name));
         !why.empty())
       fail_at(node, first_line, why);
   }
@@ -153,12 +155,24 @@ bool is_valid_name(const std::string& name) {
   });
 }
 
+std::vector<core::Location> parse_places(const toml::node& node, int first_line) {
+  if (!node.is_array())
+    fail_at(node, first_line, "`place` takes a list of regions or zones, such as [\"eu-west-1\"]");
+  std::vector<core::Location> places;
+  for (const auto& item : *node.as_array())
+    if (const auto why =
+            core::parse_location(scalar_text(item, first_line, "place"), places.emplace_back());
+        !why.empty())
+      fail_at(item, first_line, why);
+  return places;
+}
+
 world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
                               Assignments& assignments) {
-  reject_unknown_keys(
-      table, first_line,
-      {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings", "on"},
-      "[[group]]");
+  reject_unknown_keys(table, first_line,
+                      {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings",
+                       "on", "place", "cells"},
+                      "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
   if (kind == nullptr) fail_at(table, first_line, "a [[group]] needs a `kind`");
@@ -182,7 +196,9 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
   if (group.name.empty() || group.name.size() > 40 || !is_valid_name(group.name))
     fail_at(name != nullptr ? *name : table, first_line, "a group's name must be one short word");
   group.shards = parse_count(table, "shards", first_line);
-  group.count = parse_count(table, "count", first_line) * group.shards;
+  group.cells = parse_count(table, "cells", first_line, 1, world::kMaxCells);
+  group.count = parse_count(table, "count", first_line) * group.cluster_count();
+  if (const auto* place = table.get("place")) group.place = parse_places(*place, first_line);
   group.preload = parse_count(table, "preload", first_line, 0, interfaces::kMaxPreloaded);
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
@@ -276,7 +292,8 @@ const toml::table* find_section(const toml::table& root, const char* name, int f
 
 world::System parse_system_toml(std::string_view text, const KindResolver& kinds, int first_line) {
   const toml::table root = parse_toml(text, first_line, "system");
-  reject_unknown_keys(root, first_line, {"link", "disk", "gateway", "group", "connection", "check"},
+  reject_unknown_keys(root, first_line,
+                      {"link", "disk", "gateway", "regions", "group", "connection", "check"},
                       "the system block");
   world::System system;
   if (const auto* link = find_section(root, "link", first_line))
@@ -284,7 +301,9 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
   if (const auto* disk = find_section(root, "disk", first_line))
     parse_disk_config(*disk, first_line, system.disk);
   if (const auto* gateway = find_section(root, "gateway", first_line))
-    parse_gateway_limits(*gateway, first_line, system.gateway);
+    parse_section(*gateway, first_line, system.gateway);
+  if (const auto* regions = find_section(root, "regions", first_line))
+    parse_section(*regions, first_line, system.link.regions);
   if (const auto* check = root.get("check"))
     system.judge = parse_value<bool>(*check, first_line, "check", "true or false");
   const auto* groups = root.get("group");
@@ -336,7 +355,7 @@ namespace {
 
 // A companion comes back by itself.
 bool is_implied(const world::Group& group) {
-  return !group.owner.empty() && group.settings.empty();
+  return !group.owner.empty() && group.settings.empty() && group.place.empty();
 }
 
 std::string format_list(const std::vector<std::string>& items) {
@@ -374,6 +393,10 @@ std::string format_group(const world::System& system, const world::Group& group)
                     "\nkind = " + toml_quoted((plain != nullptr ? plain : group.kind)->name) +
                     "\ncount = " + std::to_string(group.shard_size()) + "\n";
   if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
+  if (group.cells > 1) out += "cells = " + std::to_string(group.cells) + "\n";
+  std::vector<std::string> places;
+  for (const core::Location place : group.place) places.push_back(core::location_text(place));
+  if (!places.empty()) out += "place = " + format_list(places) + "\n";
   if (plain != nullptr) out += "replicated = true\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
   std::vector<std::string> to = group.to;
@@ -408,9 +431,20 @@ std::string format_connection(const world::System& system, const world::Group& f
          settings;
 }
 
+// Empty if all of its settings have their defaults.
+template <class Settings>
+std::string format_section(const std::string& name, const Settings& settings) {
+  std::string lines;
+  for (const auto& setting : core::describe_settings<Settings>())
+    if (const auto value = core::get_setting(settings, setting.name); value != setting.initial)
+      lines += setting.name + " = " + toml_quoted(value) + "\n";
+  return lines.empty() ? "" : "[" + name + "]\n" + lines;
+}
+
 }  // namespace
 
-std::string format_system_toml(const world::System& system) {
+std::string format_system_toml(world::System system) {
+  for (world::Group& group : system.groups) world::remove_wide_area_defaults(group);
   std::string out;
   if (!system.judge) out += "check = false\n";
   if (system.link.delay != core::Duration{} || system.link.jitter != core::Duration{} ||
@@ -424,11 +458,7 @@ std::string format_system_toml(const world::System& system) {
   if (system.disk.sync != core::Duration{} || !system.disk.files)
     out += "[disk]\nsync = " + toml_quoted(core::text(system.disk.sync)) +
            "\nfiles = " + core::text(system.disk.files) + "\n";
-  std::string limits;
-  for (const auto& limit : core::describe_settings<world::GatewayLimits>())
-    if (const auto value = core::get_setting(system.gateway, limit.name); value != limit.initial)
-      limits += limit.name + " = " + toml_quoted(value) + "\n";
-  if (!limits.empty()) out += "[gateway]\n" + limits;
+  out += format_section("gateway", system.gateway) + format_section("regions", system.link.regions);
   for (const auto& group : system.groups)
     if (!is_implied(group)) out += format_group(system, group);
   for (const auto& from : system.groups)
@@ -469,6 +499,11 @@ void apply_setting(world::System& system, std::string_view assignment) {
     if (setting == "sync") return duration(system.disk.sync);
     if (setting != "files") refuse("disk has sync, files");
     if (!core::parse(value, system.disk.files)) refuse("expected true or false");
+    return;
+  }
+  if (family == "regions" && system.find(family) == nullptr) {
+    if (const auto why = core::set_setting(system.link.regions, setting, value); !why.empty())
+      refuse(why);
     return;
   }
   // A group may have that name too, and gets the settings that are not limits.
@@ -512,11 +547,12 @@ void apply_settings(world::System& system, const std::vector<std::string>& assig
   world::add_implied_parts(system, [](std::string_view) { return nullptr; });
   world::connect_groups(system);
   for (const auto& group : system.groups) {
-    if (group.count % group.shards != 0)
+    if (group.count % group.cluster_count() != 0)
       throw BadLab("`" + group.name + "` needs the same number of nodes in each of its shards");
     if (const auto why = group.kind->conflict(group.settings, group.shard_size()); !why.empty())
       throw BadLab("the settings of `" + group.name + "` conflict: " + why);
   }
+  if (const auto why = world::zone_error(system); !why.empty()) throw BadLab(why);
 }
 
 }  // namespace guide

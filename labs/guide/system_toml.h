@@ -61,7 +61,7 @@ world::System parse_system_toml(std::string_view toml, const KindResolver& kinds
                                 int first_line = 1);
 // The kind of each group, without looking it up. Throws BadLab only for invalid TOML.
 std::vector<std::string> read_kind_names(std::string_view toml, int first_line = 1);
-std::string format_system_toml(const world::System& system);
+std::string format_system_toml(world::System system);
 
 // Applies settings such as `raft.heartbeat=20ms` or `servers.count=7` (by kind or group),
 // `link.delay=5ms` or `disk.sync=1ms`; throws BadLab. Conflicts are checked after all have been

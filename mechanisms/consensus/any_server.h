@@ -195,6 +195,7 @@ class AnyServer {
     same.heartbeat = raft.heartbeat;
     same.pre_vote = raft.pre_vote;
     same.voters = raft.voters;
+    same.leader_region = raft.leader_region;
     same.max_batch_entries = raft.max_batch_entries;
     same.max_in_flight = raft.max_in_flight;
     same.snapshot_after = raft.snapshot_after;

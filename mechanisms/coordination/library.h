@@ -27,7 +27,8 @@ struct LibrarySettings {
   static constexpr std::array kDeclared{
       core::Setting{"session_timeout", "1ms", "1h", "",
                     "If a caller is silent for this long, its session ends and its locks are "
-                    "released. Applies to new sessions."},
+                    "released. Applies to new sessions.",
+                    "10s"},
       core::Setting{
           "sync", "", "", "",
           "The server catches up with the leader before each read. Off: the read may be stale."},

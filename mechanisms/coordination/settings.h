@@ -40,7 +40,7 @@ struct ServiceSettings {
                     "The shortest session timeout, whatever the client requests."},
       core::Setting{"max_timeout", "1ms", "24h", "", "The longest session timeout."},
       core::Setting{"leader_retry", "1ms", "1h", "",
-                    "How long a server waits for the leader's reply before it asks again."},
+                    "How long a server waits for the leader's reply before it asks again.", "1s"},
       core::Setting{"quota", "1KiB", "100GiB", "bytes",
                     "The space that the tree and its history may use. Beyond it, an alarm allows "
                     "only deletes until it is disarmed."},

@@ -79,6 +79,8 @@ struct Descriptor {
   std::string_view library_defaults{};
   Companion companion{};
   bool stands_alone = false;  // A protocol that is studied by itself, and joins no other kind.
+  std::string_view copies_setting{};  // The one that says how many zones hold each key.
+  bool routes_to_cells = false;
 
   constexpr bool generates_load() const { return !load.rate.empty(); }
 };

@@ -89,6 +89,8 @@ struct Effects {
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
+  Duration
+      disk_wait{};  // For its reads. The effects, and the node's next step, come that much later.
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
@@ -116,7 +118,8 @@ struct Effects {
   }
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
-           operations.empty() && facts.empty() && children.empty() && parts.empty();
+           operations.empty() && facts.empty() && children.empty() && parts.empty() &&
+           disk_wait == Duration{};
   }
   // Keeps the allocated memory.
   void clear() {
@@ -130,6 +133,7 @@ struct Effects {
     children.clear();
     operations.clear();
     parts.clear();
+    disk_wait = {};
   }
 };
 

@@ -173,9 +173,49 @@ struct ErrorBar {
   std::string unit;
 };
 
+// A filter or a sketch: what it has found, and its relative error beside the one that theory predicts.
+struct Accuracy {
+  std::string name;
+  std::string result, result_caption;
+  double measured{}, expected{};
+  std::string formula;
+};
+
+// Files that belong together, such as one level of a tree.
+struct FileView {
+  enum class State : std::uint8_t { saved, in_memory, recovered, damaged };
+  std::string name;
+  std::string contents{};  // `120 keys`
+  State state{};
+};
+struct FileGroup {
+  std::string name;
+  std::string note{};
+  std::vector<FileView> files{};
+};
+
+// `1 key`, `120 keys`
+inline std::string counted(std::uint64_t count, const std::string& noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 // What a key holds now, such as an account's balance.
 struct StoredValue {
   std::string key, text;
+};
+
+// A node's copy of a text that people type into. The node takes the commands `type "TEXT"`,
+// `erase COUNT` (backwards), and `cursor` with a position in bytes, `left` or `right`.
+struct TextRun {
+  std::string text{};
+  NodeId author{};
+  bool unshared{};  // No other node is known to have it.
+  FIELDS(TextRun, text, author, unshared)
+};
+struct Document {
+  std::vector<TextRun> runs{};
+  std::uint64_t cursor{};
+  std::string merge_setting{};  // The setting that chooses how copies are merged, if any.
 };
 
 // A node's part in a transaction over several nodes.
@@ -226,7 +266,10 @@ struct Picture {
   std::vector<LogOverview> strips{};
   std::optional<TimeWindows> windows{};
   std::optional<ErrorBar> estimate{};
+  std::vector<Accuracy> accuracy{};
+  std::vector<FileGroup> files{};
   std::vector<StoredValue> values{};
+  std::optional<Document> document{};
   std::vector<CommitState> commits{};  // The open ones, and the latest that have ended.
   ShardCopies placement{};
 };

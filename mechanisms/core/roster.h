@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/core/offer.h"
 
 namespace core {
@@ -28,8 +29,16 @@ struct Connection {
   // shard. The shards have equal shares of `nodes`, in order.
   std::vector<NodeId> libraries{};
   SettingValues settings{};  // The callee's defaults, then the connection's own.
+  std::size_t cells = 1;  // For a router: the cells have equal shares of `nodes` and `libraries`.
   friend bool operator==(const Connection&, const Connection&) = default;
 };
+
+// The nodes of one of `count` shards or cells.
+inline std::vector<NodeId> equal_share(std::span<const NodeId> nodes, std::size_t index,
+                                       std::size_t count) {
+  const auto share = nodes.subspan(index * (nodes.size() / count), nodes.size() / count);
+  return {share.begin(), share.end()};
+}
 
 struct Roster {
   NodeId self = kNobody;
@@ -37,6 +46,8 @@ struct Roster {
   std::vector<Connection> upstream;  // In the order of the lab file.
   NodeNames names{};                 // For all nodes in the world.
   std::string group{};               // The name of its group.
+  // Where the nodes were when the run began. Copies are placed by this, so that all nodes agree.
+  Locations locations{};
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {

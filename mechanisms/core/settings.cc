@@ -28,6 +28,7 @@ SettingInfo make_setting_info(const SettingLocation& place, const void* settings
   info.high = declared.high;
   info.unit = declared.unit;
   info.help = declared.help;
+  info.wide_area = declared.wide_area;
   info.table = is_table(place);
   if (!info.table) info.initial = place.type->text(value_pointer(place, settings));
   info.choices = place.type->choices();

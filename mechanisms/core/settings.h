@@ -49,6 +49,7 @@ struct Setting {
   std::string_view low, high;  // The range in the setting's own text form; empty: no bound.
   std::string_view unit;  // "entries", "bytes", "/s"; empty for durations, switches and choices.
   std::string_view help;  // One line.
+  std::string_view wide_area{};  // The default in a system that spans regions, if it differs.
 };
 
 template <class T>
@@ -64,6 +65,7 @@ struct SettingInfo {
   std::vector<std::string> choices;  // For Type::choice.
   bool flaw = false;                 // A known bug to switch on, not a tuning knob.
   bool table = false;                // It stands for any setting `name.ENTRY`.
+  std::string wide_area{};
 };
 
 // The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level

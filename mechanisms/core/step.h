@@ -114,6 +114,8 @@ struct Step : Effects {
   Time now;  // By this node's own clock, which may be skewed, drift, and jump.
   Rng* rng = nullptr;
   UniqueNumbers* numbers = nullptr;
+  Location here{};        // Where this node is now,
+  Locations locations{};  // and all others.
 
   template <Described M>
   void send(NodeId to, const M& message) {

@@ -46,7 +46,8 @@ struct SwimSettings {
          self_awareness, dogpile, buddy)
   static constexpr auto kDeclared = std::array{
       core::Setting{"ping_timeout", "1us", "1h", "",
-                    "A ping that is not answered for this long is repeated through helpers."},
+                    "A ping that is not answered for this long is repeated through helpers.",
+                    "500ms"},
       core::Setting{"indirect_probes", "0", "100", "nodes",
                     "How many others are asked to ping a node that does not answer."},
       core::Setting{"suspicion", "0", "100", "",
@@ -82,9 +83,10 @@ struct Settings {
                     "SWIM's probes."},
       core::Setting{
           "interval", "1ms", "1h", "",
-          "How often it sends heartbeats to all nodes; with SWIM, how often it pings one."},
+          "How often it sends heartbeats to all nodes; with SWIM, how often it pings one.",
+          "1500ms"},
       core::Setting{"timeout", "1ms", "24h", "",
-                    "Heartbeat: a node that is silent for this long is considered dead."}};
+                    "Heartbeat: a node that is silent for this long is considered dead.", "5s"}};
 
   std::string conflict() const {
     if (detector == DetectorType::heartbeat && timeout <= interval)

@@ -34,6 +34,15 @@ void append_share(std::vector<KeySpaceShare>& shares, core::NodeId owner, std::u
   else shares.push_back({owner, until});
 }
 
+core::Locations locations_of(const KeyOwnership& owners) {
+  const core::NodeId last = *std::max_element(owners.nodes.begin(), owners.nodes.end());
+  if (owners.zones.size() != owners.nodes.size() || last > kMaxPoints) return {};
+  std::vector<core::Location> by_node(last);
+  for (std::size_t i = 0; i < owners.nodes.size(); ++i)
+    if (owners.nodes[i] != core::kNobody) by_node[owners.nodes[i] - 1] = owners.zones[i];
+  return core::Locations(std::move(by_node));
+}
+
 core::Ring modulo_ring(const std::vector<core::NodeId>& nodes) {
   core::Ring drawn;
   drawn.scattered = true;
@@ -66,7 +75,7 @@ core::Ring make_ring_picture(const KeyOwnership& owners, std::size_t copies,
   if (owners.nodes.empty()) return drawn;
   if (owners.points == 0) return modulo_ring(owners.nodes);
   if (owners.nodes.size() * owners.points > kMaxPoints) return drawn;
-  Ring ring(owners.points);
+  Ring ring(owners.points, locations_of(owners));
   for (const auto node : owners.nodes)
     if (!ring.has(node)) ring.join(node);
   for (const auto& point : ring.points())

@@ -16,7 +16,8 @@ struct KeyOwnership {
   std::vector<core::NodeId> nodes;          // With hashing: the nodes on the ring.
   std::uint32_t points{};                   // Ring points per node; 0: modulo hashing.
   std::vector<core::KeySpaceShare> shares;  // With a routing table.
-  FIELDS(KeyOwnership, nodes, points, shares)
+  std::vector<core::Location> zones{};      // Of `nodes`, if they have any.
+  FIELDS(KeyOwnership, nodes, points, shares, zones)
 };
 
 // Ownership according to a table. If it is ordered by key, all shards are drawn the same size.

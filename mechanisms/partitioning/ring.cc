@@ -40,6 +40,11 @@ core::NodeId Ring::owner(Position at) const {
 }
 
 std::vector<core::NodeId> Ring::preference_list(Position at, std::size_t count) const {
+  if (locations_.empty()) return nodes_clockwise(at, count);
+  return locations_.spread(nodes_clockwise(at, points_.size() / points_each_), count);
+}
+
+std::vector<core::NodeId> Ring::nodes_clockwise(Position at, std::size_t count) const {
   std::vector<core::NodeId> nodes;
   if (points_.empty()) return nodes;
   std::size_t next = arc_of(at);

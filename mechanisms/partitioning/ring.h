@@ -16,6 +16,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 
 namespace partitioning {
 
@@ -40,7 +41,8 @@ class Ring {
     friend auto operator<=>(const Point&, const Point&) = default;
   };
 
-  explicit Ring(std::uint32_t points = 1) : points_each_(points) {}
+  explicit Ring(std::uint32_t points = 1, core::Locations locations = {})
+      : points_each_(points), locations_(std::move(locations)) {}
 
   void join(core::NodeId node);
   void leave(core::NodeId node);
@@ -48,7 +50,7 @@ class Ring {
 
   // The first node clockwise from a position; kNobody if the ring is empty.
   core::NodeId owner(Position at) const;
-  // The first `count` distinct nodes clockwise, or fewer if there are not enough.
+  // The first `count` distinct nodes clockwise, or fewer if there are not enough. Nodes in a zone or region that already has a copy come later (section 4.6).
   std::vector<core::NodeId> preference_list(Position at, std::size_t count) const;
   // All keys in an arc share a preference list. Each point ends one arc.
   std::size_t arc_count() const { return points_.size(); }
@@ -59,7 +61,10 @@ class Ring {
   friend bool operator==(const Ring&, const Ring&) = default;
 
  private:
+  std::vector<core::NodeId> nodes_clockwise(Position at, std::size_t count) const;
+
   std::uint32_t points_each_;
+  core::Locations locations_;
   std::vector<Point> points_;  // In order.
 };
 

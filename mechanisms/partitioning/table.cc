@@ -120,6 +120,17 @@ Table range_table(const std::vector<std::string>& cuts, const std::vector<core::
   return table_from_splits(KeyOrder::key, cuts, nodes, replicas);
 }
 
+Table spread_over_zones(Table table, std::vector<core::NodeId> nodes,
+                        const core::Locations& locations) {
+  if (locations.empty()) return table;
+  for (Shard& shard : table.shards) {
+    std::rotate(nodes.begin(), std::ranges::find(nodes, shard.owner), nodes.end());
+    shard.replicas = locations.spread(nodes, shard.replicas.size() + 1);
+    std::erase(shard.replicas, shard.owner);
+  }
+  return table;
+}
+
 Table ring_table(const Ring& ring, std::size_t replicas) {
   CHECK(ring.arc_count() > 0);
   Table table{.order = KeyOrder::hash, .version = 1, .shards = {}};

@@ -22,6 +22,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/partitioning/point.h"
 
 namespace partitioning {
@@ -83,5 +84,9 @@ Table range_table(const std::vector<std::string>& cuts, const std::vector<core::
                   std::size_t replicas = 0);
 // A shard for each arc of a ring, with the nodes of its preference list.
 Table ring_table(const Ring& ring, std::size_t replicas = 0);
+
+// Chooses each shard's replicas anew from `nodes`, so that its copies are in different zones.
+Table spread_over_zones(Table table, std::vector<core::NodeId> nodes,
+                        const core::Locations& locations);
 
 }  // namespace partitioning

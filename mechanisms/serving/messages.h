@@ -151,7 +151,8 @@ struct Lookup {
 struct Instances {
   std::vector<core::NodeId> healthy;
   core::Duration ttl{};  // How long the caller may use this list before it asks again.
-  FIELDS(Instances, healthy, ttl)
+  bool is_route{};  // Anycast: the address stays the same, so no cache can hold the change back.
+  FIELDS(Instances, healthy, ttl, is_route)
 };
 
 }  // namespace serving

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "mechanisms/balancing/shuffle_shard.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
@@ -151,7 +152,8 @@ void UpstreamClient::set(Step& step, const Settings& settings) {
 // --- Calls.
 
 Reply UpstreamClient::failure(Status status, std::string_view clause) const {
-  return make_reply(status, "`" + callee_.name + "` " + std::string(clause));
+  const std::string lead = registries_.empty() ? "`" : "the service behind `";
+  return make_reply(status, lead + callee_.name + "` " + std::string(clause));
 }
 
 std::string UpstreamClient::reason_for(const Reply& reply) const {
@@ -229,9 +231,10 @@ core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
   if (uses_library()) return library_of(call.request.key);
   if (settings_.route == RoutingMode::balance) {
-    // A hedged attempt goes to a different target.
+    // A hedged attempt goes to a different target, and so does a retry within a shuffle shard.
     std::vector<core::NodeId> but;
     for (const auto id : call.attempts) but.push_back(attempts_.at(id).target);
+    if (settings_.shuffle_shard > 1 && targets_.size() > 1) but.push_back(call.last_target);
     return choose_from_pool(step, call.request, std::move(but));
   }
   const bool part = call.request.function == Function::scan;
@@ -240,7 +243,7 @@ core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (shard != nullptr) {
     call.request.epoch = shard->epoch;
     if (part) call.request.within = partitioning::intersection(call.rest, shard->range);
-    return choose_read_replica(*shard, call);
+    return choose_read_replica(step, *shard, call);
   }
   // There is no table yet. Any target will redirect the request if necessary.
   request_table(step);
@@ -250,7 +253,7 @@ core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
 
 // A read that a replica can serve goes to the next in turn. A hedged attempt goes to a different
 // node.
-core::NodeId UpstreamClient::choose_read_replica(const partitioning::Shard& shard,
+core::NodeId UpstreamClient::choose_read_replica(const Step& step, const partitioning::Shard& shard,
                                                  const Call& call) {
   if (settings_.read_from == ReadFrom::owner || is_write(call.request.function) ||
       call.owner_only || shard.replicas.empty())
@@ -267,6 +270,8 @@ core::NodeId UpstreamClient::choose_read_replica(const partitioning::Shard& shar
   });
   if (all.empty()) return shard.owner;
   if (settings_.read_from == ReadFrom::any) return all.front();
+  if (settings_.read_from == ReadFrom::nearest)
+    return step.locations.nearest(step.here, all).front();
   return *std::min_element(all.begin(), all.end(), [this](core::NodeId a, core::NodeId b) {
     return open_attempts_[a] < open_attempts_[b];
   });
@@ -289,6 +294,10 @@ core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
           ? partitioning::position_of(r.key)
           : core::derive_seed(0, "address",
                               settings_.hash_by == HashBy::user ? r.user : r.connection);
+  if (settings_.shuffle_shard > 0)
+    exclude_all_but(balancing::deal_hand(hash, targets_, settings_.shuffle_shard), but);
+  if (!step.locations.empty() && !uses_hash(settings_.balance.policy))
+    exclude_distant_regions(step, but);
   return pool_.pick(step.now, *step.rng, hash, but);
 }
 
@@ -298,6 +307,7 @@ void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
     return end(step, it, failure(Status::late, "is not called: the deadline has passed"),
                core::kNobody);
   const core::NodeId target = choose_target(step, call);
+  call.last_target = target;
   if (target == core::kNobody)
     return on_attempt_failed(
         step, it,

@@ -155,6 +155,7 @@ class UpstreamClient {
     std::vector<partitioning::Row> rows{};
     std::uint64_t audit_id = 0;  // Its operation in the history; 0: none.
     bool is_awaited = true;      // Otherwise it has no Result.
+    core::NodeId last_target = core::kNobody;
     friend bool operator==(const Call&, const Call&) = default;
   };
   struct Attempt {
@@ -201,8 +202,12 @@ class UpstreamClient {
   resilience::Bulkhead::Compartment compartment_of(const Request& request) const;
   void leave_bulkhead(Step& step, const Request& request);
   core::NodeId choose_target(Step& step, Call& call);
-  core::NodeId choose_read_replica(const partitioning::Shard& shard, const Call& call);
+  core::NodeId choose_read_replica(const Step& step, const partitioning::Shard& shard,
+                                   const Call& call);
   core::NodeId choose_from_pool(Step& step, const Request& request, std::vector<core::NodeId> but);
+  void exclude_distant_regions(const Step& step, std::vector<core::NodeId>& but) const;
+  void exclude_all_but(const std::vector<core::NodeId>& allowed,
+                       std::vector<core::NodeId>& but) const;
   void audit_call(Step& step, Call& call) const;
   static void audit_result(Step& step, const Call& call, const Reply& reply);
   bool read_back(Step& step, std::string_view key);

@@ -23,11 +23,11 @@ constexpr auto names(BreakerScope) { return std::array<std::string_view, 3>{"off
 enum class RoutingMode : std::uint8_t { balance, table };
 constexpr auto names(RoutingMode) { return std::array<std::string_view, 2>{"balance", "table"}; }
 
-// With a table, where reads go: to the owner; to the owner and replicas in turn; or to whichever of
-// them has the fewest open calls from this node.
-enum class ReadFrom : std::uint8_t { owner, any, least_busy };
+// With a table, where reads go: to the owner; to the owner and replicas in turn; to whichever of
+// them has the fewest open calls from this node; or to those in the nearest region.
+enum class ReadFrom : std::uint8_t { owner, any, least_busy, nearest };
 constexpr auto names(ReadFrom) {
-  return std::array<std::string_view, 3>{"owner", "any", "least_busy"};
+  return std::array<std::string_view, 4>{"owner", "any", "least_busy", "nearest"};
 }
 
 // What hash-based balancers hash on.
@@ -73,6 +73,7 @@ struct ConnectionSettings {
   RoutingMode route = RoutingMode::balance;
   ReadFrom read_from = ReadFrom::owner;
   HashBy hash_by = HashBy::key;
+  std::uint32_t shuffle_shard = 0;
   bool health_checks = false;
   bool outlier_detection = false;
   BreakerScope breakers = BreakerScope::off;
@@ -90,15 +91,15 @@ struct ConnectionSettings {
   partitioning::SaltSettings salt;
   interfaces::Audit audit = interfaces::Audit::off;
   FIELDS(ConnectionSettings, timeout, pass_deadline, min_ttl, route, read_from, hash_by,
-         health_checks, outlier_detection, breakers, use_bulkhead, balance, pool, health, outliers,
-         retry, budget, breaker, bulkhead, hedge, scatter, salt, audit)
+         shuffle_shard, health_checks, outlier_detection, breakers, use_bulkhead, balance, pool,
+         health, outliers, retry, budget, breaker, bulkhead, hedge, scatter, salt, audit)
   // Those that choose among the callee's nodes, which a client library does itself.
-  static constexpr std::array<std::string_view, 13> kRouting{
-      "pass_deadline", "min_ttl",           "route",   "read_from", "hash_by",
-      "health_checks", "outlier_detection", "balance", "pool",      "health",
-      "outliers",      "scatter",           "salt"};
+  static constexpr std::array<std::string_view, 14> kRouting{
+      "pass_deadline", "min_ttl",           "route",   "read_from",    "hash_by",
+      "health_checks", "outlier_detection", "balance", "pool",         "health",
+      "outliers",      "scatter",           "salt",    "shuffle_shard"};
   static constexpr auto kDeclared = std::array{
-      core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt."},
+      core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt.", "5s"},
       core::Setting{"pass_deadline", "", "", "",
                     "Propagate the remaining deadline so that upstreams can skip expired work."},
       core::Setting{"min_ttl", "0", "24h", "",
@@ -108,9 +109,12 @@ struct ConnectionSettings {
                     "the routing table."},
       core::Setting{"read_from", "", "", "",
                     "With table routing: read from the owner only, or also from replicas (in "
-                    "turn or least busy). Replicas may "
+                    "turn, least busy or nearest). Replicas may "
                     "be stale."},
       core::Setting{"hash_by", "", "", "", "What hash-based balancers hash on."},
+      core::Setting{"shuffle_shard", "0", "100", "nodes",
+                    "Shuffle sharding: each key or user has this many of the targets, and never "
+                    "uses the others. 0: all."},
       core::Setting{"health_checks", "", "", "", "Active health checks: targets are probed."},
       core::Setting{"outlier_detection", "", "", "",
                     "Passive health checks: targets that fail more than others are ejected."},

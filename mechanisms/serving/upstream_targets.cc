@@ -127,6 +127,21 @@ bool UpstreamClient::reachable(core::Time now) {
   });
 }
 
+void UpstreamClient::exclude_all_but(const std::vector<core::NodeId>& allowed,
+                                     std::vector<core::NodeId>& but) const {
+  for (const core::NodeId target : targets_)
+    if (!contains_node(allowed, target)) but.push_back(target);
+}
+
+// Calls stay in the nearest region that has a healthy target, as with Envoy's priority levels.
+void UpstreamClient::exclude_distant_regions(const Step& step,
+                                             std::vector<core::NodeId>& but) const {
+  std::vector<core::NodeId> healthy = targets_;
+  std::erase_if(healthy,
+                [&](core::NodeId id) { return !pool_.is_available(id) || contains_node(but, id); });
+  if (!healthy.empty()) exclude_all_but(step.locations.nearest(step.here, healthy), but);
+}
+
 core::NodeId UpstreamClient::library_of(std::string_view key) const {
   // Not the hash by which a store places keys, or all keys of a shard would be on one of its nodes.
   constexpr std::uint64_t kSeed = 0x5348415244;
@@ -143,7 +158,7 @@ bool UpstreamClient::is_registry(core::NodeId node) const {
 
 void UpstreamClient::on_instances(Step& step, core::NodeId from, const Instances& instances) {
   const auto& connected = registries_.empty() ? targets_ : registries_;
-  if (!contains_node(connected, from) || step.now < cached_until_) return;
+  if (!contains_node(connected, from) || (step.now < cached_until_ && !instances.is_route)) return;
   for (const core::NodeId node : instances.healthy)
     if (node == core::kNobody || contains_node(connected, node))
       throw core::Malformed("invalid service instance");

@@ -144,6 +144,8 @@ clients::KvOperation Users::draw(Step& step, Session& session) {
     return {Function::get, session.wants.key, "", ""};
   }
   RequestMix::Draw drawn = mix_.draw(step, settings_);
+  if (settings_.regional_keys && step.here.region != core::Region::none)
+    drawn.operation.key = std::string(core::name_of(step.here.region)) + "/" + drawn.operation.key;
   session.intent = {.then = drawn.then};
   if (settings_.rate > 0) session.intent.user = step.rng->below(settings_.users) + 1;
   const double at = step.rng->uniform01();
@@ -291,6 +293,19 @@ void Users::count_outcome(Step& step, const Session& session, core::Outcome outc
              std::popcount(recent_successes_) * 100.0 / static_cast<double>(recent_count_));
   step.count(ok ? kServed : kLeft);
   if (ok) step.timing(kUserLatency, core::to_ms(step.now - session.began));
+  measure_outage(step, session, ok);
+}
+
+// An outage begins with a request that fails after the last success, and ends with the next one.
+void Users::measure_outage(Step& step, const Session& session, bool ok) {
+  if (!ok && !outage_began_ && session.began >= last_success_) outage_began_ = session.began;
+  if (outage_began_) {
+    longest_outage_ = std::max(longest_outage_, step.now - *outage_began_);
+    step.gauge(kOutage, core::to_ms(longest_outage_));
+  }
+  if (!ok) return;
+  last_success_ = step.now;
+  outage_began_.reset();
 }
 
 // Cache what was read. Anything that was or may have been written is dropped, so the next read

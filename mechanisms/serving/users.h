@@ -46,6 +46,10 @@ inline constexpr core::Metric kSuccess{"user_success_percent", core::Metric::Kin
 inline constexpr core::Metric kUserLatency{"user_latency_ms", core::Metric::Kind::timing, "ms",
                                            "Latency seen by users, for answered requests.",
                                            core::BetterDirection::lower};
+inline constexpr core::Metric kOutage{
+    "user_longest_outage_ms", core::Metric::Kind::gauge, "ms",
+    "The longest time in which requests failed and none succeeded: the recovery time.",
+    core::BetterDirection::lower};
 inline constexpr core::Metric kAge{"user_value_age_ms", core::Metric::Kind::timing, "ms",
                                    "How long the values returned by reads had been cached.",
                                    core::BetterDirection::lower};
@@ -87,7 +91,7 @@ class Users {
   static constexpr auto& kAdminCommands = RequestMix::kCommands;
   static constexpr auto kMetrics =
       core::concat_metrics(std::array{&kAsked, &kServed, &kLeft, &kTurnedAway, &kSuccess,
-                                      &kUserLatency, &kAge, &kStale, &kOwnHits},
+                                      &kUserLatency, &kAge, &kStale, &kOwnHits, &kOutage},
                            metrics_of(kUpstream), kScatterMetrics);
 
   Users(const core::Roster& roster, const Settings& settings, Durable);
@@ -166,6 +170,7 @@ class Users {
   void drain_results(Step& step);
   void finish(Step& step, std::size_t slot, const Reply& reply, std::string position = "");
   void count_outcome(Step& step, const Session& session, core::Outcome outcome);
+  void measure_outage(Step& step, const Session& session, bool ok);
   void update_local_cache(Step& step, std::size_t slot, const Reply& reply);
   void record_staleness(Step& step, const Session& session, const Reply& reply);
   Request request_of(const Session& session, std::size_t slot) const;
@@ -191,6 +196,9 @@ class Users {
   Insides counts_;
   // One bit per recently finished request, and their count.
   std::uint64_t recent_successes_ = 0, recent_count_ = 0;
+  core::Time last_success_{};
+  std::optional<core::Time> outage_began_;
+  core::Duration longest_outage_{};
   core::NodeId flooded_ = core::kNobody;
   double flood_rate_ = 0;
   Surge surge_;

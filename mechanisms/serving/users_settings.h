@@ -45,14 +45,15 @@ struct UsersSettings {
   core::Duration read_back_after{};
   workload::ArrivalSettings arrive;
   workload::KeySettings keys;
+  bool regional_keys = false;
   workload::MixSettings mix;
   clients::TransactionSettings txn;
   core::SettingTable<double> request;
   RoutingSettings routing;
   LocalCacheSettings own;
   FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
-         sheddable, value_bytes, values, read_back, find_back, read_back_after, arrive, keys, mix,
-         txn, request, routing, own)
+         sheddable, value_bytes, values, read_back, find_back, read_back_after, arrive, keys,
+         regional_keys, mix, txn, request, routing, own)
   static constexpr auto kDeclared = std::array{
       core::Setting{"active", "", "", "", "Whether the client issues operations automatically."},
       core::Setting{"rate", "0", "1000000", "/s",
@@ -62,7 +63,7 @@ struct UsersSettings {
                     "Closed loop: number of users, all starting at once."},
       core::Setting{"think", "0", "1h", "", "Closed loop: think time between a user's requests."},
       core::Setting{"deadline", "1ms", "1h", "",
-                    "How long a user waits for an answer before giving up."},
+                    "How long a user waits for an answer before giving up.", "5s"},
       core::Setting{
           "users", "1", "1000000", "users",
           "Open loop: number of distinct users, for per-user limits, balancing and sessions."},
@@ -74,6 +75,9 @@ struct UsersSettings {
                     "Share of requests that are shed first; the rest are critical."},
       core::Setting{"request", "0", "1000000", "",
                     "How often users send this request, relative to the others."},
+      core::Setting{"regional_keys", "", "", "",
+                    "Keys begin with the users' region, as in eu-west-1/k7, and may not be stored "
+                    "elsewhere."},
       clients::kValueBytes,
       core::Setting{"values", "0", "100000", "values",
                     "Puts write one of v1, v2, .. up to this one. 0: every value is different."},
@@ -83,6 +87,8 @@ struct UsersSettings {
                     "Closed loop: after a write, the user searches for the rows with that value."},
       core::Setting{"read_back_after", "0", "1h", "", "How long it waits before that read."}};
   std::string conflict() const {
+    if (regional_keys && (mix.transactions > 0 || mix.scans > 0 || txn.total_share() > 0))
+      return "regional_keys needs requests for single keys, and no transactions or scans";
     return critical_share + sheddable > 1 ? "critical_share and sheddable add up to more than 1"
                                           : "";
   }

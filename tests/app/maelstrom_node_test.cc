@@ -125,7 +125,7 @@ TEST(MaelstromNode, AnswersLinKvRequests) {
       code(call(
           {{"type", "cas"}, {"key", 2}, {"from", 7}, {"to", 9}, {"create_if_not_exists", true}})),
       22);
-  EXPECT_EQ(code(call({{"type", "txn"}})), 10);
+  EXPECT_EQ(code(call({{"type", "topology"}})), 10);
   EXPECT_EQ(code(call({{"type", "write"}, {"key", 1}})), 12);
   EXPECT_EQ(code(call({{"type", "write"}, {"key", 1}, {"value", std::string(70'000, 'x')}})), 12);
   expect_clean(bench);

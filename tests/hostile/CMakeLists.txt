@@ -62,8 +62,9 @@ list(REMOVE_DUPLICATES gateways)
 execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
 units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
+      mechanisms/replication/crdt mechanisms/replication/multi_leader
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths
-      labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback ${gateways} labs/engine/session
+      labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback labs/engine/world/regions ${gateways} labs/engine/session
       labs/analysis/subject labs/engine/timeline labs/engine/catalog/body_text.cc
       labs/text labs/engine/catalog/labs.cc labs/engine/catalog/templates.cc labs/engine/catalog/metric_traits.cc
       labs/output/exports/value_format.cc labs/output/exports/metrics_writer.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)

@@ -91,8 +91,9 @@ void Workbench::draw_lesson_plots(Frame& frame, const guide::Direction& show,
     --remaining;
     if (remaining > 0 && stacked)
       rest = frame.borders.split(
-          place, {kBorders[remaining - 1], Edge::bottom, &stacked_plots_[remaining - 1],
-                  place.size.y, kMinPlotHeight * static_cast<float>(remaining), kMinPlotHeight});
+          place,
+          {kBorders[remaining - 1], Edge::bottom, &frame.preferences.stacked_plots[remaining - 1],
+           place.size.y, kMinPlotHeight * static_cast<float>(remaining), kMinPlotHeight});
     else if (remaining > 0)
       place = frame.borders.split(
           rest, {"border:plots", Edge::left, &frame.preferences.first_plot, rest.size.x, 200, 200});
@@ -107,7 +108,7 @@ void Workbench::draw_lesson_plots(Frame& frame, const guide::Direction& show,
 
 void Workbench::draw_lesson_footer(Frame& frame, Region place) {
   if (begin_region("footer", place.at, place.size, theme().ground, px(12, 1))) {
-    for (const char* name : {"space-time", "requests", "events", "checks", "sql"}) {
+    for (const char* name : {"space-time", "requests", "events", "checks", "sql", "editors"}) {
       const bool is_open = lesson_view_ == name && frame.shows(Panel::tabs);
       if (!draw_tab_button(tab_named(name), is_open, frame.view)) continue;
       requested_view_ = is_open ? "" : name;

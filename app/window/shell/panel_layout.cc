@@ -30,6 +30,7 @@ void reset_layout(library::Preferences& preferences) {
        {&Preferences::left, &Preferences::right, &Preferences::bottom, &Preferences::lesson_plots,
         &Preferences::inspector, &Preferences::first_plot})
     preferences.*share = defaults.*share;
+  preferences.stacked_plots = defaults.stacked_plots;
   preferences.hidden_panels.clear();
   preferences.enlarged_panel.clear();
 }

@@ -11,8 +11,8 @@ namespace window {
 namespace {
 
 // The last three are tabs only in a window that has no other room for them.
-constexpr std::array kTabs{"Space-time", "Requests", "Events",    "Checks", "Bookmarks",
-                           "SQL",        "Plots",    "Inspector", "Cluster"};
+constexpr std::array kTabs{"Space-time", "Requests", "Events", "Checks",    "Bookmarks",
+                           "SQL",        "Editors",  "Plots",  "Inspector", "Cluster"};
 enum Tab : std::size_t {
   kSpaceTime,
   kRequests,
@@ -20,6 +20,7 @@ enum Tab : std::size_t {
   kChecks,
   kBookmarks,
   kAsk,
+  kEditors,
   kPlots,
   kInspector,
   kCluster,
@@ -39,7 +40,8 @@ void draw_spoiler_placeholder(const std::string& subject) {
 }  // namespace
 
 std::size_t Workbench::tab_named(std::string_view panel) {
-  constexpr std::array kNames{"space-time", "requests", "events", "checks", "bookmarks", "sql"};
+  constexpr std::array kNames{"space-time", "requests", "events", "checks",
+                              "bookmarks",  "sql",      "editors"};
   const auto found = std::ranges::find(kNames, panel);
   return found == kNames.end() ? kNoTab : static_cast<std::size_t>(found - kNames.begin());
 }
@@ -232,7 +234,7 @@ void Workbench::draw_tab_bar(const RunView& view, ActionQueue& actions) {
   ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(low_ ? px(5) : padding.x, padding.y));
   for (const Tab tab :
        {kCluster, kSpaceTime, kRequests, kEvents, kChecks, has_column_tabs ? kPlots : kBookmarks,
-        has_column_tabs ? kInspector : kAsk}) {
+        has_column_tabs ? kInspector : kAsk, kEditors}) {
     if ((tab == kCluster && !low_) || (tab == kRequests && is_tight)) continue;
     if (!draw_tab_button(tab, tab == front, view)) continue;
     cluster_ = tab == kCluster;
@@ -245,6 +247,7 @@ void Workbench::draw_tab_bar(const RunView& view, ActionQueue& actions) {
 
 // Returns true when clicked. A mark after Checks shows whether the guarantees hold.
 bool Workbench::draw_tab_button(std::size_t tab, bool is_in_front, const RunView& view) {
+  if (tab == kEditors && !editors.has_documents(view)) return false;
   std::size_t chosen = is_in_front ? 0 : 1;
   const bool changed = segmented_control("tabs", {kTabs[tab]}, chosen);
   const bool clicked = changed || (ImGui::IsItemDeactivated() && ImGui::IsItemHovered());
@@ -283,6 +286,7 @@ void Workbench::draw_tab(std::size_t tab, const RunView& view, Selection& select
     if (tab == kChecks && !waits) checks.draw(view, selection, actions);
     if (tab == kBookmarks) bookmarks.draw(view, actions);
     if (tab == kAsk && !waits) questions.draw(view, actions);
+    if (tab == kEditors) editors.draw(view, selection, actions);
     if (tab == kPlots) draw_plots(view, selection, actions, at, size);
     if (tab == kInspector) draw_inspector(view, selection, actions, at, size);
   }
@@ -342,6 +346,7 @@ void Workbench::clear_state() {
   bookmarks = {};
   questions = {};
   requests = {};
+  editors = {};
   scrubber = {};
   lesson_plots_ = {};
   lesson_step_.reset();

@@ -7,6 +7,7 @@
 
 #include "app/window/panels/bookmarks.h"
 #include "app/window/panels/checks.h"
+#include "app/window/panels/editors/editors.h"
 #include "app/window/panels/events/events.h"
 #include "app/window/panels/gateways.h"
 #include "app/window/panels/guide/guide.h"
@@ -50,6 +51,7 @@ class Workbench {
   BookmarksPanel bookmarks;
   SqlPanel questions;
   RequestsPanel requests;
+  EditorsPanel editors;
   Scrubber scrubber;
 
   // The layout is about to change without further input.
@@ -115,7 +117,6 @@ class Workbench {
   std::string only_;
 
   std::array<PlotsPanel, 4> lesson_plots_;
-  std::array<float, 3> stacked_plots_{0.5f, 0.667f, 0.75f};
   std::optional<std::size_t> lesson_step_;     // In the previous frame.
   std::string lesson_view_;                    // The panel below the stage; empty: the plots.
   std::optional<std::string> requested_view_;  // By the user, for the next frame.

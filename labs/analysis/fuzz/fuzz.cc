@@ -351,7 +351,7 @@ class Shrinker {
            i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].shard_size() > 1;
            candidate = best_) {
         world::Group& group = candidate.draw.system.groups[i];
-        group.count -= group.shards;
+        group.count -= group.cluster_count();
         if (!try_smaller(candidate)) break;
       }
     }

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "labs/analysis/fuzz/scenarios.h"
+#include "labs/engine/world/regions/deployment.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/audit.h"
 
@@ -62,6 +63,7 @@ bool can_read_back(const world::Group& group) {
 struct PowerCut {
   world::System system;
   Trial trial;
+  std::vector<std::string> begin{};  // Commands that start audits at only some nodes of a group.
 };
 
 // How a connection must be audited for a promise. `is_asked`: even if the system does not make it.
@@ -92,8 +94,14 @@ std::optional<PowerCut> audit_for(Promise promise, bool is_asked, const world::S
     for (const core::Connection& to : caller.connections) {
       const interfaces::Audit audit = needed_audit(promise, is_asked, system, caller, to);
       if (audit == interfaces::Audit::off) continue;
-      caller.settings.emplace_back(
-          world::connection_prefix(to.group).append(interfaces::kAuditSetting), core::text(audit));
+      const std::string setting =
+          world::connection_prefix(to.group).append(interfaces::kAuditSetting);
+      // A key has another value in each cell, so the first cell stands for all.
+      const std::string first_cell = std::to_string(first_node) + ".." +
+                                     std::to_string(first_node + caller.count / caller.cells - 1);
+      if (caller.cells > 1 && system.find(to.group)->cells > 1)
+        cut.begin.push_back("set " + first_cell + " " + setting + "=" + core::text(audit));
+      else caller.settings.emplace_back(setting, core::text(audit));
       if (to.offer.is_store() && can_read_back(caller))
         cut.trial.readers.emplace(to.group, core::NodeId(first_node));
     }
@@ -137,6 +145,7 @@ std::vector<Scenario::Fault> faults_of(const world::System& system, core::Rng& r
                                       {"jitter all 30ms", "jitter all off"},
                                       {"duplicate all 10%", "duplicate all off"},
                                       {"reorder all 30%", "reorder all off"}};
+  const core::Locations locations = world::locate_nodes(system);
   std::size_t first = 1, nodes = 0;
   for (const world::Group& group : system.groups) nodes += group.count;
   for (const world::Group& group : system.groups) {
@@ -147,6 +156,11 @@ std::vector<Scenario::Fault> faults_of(const world::System& system, core::Rng& r
       faults.push_back({"pause " + node, "resume " + node});
       if (nodes > 1)
         faults.push_back({"partition " + node + " | " + others_than(number, nodes), "heal"});
+      if (locations.empty()) continue;
+      const core::Location zone = locations.of(core::NodeId(number));
+      const std::string place = core::location_text(i == 0 ? core::Location{zone.region} : zone);
+      faults.push_back({"crash " + place, "restart " + place});
+      faults.push_back({"isolate " + place, "heal"});
     }
     first += group.count;
   }
@@ -197,6 +211,7 @@ FuzzTarget make_system_target(std::string name, world::System system, std::vecto
     const PowerCut& cut = cuts[rng.below(cuts.size())];
     scenario.system = cut.system;
     scenario.trial = cut.trial;
+    scenario.begin = cut.begin;
     // An audit adds the calls of the parts, for which the users' promises need not hold.
     if (!cut.trial.readers.empty()) scenario.promises.clear();
     return scenario;

@@ -43,6 +43,8 @@ Board transactions_board(const Scene& scene);
 Board placement_board(const Scene& scene);
 Board logs_board(const Scene& scene);
 Board offsets_board(const Scene& scene);
+Board files_board(const Scene& scene);
+Board accuracy_board(const Scene& scene);
 Board locks_board(const Scene& scene);
 Board clocks_board(const Scene& scene);
 Board beliefs_board(const Scene& scene);

@@ -27,6 +27,8 @@ const std::vector<Word>& vocabulary() {
       {"deliveries", deliveries_builder(), 5},
       {"logs", logs_board},
       {"offsets", offsets_board, 4},
+      {"files", files_board, 4},
+      {"accuracy", accuracy_board, 2},
       {"locks", locks_board, 3},
       {"clocks", clocks_board},
       {"beliefs", beliefs_board},

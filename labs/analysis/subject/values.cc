@@ -77,12 +77,13 @@ Board values_board(const Scene& scene, const CopiesByKey& stored) {
   constexpr std::size_t kKeysShown = 5;
   Board board;
   for (const SceneNode& node : scene.nodes) board.rows.push_back(node.row);
-  std::vector<std::string> disputed;
+  std::vector<std::string> disputed, partial;
   bool is_replicated = false;
   for (const auto& [key, copies] : stored) {
     const std::string prevailing = prevailing_value(scene, copies);
     if (std::ranges::count(copies, prevailing, &Copies::value_type::second) < std::ssize(copies))
       disputed.push_back(key);
+    if (!copies.empty() && copies.size() < scene.nodes.size()) partial.push_back(key);
     is_replicated |= copies.size() > 1;
     if (board.columns.size() == std::max(kKeysShown, scene.keys.size())) continue;
     board.columns.push_back({.text = key});
@@ -90,6 +91,8 @@ Board values_board(const Scene& scene, const CopiesByKey& stored) {
   }
   if (!disputed.empty())
     board.summarize("The copies of " + list_names(disputed) + " differ.", Tone::pending);
+  else if (is_replicated && !partial.empty())
+    board.summarize("Only some nodes have " + list_names(partial) + ".");
   else if (is_replicated) board.summarize("The copies agree.");
   else if (std::ranges::all_of(stored, [](const auto& entry) { return entry.second.empty(); }))
     board.summarize("Nothing is stored.");

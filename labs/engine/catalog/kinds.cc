@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "labs/engine/catalog/libraries.h"
+#include "labs/engine/world/regions/traffic_meter.h"
 #include "mechanisms/core/picture.h"
 
 namespace catalog {
@@ -39,6 +40,8 @@ void build_indexes(KindRegistry& snapshot) {
       if (source != nullptr)
         for (const core::Metric* metric : source->metrics)
           snapshot.metrics.emplace(metric->name, metric);
+  for (const core::Metric* metric : world::kNetworkMetrics)
+    snapshot.metrics.emplace(metric->name, metric);
 }
 
 const KindRegistry& current_registry() {

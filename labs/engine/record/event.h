@@ -9,6 +9,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/core/time.h"
 
 namespace record {
@@ -114,10 +115,11 @@ constexpr auto names(DetailLevel) {
 
 struct NodeInfo {
   core::NodeId id{};
-  std::string name;   // "S1"
-  std::string kind;   // "raft": selects the decoder for its messages and displayed state.
-  std::string group;  // The lab file's name for its group: "servers".
-  FIELDS(NodeInfo, id, name, kind, group)
+  std::string name;           // "S1"
+  std::string kind;           // "raft": selects the decoder for its messages and displayed state.
+  std::string group;          // The lab file's name for its group: "servers".
+  core::Location location{};  // When the run began.
+  FIELDS(NodeInfo, id, name, kind, group, location)
 };
 
 // A run's inputs: everything needed to reproduce it.

@@ -115,6 +115,19 @@ bool cuts_off_only(const Nodes& meant, const world::Partition& given, const worl
   });
 }
 
+// Whether it takes down a node that no command of the step does.
+bool stops_others(const world::Command& given, const guide::LabStep& step,
+                  const world::World& world) {
+  using enum world::LifecycleAction;
+  const auto* const life = std::get_if<world::LifecycleCommand>(&given);
+  if (life == nullptr || life->what == restart || life->what == resume) return false;
+  Nodes meant;
+  for (const world::ScriptLine& line : step.commands)
+    if (verb_of(line.command) == verb_of(given))
+      meant.merge(nodes_meant(step, targets_of(line.command, world), world));
+  return !std::ranges::includes(meant, select_if_any(world, life->who));
+}
+
 bool is_like(const world::Command& given, const world::Command& asked, const guide::LabStep& step,
              const world::World& world) {
   const std::string setting = setting_of(asked);
@@ -123,6 +136,7 @@ bool is_like(const world::Command& given, const world::Command& asked, const gui
     return false;
   const Nodes meant = nodes_meant(step, targets_of(asked, world), world);
   if (given == asked || meant.empty()) return true;
+  if (stops_others(given, step, world)) return false;
   if (const auto* const cut = std::get_if<world::Partition>(&given))
     return cuts_off_only(meant, *cut, std::get<world::Partition>(asked), world);
   const NodeSelector targets = targets_of(given, world);
@@ -139,6 +153,9 @@ Act classify_act(const guide::LabStep& step, const world::Command& command,
     if (is_like(command, line.command, step, world)) return Act::asked;
   for (const guide::Direction::Item& control : step.show.controls)
     if (is_same_setting(setting_of(command), control.what)) return Act::harmless;
+  const bool is_keystroke =
+      step.show.view == "editors" && std::holds_alternative<world::NodeCommand>(command);
+  if (is_keystroke) return Act::harmless;
   return std::holds_alternative<world::MarkCommand>(command) ? Act::harmless : Act::detour;
 }
 

@@ -141,7 +141,9 @@ NodeSnapshot NodeStateIndex::snapshot_at(core::NodeId node, std::size_t rows, co
     const std::size_t shown = last_row_below(life.shows, rows);
     if (shown != kNone && shown >= spell->row) moment.spell.shown = shown;
   }
+  moment.location = life.first_location;
   if (const EnvironmentChange* last = last_row_below(life.around, rows)) {
+    moment.location = last->around.location;
     moment.around = {skew_at(last->around, last->at, at), last->around.drift_ppm, last->around.slow,
                      disk_text(last->around.disk)};
     if (last->around.lie != world::ByzantineMode::off)

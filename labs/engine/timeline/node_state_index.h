@@ -13,7 +13,9 @@ namespace timeline {
 
 class NodeStateIndex {
  public:
-  explicit NodeStateIndex(std::size_t nodes) : nodes_(nodes) {}
+  explicit NodeStateIndex(const std::vector<record::NodeInfo>& nodes) {
+    for (const record::NodeInfo& node : nodes) nodes_.emplace_back().first_location = node.location;
+  }
 
   void on_state_shown(std::size_t row, const record::Event& event);
   // A restart, crash, pause or resume.
@@ -54,6 +56,7 @@ class NodeStateIndex {
     std::vector<StateInterval> spells;
     BlockVector<std::uint32_t> shows, said;  // Rows.
     std::vector<EnvironmentChange> around;
+    core::Location first_location;
   };
   NodeHistory& history_of(core::NodeId node) { return nodes_[node - 1]; }
   std::vector<NodeHistory> nodes_;

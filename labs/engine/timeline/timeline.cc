@@ -41,7 +41,7 @@ struct Timeline::Impl {
         rows(chunks, nodes),
         flights(chunks),
         flows(chunks, flights, nodes),
-        lives(nodes),
+        lives(of.header().nodes),
         rings(chunks, nodes),
         links(nodes) {}
 

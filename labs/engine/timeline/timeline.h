@@ -74,6 +74,7 @@ struct NodeSnapshot {
   NodeFaults around;
   std::vector<PendingTimer> rings;
   std::size_t said = kNone;  // Row of its last note, refusal or crash.
+  core::Location location{};
 };
 
 // Everything needed to draw one moment, except the messages.

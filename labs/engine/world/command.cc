@@ -255,6 +255,16 @@ Command parse_lie_command(TokenReader& tokens) {
   return lie;
 }
 
+Command parse_move_command(TokenReader& tokens) {
+  MoveCommand move;
+  const std::string place = tokens.take_last("nodes and a zone");
+  if (!tokens.take_last_if("to")) tokens.throw_syntax_error("expected `to` and a zone at the end");
+  if (const auto why = core::parse_location(place, move.to); !why.empty())
+    tokens.throw_syntax_error(why);
+  move.who = parse_node_selector(tokens);
+  return move;
+}
+
 Command parse_set_command(TokenReader& tokens) {
   SetCommand set;
   std::vector<std::string> arguments = tokens.take_rest();
@@ -445,6 +455,7 @@ Command parse_command(std::string_view line) {
   if (verb == "slow") return parse_slow_command(tokens);
   if (verb == "disk") return parse_disk_command(tokens);
   if (verb == "lie") return parse_lie_command(tokens);
+  if (verb == "move") return parse_move_command(tokens);
   if (verb == "load") return parse_load_command(tokens);
   if (verb == "set") return parse_set_command(tokens);
   if (verb == "send") return parse_send_command(tokens, line);

@@ -5,6 +5,7 @@
 //                 `leader`: the node in that role with the highest epoch. A plural means all
 //                 of them.
 //                 `rest`: the other nodes of the groups that the command names.
+//                 eu-west-1   eu-west-1b   a region or a zone; beside one, `rest` is all others.
 //   Which links   A.. <-> B..   both ways
 //                 A.. -> B..    one way
 //                 A..           all links of A, both ways
@@ -21,6 +22,7 @@
 //   disk A.. slow 10ms | full | failing 5% | torn | lossy | ok
 //   lie A.. silent | equivocate | forge | replay | off
 //       see byzantine_mode.h
+//   move A.. to ZONE
 //   load 200|off    set [A..] name=value    send A.. WORDS    mark TEXT
 //   majority-ring [for 5s] | bridge [for 5s] | flap A.. | B.. every 500ms [for 5s]
 //   swizzle-clog [for 5s] | strobe-skews A.. 200ms [every 100ms] [for 5s]
@@ -44,6 +46,7 @@
 
 #include "labs/engine/world/byzantine_mode.h"
 #include "mechanisms/core/fields.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/core/time.h"
 
 namespace world {
@@ -147,6 +150,12 @@ struct LieCommand {
   FIELDS(LieCommand, who, how)
 };
 
+struct MoveCommand {
+  NodeSelector who;
+  core::Location to{};  // In a region, each node keeps the letter of its zone.
+  FIELDS(MoveCommand, who, to)
+};
+
 struct LoadCommand {
   double rate = 0;  // Operations per second across all clients; 0: off.
   FIELDS(LoadCommand, rate)
@@ -209,7 +218,7 @@ struct Wait {
 using Command =
     std::variant<Partition, Heal, LinkFaultCommand, LifecycleCommand, SlowCommand, ClockCommand,
                  DiskCommand, LoadCommand, SetCommand, NodeCommand, MarkCommand, CompositeFault,
-                 ManualDelivery, FireTimer, Stop, Wait, LieCommand>;
+                 ManualDelivery, FireTimer, Stop, Wait, LieCommand, MoveCommand>;
 
 // Both throw only BadCommand. parse_command(command_text(c)) == c for every command.
 Command parse_command(std::string_view line);

@@ -16,7 +16,8 @@ Candidates candidates_of(const World& world) {
   Candidates candidates;
   for (const auto& info : world.nodes()) {
     const AnyNode* node = world.node(info.id);
-    candidates.push_back({&info, node ? node->role_info() : core::RoleInfo{}});
+    candidates.push_back(
+        {&info, node ? node->role_info() : core::RoleInfo{}, world.locations().of(info.id)});
   }
   return candidates;
 }
@@ -195,7 +196,11 @@ void CommandExecutor::operator()(const LinkFaultCommand& c) {
 }
 
 void CommandExecutor::operator()(const LifecycleCommand& c) {
-  const NodeIds who = resolve_groups({c.who}).front();
+  // When a region fails, the people who live near it go on sending requests.
+  Candidates machines = candidates_of(world_);
+  for (Candidate& candidate : machines)
+    if (world_.kind(candidate.info->id).descriptor.generates_load()) candidate.location = {};
+  const NodeIds who = resolve_selectors(machines, {c.who}).front();
   using Condition = RunState;
   const auto fits = [&](core::NodeId id) {
     const Condition is = world_.slot(id).condition;
@@ -310,6 +315,19 @@ void CommandExecutor::operator()(const LieCommand& c) {
   const NodeIds who = resolve_groups({c.who}).front();
   begin();
   for (const auto id : who) ByzantineNode(world_, id).set_behavior(c.how);
+}
+
+void CommandExecutor::operator()(const MoveCommand& c) {
+  const NodeIds who = resolve_groups({c.who}).front();
+  if (world_.locations().empty())
+    throw BadCommand("`" + text_ +
+                     "`: this system has no regions. Give one of its groups a `place`");
+  begin();
+  for (const auto id : who) {
+    const core::Zone zone =
+        c.to.zone == core::Zone::any ? world_.locations().of(id).zone : c.to.zone;
+    world_.move_node(id, {c.to.region, zone});
+  }
 }
 
 void CommandExecutor::apply_setting(core::NodeId id, const std::string& setting,

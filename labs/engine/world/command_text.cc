@@ -70,6 +70,9 @@ struct CommandFormatter {
   std::string operator()(const LieCommand& c) const {
     return "lie" + selector_text(c.who) + " " + std::string(core::name_of(c.how));
   }
+  std::string operator()(const MoveCommand& c) const {
+    return "move" + selector_text(c.who) + " to " + core::location_text(c.to);
+  }
   std::string operator()(const LoadCommand& c) const {
     return c.rate == 0 ? "load off" : "load " + core::text(c.rate);
   }
@@ -141,6 +144,7 @@ const std::vector<CommandSyntax>& command_syntaxes() {
        "Make nodes Byzantine: stay silent, send conflicting messages to each half of their peers, "
        "forge messages, or replay old "
        "ones."},
+      {"move", "move A.. to ZONE", "Move running nodes to a zone or a region, such as eu-west-1b."},
       {"load", "load 200|off", "Set the total operations per second that the clients issue."},
       {"set", "set [A..] name=value", "Change a setting of running nodes."},
       {"send", "send A WORDS", "Send an admin command to a node."},

@@ -87,10 +87,10 @@ core::Roster library_roster(const core::Roster& caller, const core::Connection& 
                       .peers = caller.peers,
                       .upstream = {connection},
                       .names = caller.names,
-                      .group = caller.group};
-  const std::size_t size = connection.nodes.size() / connection.libraries.size();
-  const auto servers = std::span(connection.nodes).subspan(shard * size, size);
-  roster.upstream[0].nodes.assign(servers.begin(), servers.end());
+                      .group = caller.group,
+                      .locations = caller.locations};
+  roster.upstream[0].nodes =
+      core::equal_share(connection.nodes, shard, connection.libraries.size());
   return roster;
 }
 
@@ -154,7 +154,10 @@ void ConnectedKind::add_connection_settings(std::size_t index) {
   const SettingValues defaults = defaults_of(*this, connection);
   for (core::SettingInfo& info : infos) {
     for (const auto& [setting, value] : defaults)
-      if (setting == info.name) info.initial = value;
+      if (setting == info.name) {
+        info.initial = value;
+        info.wide_area.clear();
+      }
     info.name = connection_prefix(connection.group) + info.name;
     settings.push_back(std::move(info));
   }

@@ -32,7 +32,8 @@ struct NodeEnvironment {
   core::Duration slow{};     // The time that each of its steps takes.
   DiskFaults disk;
   ByzantineMode lie{};
-  FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie)
+  core::Location location{};
+  FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie, location)
 };
 
 // A durable write as stored on disk, with the metadata that a restart needs to decode it.

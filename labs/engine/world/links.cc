@@ -14,6 +14,11 @@ Links::Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape)
   reseed(seed);
 }
 
+void Links::set_locations(core::Locations locations) {
+  locations_ = std::move(locations);
+  plain_ = plain_ && locations_.empty();
+}
+
 void Links::reseed(std::uint64_t seed) {
   for (core::NodeId from = 1; from <= nodes_; ++from)
     for (core::NodeId to = 1; to <= nodes_; ++to)
@@ -50,17 +55,22 @@ core::Time Links::transmission_end(std::size_t index, std::uint64_t bandwidth, s
   return busy_until;
 }
 
-TransitResult Links::transmit_slow_path(std::size_t index, std::size_t bytes, core::Time now) {
+TransitResult Links::transmit_slow_path(core::NodeId from, core::NodeId to, std::size_t bytes,
+                                        core::Time now) {
+  const std::size_t index = link_index(from, to);
   State& link = states_[index];
   const FaultEntry& faulty = faults_[faulty_[index]];
   const LinkFaults& faults = faulty.faults;
   if (faults.cut) return {TransitResult::Outcome::cut, now, {}};
   if (link.rng.chance(faults.loss)) return {TransitResult::Outcome::lost, now, {}};
-  const auto bandwidth = faults.bandwidth != 0 ? faults.bandwidth : shape_.bandwidth;
+  const core::Location here = locations_.of(from), there = locations_.of(to);
+  std::uint64_t bandwidth = faults.bandwidth != 0 ? faults.bandwidth : shape_.bandwidth;
+  if (here.region != there.region && (bandwidth == 0 || bandwidth > shape_.regions.bandwidth))
+    bandwidth = shape_.regions.bandwidth;
   const core::Duration jitter = shape_.jitter + faults.jitter;
   // One draw per statement: within an expression, the order would depend on the compiler.
   const auto travel = [&] {
-    core::Duration time = shape_.delay + faults.delay;
+    core::Duration time = shape_.delay + faults.delay + core::round_trip(here, there) / 2;
     time += drawn_.draw(link.rng);
     time += faulty.drawn.draw(link.rng);
     return time + link.rng.between({}, jitter);

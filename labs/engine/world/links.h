@@ -9,10 +9,27 @@
 #include "labs/engine/world/link_queues.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/core/rng.h"
+#include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
 namespace world {
+
+// The links between regions and zones. The prices are of the order of a large cloud's.
+struct WideAreaConfig {
+  std::uint64_t bandwidth = 125'000'000;
+  double price = 0.02;
+  double zone_price = 0.01;
+  FIELDS(WideAreaConfig, bandwidth, price, zone_price)
+  static constexpr auto kDeclared =
+      std::array{core::Setting{"bandwidth", "1", "1024GiB", "bytes",
+                               "Per second, on each link between two regions."},
+                 core::Setting{"price", "0", "1000", "dollars",
+                               "For a gigabyte that is sent to another region."},
+                 core::Setting{"zone_price", "0", "1000", "dollars",
+                               "For a gigabyte that is sent to another zone of the region."}};
+};
 
 // The properties of a lab's links without faults.
 struct LinkConfig {
@@ -21,6 +38,7 @@ struct LinkConfig {
   std::uint64_t bandwidth = 0;  // Bytes per second; 0: unlimited.
   // Also added: sampled for each message (delay_distribution.h); empty: none.
   std::string distribution{};
+  WideAreaConfig regions{};
 };
 
 // The faults of a link. A value of 0 or false disables each.
@@ -54,6 +72,10 @@ class Links {
   // disturbs no other link.
   Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape);
 
+  // A message takes half the round trip between its ends, on top of the link's own delay.
+  void set_locations(core::Locations locations);
+  const core::Locations& locations() const { return locations_; }
+
   // Reseeds the generators.
   void reseed(std::uint64_t seed);
 
@@ -66,7 +88,7 @@ class Links {
       link.last_arrival = arrival > link.last_arrival ? arrival : link.last_arrival;
       return {TransitResult::Outcome::arrives, link.last_arrival, {}};
     }
-    return transmit_slow_path(index, bytes, now);
+    return transmit_slow_path(from, to, bytes, now);
   }
 
   // Only the loopback world limits what a link holds.
@@ -94,14 +116,16 @@ class Links {
   std::size_t link_index(core::NodeId from, core::NodeId to) const {
     return (from - 1) * nodes_ + (to - 1);
   }
-  TransitResult transmit_slow_path(std::size_t index, std::size_t bytes, core::Time now);
+  TransitResult transmit_slow_path(core::NodeId from, core::NodeId to, std::size_t bytes,
+                                   core::Time now);
   core::Time transmission_end(std::size_t index, std::uint64_t bandwidth, std::size_t bytes,
                               core::Time now);
 
   std::size_t nodes_;
   LinkConfig shape_;
   DelayDistribution drawn_;  // Parsed from shape_.distribution.
-  bool plain_;               // The shape has neither a bandwidth nor a distribution.
+  bool plain_;               // There is no bandwidth, no distribution and no location.
+  core::Locations locations_;
   std::vector<State> states_;
   std::vector<std::uint32_t> faulty_;             // Per link, an index into faults_.
   std::vector<FaultEntry> faults_{FaultEntry{}};  // Entry 0 means no faults.

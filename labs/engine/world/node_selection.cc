@@ -24,6 +24,11 @@ core::NodeId find_node(const Candidates& candidates, std::string_view word) {
   return 0;
 }
 
+std::optional<core::Location> place_named(std::string_view word) {
+  core::Location place;
+  return core::parse_location(word, place).empty() ? std::optional(place) : std::nullopt;
+}
+
 std::string singular(std::string word) {
   if (word.ends_with('s')) word.pop_back();
   return word;
@@ -33,6 +38,8 @@ std::string singular(std::string word) {
   std::set<std::string> valid_names{"all", "rest"};
   for (const auto& candidate : candidates) {
     valid_names.insert(candidate.info->group);
+    if (candidate.location.region != core::Region::none)
+      valid_names.emplace(core::name_of(candidate.location.region));
     if (!candidate.face.role.empty()) valid_names.insert(std::string(candidate.face.role));
   }
   std::string list;
@@ -60,6 +67,9 @@ std::vector<core::NodeId> resolve_selector(const Candidates& candidates, const s
     for (core::NodeId id = low; id <= high; ++id) found.push_back(id);
     return found;
   }
+  if (const auto place = place_named(word);
+      place && add_if([&](const Candidate& c) { return place->contains(c.location); }))
+    return found;
   // A singular role: the node in that role with the highest epoch.
   const Candidate* best = nullptr;
   for (const auto& candidate : candidates)
@@ -90,6 +100,8 @@ std::vector<std::vector<core::NodeId>> resolve_selectors(const Candidates& candi
   for (std::size_t i = 0; i < groups.size(); ++i)
     for (const auto& word : groups[i]) {
       if (word == "rest") continue;
+      if (place_named(word))
+        for (const Candidate& candidate : candidates) families.insert(candidate.info->group);
       for (const core::NodeId id : resolve_selector(candidates, word)) {
         chosen[i].insert(id);
         named.insert(id);

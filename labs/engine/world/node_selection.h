@@ -11,6 +11,7 @@ namespace world {
 struct Candidate {
   const record::NodeInfo* info;
   core::RoleInfo face;  // Empty when the node is down.
+  core::Location location{};
 };
 using Candidates = std::vector<Candidate>;  // All nodes of the world, by id.
 

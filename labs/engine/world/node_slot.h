@@ -11,6 +11,7 @@
 #include "labs/engine/world/byzantine_node.h"
 #include "labs/engine/world/disk.h"
 #include "labs/engine/world/node_clock.h"
+#include "labs/engine/world/regions/traffic_meter.h"
 
 namespace world {
 
@@ -79,6 +80,7 @@ struct NodeSlot {
   std::size_t in_sync = 0;        // ... of which this many belong to the write in progress.
   bool finish_on_resume = false;  // The write ended while the node was paused.
   std::vector<MetricValue> tallies;
+  TrafficMeter traffic;
   core::Bytes shown;                                  // Its last displayed state,
   std::map<record::NameId, core::Bytes> shown_parts;  // and that of each part.
   // The role's string constant: equal pointers mean equal roles.

@@ -26,6 +26,10 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
   for (const auto& fact : effects.facts)
     emit(EventKind::fact, node, core::kNobody, part(fact.part), cause,
          static_cast<double>(fact.index), effects.view(fact.begin, fact.end));
+  if (!locations().empty()) {
+    check_residency(node, effects);
+    meter_traffic(node, effects, cause);
+  }
   emit_state(node);
   for (const auto& item : effects.parts) emit_part_state(node, item);
   for (const auto& item : effects.sends) send(node, effects, item, cause);

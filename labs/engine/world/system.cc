@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/engine/world/regions/deployment.h"
+#include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/interfaces/call.h"
 
@@ -99,6 +101,14 @@ std::string sharding_error(const System& system, const Group& group) {
              : "the nodes of " + describe_group(group) + " cannot be divided into equal shards";
 }
 
+std::string cell_error(const Group& caller, const Group& callee) {
+  if (callee.cells == 1 || caller.cells == callee.cells || caller.kind->descriptor.routes_to_cells)
+    return "";
+  return describe_group(caller) + " cannot choose among the cells of " + describe_group(callee) +
+         ". Put a cell router between them, or give both `cells = " + std::to_string(callee.cells) +
+         "`";
+}
+
 std::string settings_error(const Group& group) {
   for (const auto& [setting, value] : group.settings)
     if (std::string error = group.kind->check_setting(setting, value); !error.empty()) return error;
@@ -129,8 +139,20 @@ const Group* System::find(std::string_view name) const {
   return found == groups.end() ? nullptr : &*found;
 }
 
+std::vector<const core::Metric*> System::metrics() const {
+  std::vector<const core::Metric*> all;
+  for (const Group& group : groups) {
+    all.insert(all.end(), group.kind->metrics.begin(), group.kind->metrics.end());
+    if (!group.place.empty()) all.insert(all.end(), kNetworkMetrics.begin(), kNetworkMetrics.end());
+  }
+  return all;
+}
+
 std::string connection_error(const Group& from, const Group& to,
                              const std::vector<const Kind*>& kinds) {
+  if (auto why = is_subscription(from, to) ? cell_error(to, from) : cell_error(from, to);
+      !why.empty())
+    return why;
   if (is_subscription(from, to)) {
     if (std::ranges::count(to.kind->understands, core::type_id<interfaces::Delivery>) > 0)
       return "";
@@ -183,6 +205,7 @@ std::string connection_error(const System& system, const std::vector<const Kind*
                                  [&](const Kind& kind) { return sends_message(kind, awaited); });
     }
   if (auto why = missing_upstream_error(system, kinds); !why.empty()) return why;
+  if (auto why = zone_error(system); !why.empty()) return why;
   return contract_error(system);
 }
 

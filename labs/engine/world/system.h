@@ -49,6 +49,8 @@ struct GatewayLimits {
                     "disconnected."}};
 };
 
+inline constexpr std::size_t kMaxCells = 64;
+
 struct Group {
   std::string name;  // "servers"
   const Kind* kind = nullptr;
@@ -58,13 +60,18 @@ struct Group {
   // Its `count` nodes form this many independent stores of equal size. Callers hash keys over them.
   std::size_t shards = 1;
   std::string owner{};  // For a companion that was added to the system: the group that brought it.
-  std::uint64_t preload = 0;  // For a store: how many keys it has from the start.
+  std::uint64_t preload = 0;            // For a store: how many keys it has from the start.
+  std::vector<core::Location> place{};  // The regions and zones that it is spread over.
+  // Its `count` nodes form this many copies, each with all shards. A copy calls only the same cell of other groups.
+  std::size_t cells = 1;
 
   // Set by connect_groups().
   std::vector<core::Connection> connections{};
   core::Contract contract{};
+  SettingValues wide_area_defaults{};  // Those of `settings` that nobody has set.
 
-  std::size_t shard_size() const { return count / shards; }
+  std::size_t cluster_count() const { return cells * shards; }
+  std::size_t shard_size() const { return count / cluster_count(); }
 };
 
 struct System {
@@ -76,6 +83,8 @@ struct System {
 
   // Null if there is no such group.
   const Group* find(std::string_view name) const;
+  // Those that its nodes can report, some more than once.
+  std::vector<const core::Metric*> metrics() const;
 };
 
 // Why one group cannot be connected to another, which would not handle its requests, with the kinds

@@ -5,6 +5,7 @@
 
 #include "labs/engine/world/connected_kind.h"
 #include "labs/engine/world/connected_node.h"
+#include "labs/engine/world/regions/deployment.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 
 namespace world {
@@ -83,11 +84,13 @@ std::vector<core::Connection> connections_of(const System& system, const Group& 
     connection_to(topic)->subscribes = true;
   }
   std::uint32_t address = kFirstLibraryAddress;
-  for (core::Connection& connection : connections)
-    if (const Group& callee = *system.find(connection.group);
-        group.kind->calls_interfaces() && callee.kind->library != nullptr)
-      for (std::size_t shard = 0; shard < callee.shards; ++shard)
-        connection.libraries.emplace_back(address++);
+  for (core::Connection& connection : connections) {
+    const Group& callee = *system.find(connection.group);
+    if (callee.cells != group.cells) connection.cells = callee.cells;
+    if (!group.kind->calls_interfaces() || callee.kind->library == nullptr) continue;
+    for (std::size_t i = 0; i < connection.cells * callee.shards; ++i)
+      connection.libraries.emplace_back(address++);
+  }
   return connections;
 }
 
@@ -175,10 +178,11 @@ void add_companion(System& system, std::size_t owner_index, const Kind& kind) {
   Group& owner = system.groups[owner_index];
   Group companion{.name = owner.name + "-" + kind.name,
                   .kind = &kind,
-                  .count = kind.descriptor.nodes,
+                  .count = kind.descriptor.nodes * owner.cells,
                   .to = {},
                   .settings = {},
-                  .owner = owner.name};
+                  .owner = owner.name,
+                  .cells = owner.cells};
   while (system.find(companion.name) != nullptr) companion.name += "-2";
   if (owner.kind->descriptor.companion.is_called) {
     owner.to.push_back(companion.name);
@@ -217,6 +221,7 @@ void add_implied_parts(System& system,
 
 void connect_groups(System& system) {
   for (Group& group : system.groups) {
+    remove_wide_area_defaults(group);
     group.kind = &group.kind->unconnected();
     group.connections = connections_of(system, group);
     group.contract = {};
@@ -230,6 +235,7 @@ void connect_groups(System& system) {
   }
   for (Group& group : system.groups)
     if (group.kind->calls_interfaces()) group.kind = connected_kind(system, group);
+  add_wide_area_defaults(system);
 }
 
 }  // namespace world

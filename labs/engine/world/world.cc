@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "labs/engine/world/node_name_prefix.h"
+#include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/codec.h"
@@ -61,35 +62,40 @@ World::World(const System& system, std::uint64_t seed)
   malformed_ = intern_name("malformed");
   not_understood_ = intern_name("not understood");
   connect_groups(system_);
+  links_.set_locations(locate_nodes(system_));
   std::vector<std::string> node_names;
   for (const Group& group : system_.groups) {
     const std::string prefix = node_name_prefix(group, system_);
     for (std::size_t i = 1; i <= group.count; ++i) {
       node_names.push_back(prefix + std::to_string(i));
-      infos_.push_back(
-          {core::NodeId(node_names.size()), node_names.back(), group.kind->name, group.name});
+      const core::NodeId id(node_names.size());
+      infos_.push_back({id, node_names.back(), group.kind->name, group.name, locations().of(id)});
     }
   }
   const core::NodeNames names(std::move(node_names));
-  for (std::size_t g = 0; g < system_.groups.size(); ++g)
-    for (std::size_t shard = 0; shard < system_.groups[g].shards; ++shard)
-      add_shard(g, shard, names);
+  for (const Group& group : system_.groups)
+    for (std::size_t cell = 0; cell < group.cells; ++cell)
+      for (std::size_t shard = 0; shard < group.shards; ++shard)
+        add_shard(group, cell, shard, names);
   for (NodeSlot& s : slots_) seed_node(s, seed);
 }
 
-void World::add_shard(std::size_t group_index, std::size_t shard, const core::NodeNames& names) {
-  const Group& group = system_.groups[group_index];
-  core::Roster roster{
-      .peers = {}, .upstream = group.connections, .names = names, .group = group.name};
+void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
+                      const core::NodeNames& names) {
+  core::Roster roster{.peers = {},
+                      .upstream = group.connections,
+                      .names = names,
+                      .group = group.name,
+                      .locations = locations()};
   for (std::size_t i = 1; i <= group.shard_size(); ++i)
     roster.peers.emplace_back(slots_.size() + i);
-  // Each shard has companions of its own. Only those who call through interfaces see all shards.
   for (core::Connection& connection : roster.upstream) {
-    if (group.kind->calls_interfaces() || system_.find(connection.group)->shards != group.shards)
-      continue;
-    const std::size_t size = connection.nodes.size() / group.shards;
-    const auto nodes = std::span(connection.nodes).subspan(shard * size, size);
-    connection.nodes = std::vector(nodes.begin(), nodes.end());
+    const Group& callee = *system_.find(connection.group);
+    if (callee.cells == group.cells)
+      connection.nodes = core::equal_share(connection.nodes, cell, group.cells);
+    // Each shard has companions of its own. Only those who call through interfaces see all shards.
+    if (!group.kind->calls_interfaces() && callee.shards == group.shards)
+      connection.nodes = core::equal_share(connection.nodes, shard, group.shards);
   }
   for (std::size_t i = 0; i < roster.peers.size(); ++i) {
     NodeSlot& s = slots_.emplace_back();
@@ -255,6 +261,10 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
   scratch_.now = s.clock.read(now_);
   scratch_.rng = &s.rng;
   scratch_.numbers = &s.numbers;
+  if (!locations().empty()) {
+    scratch_.here = locations().of(node);
+    scratch_.locations = locations();
+  }
   try {
     handler(*s.node, scratch_);
     for (const auto& send : scratch_.sends) CHECK(send.to != core::kNobody);
@@ -263,7 +273,7 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
     return stop_node(node, std::string("bug: ") + failed.what());
   }
   const bool writes = !scratch_.writes.empty();
-  const bool at_once = s.pending.empty() && s.slow == core::Duration{} &&
+  const bool at_once = s.pending.empty() && s.slow + scratch_.disk_wait == core::Duration{} &&
                        !links_.queues().is_sender_blocked(node, now_) &&
                        (!writes || (has_instant_sync() && s.disk.faults == DiskFaults{} &&
                                     system_.disk.sync == core::Duration{}));
@@ -324,6 +334,7 @@ void World::commit_pending(core::NodeId node) {
       std::any_of(s.pending.begin(), s.pending.end(),
                   [](const PendingEffects& item) { return !item.effects.writes.empty(); });
   core::Duration takes = s.slow * static_cast<core::Duration::rep>(s.pending.size());
+  for (const PendingEffects& item : s.pending) takes += item.effects.disk_wait;
   if (writes) {
     const NodeEnvironment before = environment_of(node);
     const auto failure = s.disk.roll_write_failure(s.rng);
@@ -354,7 +365,8 @@ void World::tear_write(NodeSlot& s) {
 
 NodeEnvironment World::environment_of(core::NodeId node) const {
   const NodeSlot& s = slot(node);
-  return {s.clock.skew(now_), s.clock.drift_ppm(), s.slow, s.disk.faults, s.liar.how};
+  return {s.clock.skew(now_), s.clock.drift_ppm(), s.slow,
+          s.disk.faults,      s.liar.how,          locations().of(node)};
 }
 
 void World::record_environment(core::NodeId node, const NodeEnvironment& before) {

@@ -63,6 +63,7 @@ class World {
   const LinkFaults& link_faults(core::NodeId from, core::NodeId to) const {
     return links_.faults(from, to);
   }
+  const core::Locations& locations() const { return links_.locations(); }
   const Disk& disk(core::NodeId id) const { return slot(id).disk; }
 
  protected:
@@ -169,7 +170,8 @@ class World {
     record::NameId by;  // Its name.
   };
 
-  void add_shard(std::size_t group_index, std::size_t shard, const core::NodeNames& names);
+  void add_shard(const Group& group, std::size_t cell, std::size_t shard,
+                 const core::NodeNames& names);
 
   // Steps (world.cc).
   void start_node(core::NodeId node);
@@ -215,8 +217,14 @@ class World {
   void remove_part(core::NodeId node, record::NameId part, std::uint64_t cause);
   void compact_disk(core::NodeId node);
 
+  // Regions and zones (regions/geography.cc).
+  void move_node(core::NodeId node, core::Location to);
+  void meter_traffic(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
+  void check_residency(core::NodeId node, const core::Effects& effects);
+
   System system_;
   bool started_ = false;
+  bool residency_violated_ = false;  // Only the first copy abroad is reported.
   std::uint64_t events_ = 0;
   // Lamport clocks, by node; [0] is the world's own, used for commands.
   std::vector<std::uint64_t> stamps_;

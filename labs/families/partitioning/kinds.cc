@@ -3,6 +3,8 @@
 #include "mechanisms/consensus/raft/invariants.h"
 #include "mechanisms/consensus/store/invariants.h"
 #include "mechanisms/consensus/store/ranges_invariants.h"
+#include "mechanisms/partitioning/cells/descriptors.h"
+#include "mechanisms/partitioning/cells/router.h"
 #include "mechanisms/partitioning/ranges/descriptors.h"
 #include "mechanisms/partitioning/ranges/range_store.h"
 #include "mechanisms/partitioning/shards/descriptors.h"
@@ -13,4 +15,5 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<sharding::Server>(kinds, descriptors::kShard);
   catalog::add<sharding::PlacementDriver>(kinds, descriptors::kPlacement);
   catalog::add<serving::RangeStore>(kinds, descriptors::kRanges);
+  catalog::add<cells::Router>(kinds, descriptors::kCellRouter);
 }

@@ -56,7 +56,8 @@ void MaelstromStore<Protocol>::on_message(core::Time now, const MaelstromMessage
   if (message.type == kMaelstromPeer) {
     deliver(now, host_.peer_message_from_json(message), out);
   } else if (message.type == "read" || message.type == "write" || message.type == "cas" ||
-             message.type == "add" || message.type == "generate") {
+             message.type == "add" || message.type == "generate" ||
+             MaelstromTransaction::handles(message.type)) {
     begin(now, message, out);
   } else {
     throw_not_supported(message);
@@ -89,13 +90,18 @@ void MaelstromStore<Protocol>::begin(core::Time now, const MaelstromMessage& mes
                                      MaelstromOutput& out) {
   Request request;
   request.from = message;
+  if (MaelstromTransaction::handles(message.type)) request.transaction.emplace(message);
   const bool counts =
       message.type == "add" || (message.type == "read" && !message.body.contains("key"));
   request.key = counts                       ? kCounterKey
                 : message.type == "generate" ? kIdsKey
+                : request.transaction        ? ""
                                              : field_as_text(message, "key");
   core::Function function = core::Function::get;
-  if (message.type == "write") {
+  if (request.transaction) {
+    function = core::Function::txn;
+    request.value = request.transaction->start();
+  } else if (message.type == "write") {
     function = core::Function::put;
     request.value = field_as_text(message, "value");
   } else if (message.type == "add" || message.type == "generate") {
@@ -162,6 +168,7 @@ void MaelstromStore<Protocol>::on_reply(core::Time now, const consensus::ClientR
     // This node's server learns of a new leader as soon as any node does.
     if (reply.result.status == consensus::Status::not_leader)
       session.open->again = std::min(session.open->again, now + kAskAnother);
+    else if (session.open->transaction) continue_transaction(now, session, reply.result, out);
     else reply_to_client(now, session, reply.result, out);
     return;
   }
@@ -203,6 +210,28 @@ void MaelstromStore<Protocol>::reply_to_client(core::Time now, Session& session,
     case consensus::Status::elsewhere:
       return time_out_request(session, out);
   }
+}
+
+template <consensus::Agreement Protocol>
+void MaelstromStore<Protocol>::continue_transaction(core::Time now, Session& session,
+                                                    const consensus::Result& result,
+                                                    MaelstromOutput& out) try {
+  Request& request = *session.open;
+  const bool conflict = result.status == consensus::Status::mismatch;
+  if (!conflict && result.status != consensus::Status::ok) return time_out_request(session, out);
+  const std::optional<std::string> next =
+      conflict ? request.transaction->start()
+               : request.transaction->resume(result.value.value_or(""));
+  if (!next) {
+    out.reply(request.from, request.from.type + "_ok", request.transaction->reply());
+    return end(session);
+  }
+  request.value = *next;
+  begin_attempt(session, core::Function::txn);
+  send_to_leader(now, session, out);
+} catch (const MaelstromRefusal& refusal) {
+  out.reply_error(session.open->from, refusal.code, refusal.what());
+  end(session);
 }
 
 // If a server has the request, it may still take effect at any time, so the session must not start

@@ -1,6 +1,6 @@
 // The key-value store on Raft or Multi-Paxos as a Maelstrom node, for the workloads `lin-kv`,
-// `g-counter`, `pn-counter` and `unique-ids`. A killed process loses its vote and its log, so it
-// must not be restarted.
+// `g-counter`, `pn-counter`, `unique-ids` and those of maelstrom_transaction.h. A killed process
+// loses its vote and its log, so it must not be restarted.
 //
 // Any node accepts any client's request. It numbers the request as Raft's clients do (section 8 of
 // the paper), with a session and a serial number that stays the same across retries, so that it is
@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "labs/gateways/maelstrom/maelstrom_host.h"
+#include "labs/gateways/maelstrom/maelstrom_transaction.h"
 #include "mechanisms/consensus/paxos/paxos.h"
 #include "mechanisms/consensus/raft/raft.h"
 #include "mechanisms/consensus/store/server.h"
@@ -36,6 +37,7 @@ class MaelstromStore final : public MaelstromWorkload {
     // The current attempt; `key` and the rest are as the client sent them.
     core::Function function{};
     std::string key, value, expected;
+    std::optional<MaelstromTransaction> transaction;
     bool creates = false;  // A cas that creates the key if it is missing.
     bool sent = false;     // It was sent to a leader, so it may have been applied.
     core::Time again{};    // When to retry,
@@ -60,6 +62,8 @@ class MaelstromStore final : public MaelstromWorkload {
   void on_reply(core::Time now, const consensus::ClientReply& reply, MaelstromOutput& out);
   void reply_to_client(core::Time now, Session& session, const consensus::Result& result,
                        MaelstromOutput& out);
+  void continue_transaction(core::Time now, Session& session, const consensus::Result& result,
+                            MaelstromOutput& out);
   void end(Session& session) { session.open.reset(); }
   void time_out_request(Session& session, MaelstromOutput& out);
 

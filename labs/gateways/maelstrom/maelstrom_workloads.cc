@@ -1,6 +1,7 @@
 #include "labs/gateways/maelstrom/maelstrom_workloads.h"
 
 #include "labs/gateways/maelstrom/maelstrom_broadcast.h"
+#include "labs/gateways/maelstrom/maelstrom_set.h"
 #include "labs/gateways/maelstrom/maelstrom_store.h"
 
 namespace gateways {
@@ -72,6 +73,8 @@ MaelstromNode::WorkloadFactory make_workload_factory(const std::string& mechanis
   if (mechanism == "gossip")
     return hosted_workload<MaelstromBroadcast<gossip::Gossiper>>(gossip_with_anti_entropy(), kind,
                                                                  settings, chance);
+  if (mechanism == "multi-leader")
+    return hosted_workload<MaelstromSet>(multi_leader::Settings{}, kind, settings, chance);
   if (!settings.empty()) throw guide::BadLab(mechanism + " has no settings");
   return [=](const MaelstromCluster& cluster) -> std::unique_ptr<MaelstromWorkload> {
     if (mechanism == "unique-ids") return std::make_unique<UniqueIds>(cluster, chance);

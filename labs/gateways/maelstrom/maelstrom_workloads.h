@@ -10,7 +10,7 @@
 namespace gateways {
 
 inline std::vector<std::string> maelstrom_mechanisms() {
-  return {"raft", "paxos", "echo", "unique-ids", "broadcast", "gossip"};
+  return {"raft", "paxos", "echo", "unique-ids", "broadcast", "gossip", "multi-leader"};
 }
 
 // Returns a factory for a node's workload, called once the node knows its identity. `settings`,

@@ -64,6 +64,8 @@ class LatestMetrics final : public record::Listener {
   const core::Metric* find_declared_metric(core::NodeId node, const std::string& name) const {
     for (const auto* metric : world_.kind(node).metrics)
       if (metric->name == name) return metric;
+    for (const auto* metric : world::kNetworkMetrics)
+      if (metric->name == name) return metric;
     return nullptr;
   }
   MetricsWriter::Labels labels(core::NodeId node) const {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/text/strings.h"
 
 namespace charts {
@@ -94,8 +95,8 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
     return metrics.emplace_back(MetricInfo{std::string(name), MetricKind::gauge, {}, {}, {}});
   };
   const record::Recording& run = line.recording();
-  const auto declare = [&](const world::Kind& kind, core::NodeId node) {
-    for (const core::Metric* metric : kind.metrics) {
+  const auto declare = [&](std::span<const core::Metric* const> declared, core::NodeId node) {
+    for (const core::Metric* metric : declared) {
       MetricInfo& info = entry(metric->name);
       info.kind = metric->kind;
       info.unit = metric->unit;
@@ -110,13 +111,15 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
   for (const auto& node : run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(node.kind);
     if (kind == nullptr) continue;
-    declare(*kind, node.id);
+    declare(kind->metrics, node.id);
     if (kind->calls_interfaces()) callers.push_back(node.id);
     if (kind->library != nullptr && std::ranges::count(libraries, kind->library) == 0)
       libraries.push_back(kind->library);
   }
   for (const world::Kind* const library : libraries)
-    for (const core::NodeId caller : callers) declare(*library, caller);
+    for (const core::NodeId caller : callers) declare(library->metrics, caller);
+  for (const auto& node : run.header().nodes)
+    if (node.location.region != core::Region::none) declare(world::kNetworkMetrics, node.id);
   // A metric that no kind declares is shown as a gauge.
   for (const auto& series : line.series()) {
     const std::string name = run.name(series->name);

@@ -180,6 +180,7 @@ class Server {
   // proposer.cc
   void start_pre_vote(Step& step);
   void campaign(Step& step);
+  void transfer_to_preferred_region(Step& step);
   std::string transfer_leadership(Step& step, core::NodeId to);
   void maybe_become_leader(Step& step);
   void become_leader(Step& step, const std::map<Index, Proposal>& accepted);

@@ -110,10 +110,18 @@ bool Server::is_established_leader() const {
 
 bool Server::can_transfer_to(const Step& step, core::NodeId to) const {
   const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return false;
+  if (leader == nullptr || consensus::leaves_region(step, to, settings_.leader_region))
+    return false;
   const auto contact = leader->heard.find(to);
   return contact != leader->heard.end() &&
          step.now < contact->second + settings_.election_timeout.low;
+}
+
+void Server::transfer_to_preferred_region(Step& step) {
+  for (const core::NodeId id : configuration().members)
+    if (consensus::enters_region(step, id, settings_.leader_region) && can_transfer_to(step, id) &&
+        transfer_leadership(step, id).empty())
+      return;
 }
 
 // It goes on leading until the successor's Prepare arrives.
@@ -223,6 +231,7 @@ void Server::heartbeat(Step& step) {
   if (step.now > leader->confirmed + settings_.election_timeout.high)
     return become_follower(step, core::kNobody, "no quorum answers");
   step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
+  transfer_to_preferred_region(step);
   resend_proposals(step);
   poll_joining_servers(step);
   begin_read_round(step);

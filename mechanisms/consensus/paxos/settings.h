@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/consensus/leader_region.h"
 #include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
@@ -30,21 +31,24 @@ struct Settings {
   core::Duration heartbeat = std::chrono::milliseconds(50);
   bool pre_vote = true;
   std::uint32_t voters = 0;
+  core::Region leader_region{};
   std::uint32_t accept_quorum = 0;
   std::uint32_t max_batch_entries = 256;
   std::uint32_t max_in_flight = 4;
   std::uint32_t snapshot_after = 10000;
   std::uint32_t snapshot_chunk = 32 * 1024;
   Flaws flaws;
-  FIELDS(Settings, election_timeout, heartbeat, pre_vote, voters, accept_quorum, max_batch_entries,
-         max_in_flight, snapshot_after, snapshot_chunk, flaws)
+  FIELDS(Settings, election_timeout, heartbeat, pre_vote, voters, leader_region, accept_quorum,
+         max_batch_entries, max_in_flight, snapshot_after, snapshot_chunk, flaws)
   // Settings appear directly under the owning node's name.
   static constexpr bool kFlattenSettings = true;
   static constexpr std::array kDeclared{
       core::Setting{"election_timeout", "1ms", "1h", "",
                     "How long a server waits without hearing from a leader before it campaigns; "
-                    "randomized each time."},
-      core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats."},
+                    "randomized each time.",
+                    "1s..2s"},
+      core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats.",
+                    "100ms"},
       core::Setting{"pre_vote", "", "", "",
                     "Check that a quorum has lost its leader before campaigning."},
       core::Setting{"voters", "0", "100", "servers",
@@ -53,10 +57,11 @@ struct Settings {
                     "How many servers must accept a command; 0: a majority. The smaller it is, the "
                     "more promises a new leader "
                     "needs. Read when the cluster first starts, and when its members change."},
+      consensus::kLeaderRegion,
       core::Setting{"max_batch_entries", "1", "100000", "entries",
                     "Maximum number of commands per message."},
       core::Setting{"max_in_flight", "1", "1000", "messages",
-                    "Maximum number of messages with commands awaiting acceptance."},
+                    "Maximum number of messages with commands awaiting acceptance.", "256"},
       core::Setting{"snapshot_after", "1", "100000000", "entries",
                     "Compact the log after it has grown by this many entries."},
       core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",

@@ -34,10 +34,12 @@ struct Settings {
   static constexpr std::array kDeclared{
       core::Setting{"view_timeout", "1ms", "1h", "",
                     "How long a backup waits for progress before it requests a view change. "
-                    "Doubles after each view without progress."},
+                    "Doubles after each view without progress.",
+                    "2s"},
       core::Setting{
           "resend", "1ms", "1h", "",
-          "After this long without progress, a replica asks the others for what it has missed."},
+          "After this long without progress, a replica asks the others for what it has missed.",
+          "500ms"},
       core::Setting{"checkpoint_every", "1", "100000", "batches",
                     "How often replicas compare their state and discard earlier messages. Must be "
                     "the same on all replicas."},

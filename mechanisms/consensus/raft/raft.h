@@ -218,6 +218,7 @@ class Server {
   void join_read_round(Leader& leader);
   void confirm_read_rounds(Step& step);
   std::string transfer_leadership(Step& step, core::NodeId to);
+  void transfer_to_preferred_region(Step& step);
   void maybe_send_timeout_now(Step& step);
 
   core::NodeId id_;

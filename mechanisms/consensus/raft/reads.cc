@@ -98,9 +98,18 @@ bool Server::can_transfer_to(const Step& step, core::NodeId to) const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr || leader->transfer_to != core::kNobody || !log_.config().is_voter(to))
     return false;
+  if (!is_witness() && consensus::leaves_region(step, to, settings_.leader_region)) return false;
   const auto it = leader->others.find(to);
   return it != leader->others.end() && it->second.match == log_.last() &&
          step.now < it->second.last_heard + settings_.election_timeout.low;
+}
+
+// Under load a distant server never has every entry, so it is enough that all are on their way.
+void Server::transfer_to_preferred_region(Step& step) {
+  for (const auto& [id, progress] : std::get<Leader>(role_).others)
+    if (consensus::enters_region(step, id, settings_.leader_region) && id < first_witness_ &&
+        progress.heard && !progress.probing && progress.next > log_.last())
+      transfer_leadership(step, id);
 }
 
 // Once the target has every entry it can win an election, so tell it to start one immediately.

@@ -91,6 +91,7 @@ void Server::heartbeat(Step& step) {
   step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
   time_out_learners(step);
   if (is_witness()) transfer_from_witness(step);
+  else transfer_to_preferred_region(step);
   for (auto& [id, progress] : leader->others) {
     // No reply since the last heartbeat, so messages in flight may be lost. Probe for the point
     // where the logs match.

@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/consensus/leader_region.h"
 #include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
@@ -50,6 +51,7 @@ struct Settings {
   bool pre_vote = true;
   bool check_quorum = true;
   std::uint32_t voters = 0;
+  core::Region leader_region{};
   std::uint32_t max_batch_entries = 256;
   std::uint32_t max_batch_bytes = 64 * 1024;
   std::uint32_t max_in_flight = 4;
@@ -59,16 +61,18 @@ struct Settings {
   ReadMode read_mode = ReadMode::read_index;
   double lease_drift_bound = 0.1;
   Flaws flaws;
-  FIELDS(Settings, election_timeout, heartbeat, pre_vote, check_quorum, voters, max_batch_entries,
-         max_batch_bytes, max_in_flight, snapshot_after, snapshot_chunk, catch_up_rounds, read_mode,
-         lease_drift_bound, flaws)
+  FIELDS(Settings, election_timeout, heartbeat, pre_vote, check_quorum, voters, leader_region,
+         max_batch_entries, max_batch_bytes, max_in_flight, snapshot_after, snapshot_chunk,
+         catch_up_rounds, read_mode, lease_drift_bound, flaws)
   // Settings appear directly under the owning node's name.
   static constexpr bool kFlattenSettings = true;
   static constexpr auto kDeclared = std::array{
       core::Setting{"election_timeout", "1ms", "1h", "",
                     "How long a server waits without hearing from a leader before it starts an "
-                    "election; randomized each time."},
-      core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats."},
+                    "election; randomized each time.",
+                    "1s..2s"},
+      core::Setting{"heartbeat", "1ms", "10s", "", "How often the leader sends heartbeats.",
+                    "100ms"},
       core::Setting{"pre_vote", "", "", "",
                     "Check that an election can be won before starting one."},
       core::Setting{"check_quorum", "", "", "",
@@ -77,12 +81,13 @@ struct Settings {
                     "for another."},
       core::Setting{"voters", "0", "100", "servers",
                     "How many servers are in the initial cluster; 0: all. Read at startup."},
+      consensus::kLeaderRegion,
       core::Setting{"max_batch_entries", "1", "100000", "entries",
                     "Maximum number of entries per message."},
       core::Setting{"max_batch_bytes", "1", "16MiB", "bytes",
                     "Approximate maximum size of a message."},
       core::Setting{"max_in_flight", "1", "1000", "messages",
-                    "Maximum number of unacknowledged messages with entries."},
+                    "Maximum number of unacknowledged messages with entries.", "256"},
       core::Setting{
           "snapshot_after", "1", "100000000", "entries",
           "Compact the log after it has grown by this many entries, or sooner if they are large."},

@@ -1,5 +1,6 @@
 #include "mechanisms/consensus/store/placement.h"
 
+#include <deque>
 #include <limits>
 
 #include "mechanisms/partitioning/policy.h"
@@ -41,18 +42,38 @@ bool should_merge(const RangeDirectory& directory, const RangeSettings& settings
          thresholds_of(settings).should_merge(usage_of(left->second), usage_of(right));
 }
 
+// The nodes that must not take over the copy on `from`: those that have one, and those that share
+// more of their fate with the remaining copies than another node would.
+std::vector<core::NodeId> unfit_nodes(const NodeWeights& nodes, std::vector<core::NodeId> holders,
+                                      core::NodeId from, const core::Locations& locations) {
+  std::vector<core::NodeId> unfit = holders;
+  if (locations.empty()) return unfit;
+  std::erase(holders, from);
+  std::pair least{holders.size(), holders.size()};
+  for (const auto& [node, weight] : nodes)
+    if (std::ranges::count(holders, node) == 0)
+      least = std::min(least, locations.overlap(node, holders));
+  for (const auto& [node, weight] : nodes)
+    if (locations.overlap(node, holders) > least) unfit.push_back(node);
+  return unfit;
+}
+
 // All nodes pick the same move, and the range's leader orders it. A follower's copy is preferred,
 // because its range keeps serving during the move.
 void plan_move(const RangeDirectory& directory, const NodeWeights& copies, core::NodeId node,
-               std::vector<RangeOrder>& orders) {
+               const core::Locations& locations, std::vector<RangeOrder>& orders) {
+  std::deque<std::vector<core::NodeId>> unfit;  // The candidates refer to these.
   std::vector<partitioning::MovableCopy> candidates;
   for (const bool leads : {false, true})
     for (const auto& [id, range] : directory.ranges()) {
       if (directory.was_merged(id)) continue;
       for (const core::NodeId holder : range.report.nodes)
         if ((holder == range.leader) == leads)
-          candidates.push_back(
-              {.piece = id, .node = holder, .weight = 1, .copies = range.report.nodes});
+          candidates.push_back({.piece = id,
+                                .node = holder,
+                                .weight = 1,
+                                .copies = unfit.emplace_back(
+                                    unfit_nodes(copies, range.report.nodes, holder, locations))});
     }
   const auto best = partitioning::best_move(copies, candidates, 0,
                                             [](core::NodeId, core::NodeId) { return true; });
@@ -66,7 +87,7 @@ void plan_move(const RangeDirectory& directory, const NodeWeights& copies, core:
 
 std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
                                           const RangeSettings& settings, core::Time now,
-                                          core::NodeId node) {
+                                          core::NodeId node, const core::Locations& locations) {
   std::vector<RangeOrder> orders;
   const partitioning::Thresholds thresholds = thresholds_of(settings);
   NodeWeights copies;
@@ -80,14 +101,15 @@ std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
     if (settings.replace_after == core::Duration{}) continue;
     for (const core::NodeId silent : range.report.nodes) {
       if (directory.has_reported_since(silent, now - settings.replace_after)) continue;
-      const core::NodeId to = partitioning::lightest_node(copies, range.report.nodes);
+      const core::NodeId to = partitioning::lightest_node(
+          copies, unfit_nodes(copies, range.report.nodes, silent, locations));
       if (to == core::kNobody) break;
       ++copies[to];
       orders.push_back({Op::move, id, "", silent, to});
       break;  // Only one change per group at a time.
     }
   }
-  if (orders.empty()) plan_move(directory, copies, node, orders);
+  if (orders.empty()) plan_move(directory, copies, node, locations, orders);
   return orders;
 }
 

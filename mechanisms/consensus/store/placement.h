@@ -5,6 +5,8 @@
 //   1. A copy is never moved to a node that already has one.
 //   2. Rebalancing moves only one copy at a time across all nodes, and only if the move improves
 //      the balance.
+//   3. Rebalancing never brings a range's copies closer together. The copy of a dead node is replaced
+//      as far from the others as possible.
 #pragma once
 #include <array>
 #include <string>
@@ -36,6 +38,6 @@ struct RangeOrder {
 // For the ranges that this node leads.
 std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
                                           const RangeSettings& settings, core::Time now,
-                                          core::NodeId node);
+                                          core::NodeId node, const core::Locations& locations = {});
 
 }  // namespace consensus

@@ -75,7 +75,8 @@ void Ranges<Replica>::rebalance(Step& step) {
           !directory_.has_copy(node, range))
         step.send(node, detail::make_invite(range, server));
   }
-  for (const RangeOrder& order : plan_range_orders(directory_, settings_, step.now, id_))
+  for (const RangeOrder& order :
+       plan_range_orders(directory_, settings_, step.now, id_, step.locations))
     execute_order(step, order);
 }
 

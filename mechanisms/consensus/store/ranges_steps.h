@@ -34,7 +34,8 @@ Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& setting
       names_(roster.names),
       settings_(settings),
       of_replica_(of_replica),
-      first_(detail::initial_table(settings, roster.peers)),
+      first_(spread_over_zones(detail::initial_table(settings, roster.peers), roster.peers,
+                               roster.locations)),
       records_(durable),
       directory_(first_, roster.peers) {
   const auto put = [&](RangeId range) {

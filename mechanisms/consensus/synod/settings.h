@@ -24,7 +24,8 @@ struct Settings {
   static constexpr std::array kDeclared{
       core::Setting{"retry", "1ms", "1h", "",
                     "How long the proposer waits before it retries with a higher ballot; "
-                    "randomized each time."},
+                    "randomized each time.",
+                    "1s..2s"},
       core::Setting{
           "decree_every", "0", "1h", "",
           "How often the proposer proposes its own name for the next decree; 0: only on command."}};

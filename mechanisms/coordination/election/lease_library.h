@@ -31,7 +31,8 @@ class LeaseLibrary {
     double max_drift = 0.05;
     FIELDS(Settings, answer_timeout, max_drift)
     static constexpr std::array kDeclared{
-        core::Setting{"answer_timeout", "1ms", "1h", "", "How long a holder waits for a majority."},
+        core::Setting{"answer_timeout", "1ms", "1h", "", "How long a holder waits for a majority.",
+                      "1s"},
         core::Setting{"max_drift", "0", "0.4", "",
                       "The maximum clock drift, as a fraction. A holder gives up slightly early to "
                       "allow for it."}};

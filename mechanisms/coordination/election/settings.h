@@ -43,9 +43,10 @@ struct Settings {
                     "number from node to node."},
       core::Setting{"heartbeat", "1ms", "1h", "", "How often a leader sends a heartbeat."},
       core::Setting{"timeout", "1ms", "1h", "",
-                    "When a leader has been silent for this long, the others elect a new one."},
+                    "When a leader has been silent for this long, the others elect a new one.",
+                    "2s"},
       core::Setting{"answer_timeout", "1ms", "1h", "",
-                    "A node that does not answer for this long is considered dead."},
+                    "A node that does not answer for this long is considered dead.", "500ms"},
       core::Setting{"head_start", "0", "1h", "",
                     "A node that loses its leader waits this long for each higher node, so that "
                     "the highest one starts first."},
@@ -94,9 +95,9 @@ struct LeaseSettings {
   FIELDS(LeaseSettings, lease, answer_timeout, max_drift, renew, retry, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"lease", "10ms", "1h", "",
-                    "How long a majority promises not to grant a lease to any other node."},
-      core::Setting{"answer_timeout", "1ms", "1h", "",
-                    "How long a candidate waits for a majority."},
+                    "How long a majority promises not to grant a lease to any other node.", "4s"},
+      core::Setting{"answer_timeout", "1ms", "1h", "", "How long a candidate waits for a majority.",
+                    "500ms"},
       core::Setting{"max_drift", "0", "0.4", "",
                     "The maximum clock drift, as a fraction. A leader gives up slightly early to "
                     "allow for it."},

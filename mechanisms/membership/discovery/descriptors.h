@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kRegistry{
     .name = "registry",
     .title = "Service registry",
     .summary = "A service registry: tells callers which instances are healthy.",
-    .products = "Consul, Eureka",
+    .products = "Consul, Eureka, DNS, Route 53",
     .purpose = core::NodeCategory::coordination,
     .guarantees = {"Only instances that pass their health checks are listed"},
     .provides = {core::Interface::membership},

@@ -29,8 +29,8 @@ core::Belief Registry::belief_about(core::NodeId node) const {
       listed_at_ >= health.heard + settings_.lease || health.detector.suspects(listed_at_);
   if (silent && !health.vouched && !settings_.flaws.never_expire) return core::Belief::dead;
   const bool healthy = health.passed || settings_.flaws.ignore_health;
-  return healthy && !deregistered_.nodes.contains(node) ? core::Belief::alive
-                                                        : core::Belief::suspected;
+  return healthy && !overrides_.deregistered.contains(node) ? core::Belief::alive
+                                                            : core::Belief::suspected;
 }
 
 void Registry::refresh_instances(Step& step) {
@@ -48,31 +48,46 @@ void Registry::refresh_instances(Step& step) {
     if (was_listed != (belief == core::Belief::alive))
       step.log((was_listed ? "removes " : "lists ") + roster_.names.of(node));
   }
-  // Callers that asked during the first round of checks got only part of the list.
-  if (next.healthy != listing_.healthy && !next.healthy.empty() && (settings_.push || rounds_ == 1))
-    for (const core::NodeId caller : callers_)
-      step.send(caller, serving::Instances{.healthy = next.healthy, .ttl = next.ttl});
+  const bool has_changed = next.healthy != listing_.healthy;
   next.listed = next.healthy.size();
   listing_ = std::move(next);
+  if (has_changed) push_instances(step);
   step.gauge(kListed, static_cast<double>(listing_.listed));
 }
 
-void Registry::on_message(Step& step, core::NodeId from, const serving::Lookup&) {
-  refresh_instances(step);
-  callers_.insert(from);
+bool Registry::send_instances(Step& step, core::NodeId caller) const {
+  const serving::Instances answer{.healthy = steer(step, settings_.steering, caller,
+                                                   {.instances = roster_.servers(),
+                                                    .healthy = listing_.healthy,
+                                                    .weights = overrides_.weights}),
+                                  .ttl = listing_.ttl,
+                                  .is_route = settings_.steering == Steering::anycast};
   // It has just started, or is cut off. An empty list would take all servers away from a caller
   // that can still reach them.
-  if (listing_.healthy.empty()) return step.refuse("knows of no healthy instance");
-  step.count(kLookups);
-  step.send(from, serving::Instances{.healthy = listing_.healthy, .ttl = listing_.ttl});
+  if (!answer.healthy.empty()) step.send(caller, answer);
+  return !answer.healthy.empty();
+}
+
+// Callers that asked during the first round of checks got only part of the list.
+void Registry::push_instances(Step& step) const {
+  if (settings_.push || settings_.steering == Steering::anycast || rounds_ == 1)
+    for (const core::NodeId caller : callers_) send_instances(step, caller);
+}
+
+bool Registry::answer_lookup(Step& step, core::NodeId caller) {
+  refresh_instances(step);
+  callers_.insert(caller);
+  const bool answered = send_instances(step, caller);
+  if (answered) step.count(kLookups);
+  else step.refuse("knows of no healthy instance");
+  return answered;
 }
 
 // From a caller that does not know yet that this is a registry.
 void Registry::on_message(Step& step, core::NodeId from, const serving::Request& m) {
-  on_message(step, from, serving::Lookup{});
   serving::Reply reply;
   reply.id = m.id;
-  reply.status = listing_.healthy.empty() ? serving::Status::unavailable : serving::Status::moved;
+  reply.status = answer_lookup(step, from) ? serving::Status::moved : serving::Status::unavailable;
   step.send(from, reply);
 }
 
@@ -82,19 +97,35 @@ void Registry::on_settings(Step& step, const Settings& settings) {
       settings.lease != before.lease)
     for (auto& [node, health] : health_) health.detector = new_detector(health.heard);
   on_timer(step, {});
+  if (settings.steering != before.steering) push_instances(step);
+}
+
+std::string Registry::weigh_region(Step& step, const std::string& name,
+                                   const std::string& weight_text) {
+  core::Location place;
+  std::uint32_t weight = 0;
+  if (std::string error = core::parse_location(name, place); !error.empty()) return error;
+  if (place.zone != core::Zone::any || !core::parse(weight_text, weight))
+    return "expected a region and a whole number, such as: weigh eu-west-1 3";
+  overrides_.weights[place.region] = weight;
+  step.persist(overrides_);
+  step.log("gives " + name + " the weight " + std::to_string(weight));
+  push_instances(step);
+  return "";
 }
 
 std::string Registry::on_admin_command(Step& step, std::string_view line) {
   const auto tokens = core::split_words(line);
+  if (tokens.size() == 3 && tokens[0] == "weigh") return weigh_region(step, tokens[1], tokens[2]);
   if (tokens.size() != 2 || (tokens[0] != "register" && tokens[0] != "deregister"))
-    return "expected register NODE or deregister NODE";
+    return "expected register NODE, deregister NODE or weigh REGION WEIGHT";
   const auto instances = roster_.servers();
   const core::NodeId node = roster_.names.find(tokens[1]);
   if (std::find(instances.begin(), instances.end(), node) == instances.end())
     return tokens[1] + " is not one of its instances";
-  if (tokens[0] == "register") deregistered_.nodes.erase(node);
-  else deregistered_.nodes.insert(node);
-  step.persist(deregistered_);
+  if (tokens[0] == "register") overrides_.deregistered.erase(node);
+  else overrides_.deregistered.insert(node);
+  step.persist(overrides_);
   refresh_instances(step);
   return "";
 }

@@ -3,6 +3,8 @@
 // can be connected to it instead of to a fixed list of servers (serving/upstream_targets.cc). The
 // lookup can be done by the client itself, a central proxy, or a sidecar proxy.
 //
+// With instances in several regions it is a global load balancer, as DNS is: see steering.h.
+//
 // Registries do not coordinate: as in Eureka, each answers from its own view, and one survivor is
 // enough.
 //
@@ -16,6 +18,7 @@
 
 #include "mechanisms/core/contract.h"
 #include "mechanisms/membership/discovery/service_listing.h"
+#include "mechanisms/membership/discovery/steering.h"
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/serving/messages.h"
 
@@ -35,16 +38,18 @@ struct Settings {
   core::Duration lease = std::chrono::seconds(1);
   core::Duration ttl = std::chrono::seconds(2);
   bool push = false;
+  Steering steering = Steering::all;
   // Phi can end a lease early, and SWIM can extend it.
   membership::FailureDetector::Settings detection;
   Flaws flaws;
-  FIELDS(Settings, check_every, lease, ttl, push, detection, flaws)
+  FIELDS(Settings, check_every, lease, ttl, push, steering, detection, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"check_every", "1ms", "1h", "",
-                    "How often it checks the health of each instance."},
+                    "How often it checks the health of each instance.", "500ms"},
       core::Setting{"lease", "1ms", "1h", "",
-                    "An instance that has not answered for this long is removed."},
+                    "An instance that has not answered for this long is removed.", "1500ms"},
       core::Setting{"ttl", "1ms", "1h", "", "How long callers may cache the list of instances."},
+      core::Setting{"steering", "", "", "", "How it chooses a region for each caller."},
       core::Setting{"push", "", "", "",
                     "Tell callers of every change at once, as a service mesh tells its sidecars."}};
   // Its callers reach what it lists.
@@ -62,11 +67,13 @@ inline constexpr core::Metric kLookups{"registry_lookups_total", core::Metric::K
                                        "lookups", "Lookups that it has answered.",
                                        core::BetterDirection::lower};
 
-struct DeregisteredNodes {
-  std::set<core::NodeId> nodes;
-  FIELDS(DeregisteredNodes, nodes)
-  using Writes = core::Types<DeregisteredNodes>;
-  void apply(const DeregisteredNodes& write) { *this = write; }
+// What an operator has told it.
+struct Overrides {
+  std::set<core::NodeId> deregistered;
+  RegionWeights weights;
+  FIELDS(Overrides, deregistered, weights)
+  using Writes = core::Types<Overrides>;
+  void apply(const Overrides& write) { *this = write; }
   void write_snapshot(core::Step& step) const { step.persist(*this); }
 };
 
@@ -84,7 +91,7 @@ class Registry {
   // Its callers send the latter to what it lists.
   using Requests = core::Types<serving::Probe, serving::Request>;
   using Timers = core::Types<TimerKind>;
-  struct Durable : DeregisteredNodes {
+  struct Durable : Overrides {
     membership::SwimAgent::DurableMembers swim;
     static constexpr std::tuple kParts{&Durable::swim};
   };
@@ -94,16 +101,20 @@ class Registry {
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"deregister NODE",
                          "Stop listing this instance, as before a planned shutdown."},
-      core::AdminCommand{"register NODE", "List it again, if it is healthy."}};
+      core::AdminCommand{"register NODE", "List it again, if it is healthy."},
+      core::AdminCommand{"weigh REGION WEIGHT",
+                         "Set a region's share of the callers (default 1). 0 evacuates it."}};
   static constexpr std::array kMetrics{&kListed, &kLookups};
 
   Registry(const core::Roster& roster, const Settings& settings, Durable durable)
       : swim_(roster, std::move(durable.swim)),
         roster_(roster),
         settings_(settings),
-        deregistered_{std::move(durable.nodes)} {}
+        overrides_(static_cast<const Overrides&>(durable)) {}
   void start(Step& step) { on_timer(step, {}); }
-  void on_message(Step& step, core::NodeId from, const serving::Lookup&);
+  void on_message(Step& step, core::NodeId from, const serving::Lookup&) {
+    answer_lookup(step, from);
+  }
   void on_message(Step& step, core::NodeId from, const serving::Request& m);
   void on_message(Step& step, core::NodeId from, const serving::ProbeReply& m);
   void on_timer(Step& step, core::Timer<TimerKind>);
@@ -125,10 +136,15 @@ class Registry {
   }
   core::Belief belief_about(core::NodeId node) const;
   void refresh_instances(Step& step);
+  // Returns false if it has none for this caller.
+  bool send_instances(Step& step, core::NodeId caller) const;
+  void push_instances(Step& step) const;
+  bool answer_lookup(Step& step, core::NodeId caller);
+  std::string weigh_region(Step& step, const std::string& name, const std::string& weight_text);
 
   core::Roster roster_;
   Settings settings_;
-  DeregisteredNodes deregistered_;
+  Overrides overrides_;
   std::map<core::NodeId, Health> health_;  // For instances that have answered.
   std::set<core::NodeId> callers_;
   std::uint64_t rounds_ = 0;  // Rounds of health checks.

@@ -71,7 +71,7 @@ struct ConsumerSettings {
       core::Setting{"heartbeat", "1ms", "1h", "",
                     "How often it sends the coordinator a heartbeat with the partitions it owns."},
       core::Setting{"timeout", "1ms", "1h", "",
-                    "How long it waits for a broker before it looks up the leader again."},
+                    "How long it waits for a broker before it looks up the leader again.", "2s"},
       core::Setting{"topic", "", "", "",
                     "What it reads: the producers' events, or the results of another group."},
       core::Setting{"results", "", "", "",

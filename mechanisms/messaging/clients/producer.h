@@ -59,7 +59,7 @@ struct ProducerSettings {
       core::Setting{"buffer", "1", "10000000", "messages",
                     "How many messages may wait to be sent. Any more are dropped."},
       core::Setting{"timeout", "1ms", "1h", "",
-                    "How long it waits for an answer before it tries again."},
+                    "How long it waits for an answer before it tries again.", "2s"},
       core::Setting{"give_up", "1ms", "1h", "",
                     "How long it retries before it reports the outcome as unknown."},
       core::Setting{"oversized", "0", "1", "",

@@ -35,7 +35,8 @@ struct GroupSettings {
                  core::Setting{"session_timeout", "1ms", "1h", "",
                                "A consumer that is silent for this long loses its partitions. A "
                                "new coordinator waits this long before it "
-                               "assigns any."}};
+                               "assigns any.",
+                               "5s"}};
 };
 
 class GroupCoordinator {

@@ -90,8 +90,9 @@ void Controller::create_partitions(Step& step) {
   const std::size_t copies = std::min<std::size_t>(settings_.copies, brokers_.size());
   for (std::size_t p = 0; p < end; ++p) {
     PartitionState state{1, 1, {}, false, {}, {}};
-    for (std::size_t i = 0; i < copies; ++i)
+    for (std::size_t i = 0; i < brokers_.size(); ++i)
       state.replicas.push_back(brokers_[(p + brokers_.size() - 1 + i) % brokers_.size()]);
+    state.replicas = step.locations.spread(state.replicas, copies);
     state.in_sync = state.replicas;
     state.leader = state.replicas.front();
     request.partitions.push_back(std::move(state));

@@ -50,7 +50,7 @@ struct ControllerBaseSettings {
           "interval", "1ms", "10s", "",
           "How often it sends the leaders to all brokers and checks that they are alive."},
       core::Setting{"broker_timeout", "1ms", "1h", "",
-                    "A broker that has not answered for this long is considered dead."}};
+                    "A broker that has not answered for this long is considered dead.", "2s"}};
 };
 
 // A change to one partition, for the controllers' log. It is applied only if the partition has not

@@ -28,6 +28,7 @@ inline constexpr core::Descriptor kController{
     .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .usual_role = "follower",
+    .copies_setting = "copies",
 };
 
 }  // namespace descriptors

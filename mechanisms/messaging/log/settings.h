@@ -64,7 +64,7 @@ struct LogSettings {
                     "Writes that wait for all replicas are refused while fewer than this are in "
                     "sync, the leader included."},
       core::Setting{"replica_lag", "1ms", "1h", "",
-                    "A replica that has not caught up for this long is no longer in sync."},
+                    "A replica that has not caught up for this long is no longer in sync.", "3s"},
       core::Setting{"fetch_wait", "1ms", "1m", "",
                     "How long a leader keeps a fetch or poll open when there is nothing new."},
       core::Setting{"fetch_bytes", "1", "16MiB", "bytes",

@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kRanges{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .connection_defaults = "route=table retry.attempts=5",
+    .copies_setting = "copies",
 };
 
 }  // namespace descriptors

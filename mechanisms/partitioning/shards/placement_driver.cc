@@ -21,12 +21,14 @@ std::vector<std::string> split_commas(std::string_view text) {
 
 // The cluster's initial table, or the one already on disk.
 Table initial_table(const Table& saved, const DriverSettings& settings,
-                    const std::vector<core::NodeId>& servers) {
+                    const core::Roster& roster) {
+  const std::vector<core::NodeId> servers = roster.servers();
   if (!saved.shards.empty() || servers.empty()) return saved;
-  if (settings.order == KeyOrder::key)
-    return partitioning::range_table(split_commas(settings.split_points), servers,
-                                     settings.replicas);
-  return even_table(settings.order, settings.shards, servers, settings.replicas);
+  const Table table = settings.order == KeyOrder::key
+                          ? partitioning::range_table(split_commas(settings.split_points), servers,
+                                                      settings.replicas)
+                          : even_table(settings.order, settings.shards, servers, settings.replicas);
+  return spread_over_zones(table, servers, roster.locations);
 }
 
 }  // namespace
@@ -50,8 +52,8 @@ PlacementDriver::PlacementDriver(const core::Roster& roster, const Settings& set
       settings_(settings),
       servers_(roster.servers()),
       founding_(durable.table.shards.empty()),
-      placement_(initial_table(durable.table, settings, servers_), durable.ids.next,
-                 settings.rules) {}
+      placement_(initial_table(durable.table, settings, roster), durable.ids.next, settings.rules) {
+}
 
 void PlacementDriver::start(Step& step) {
   if (founding_ && !table().shards.empty()) {

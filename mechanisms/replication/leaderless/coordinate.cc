@@ -72,6 +72,10 @@ void Replica::coordinate(Step& step, core::NodeId client, const Request& request
                                    .status = Status::refused,
                                    .why = "the ring is empty",
                                    .versions = {}});
+  if (!locations_.empty())
+    std::ranges::stable_sort(operation.preferred, {}, [this](core::NodeId node) {
+      return core::round_trip(locations_.of(id_), locations_.of(node));
+    });
   const bool passes_on = !contains_node(operation.preferred, id_) &&
                          !is_coordinator_only(operation.preferred) && !forwarded;
   if (passes_on && forward_request(step, client, request, operation.preferred)) return;
@@ -81,14 +85,12 @@ void Replica::coordinate(Step& step, core::NodeId client, const Request& request
     for (const core::NodeId node : next_.preference_list(at, operation.n))
       if (!contains_node(operation.preferred, node)) {
         operation.preferred.push_back(node);
-        ++operation.taking_over;
+        if (settings_.quorum != QuorumMode::local) ++operation.taking_over;
       }
   update_max_replicas(step, request.n);
   operation.client = client;
   operation.request = request;
-  const std::uint32_t r = request.r > 0 ? request.r : settings_.r,
-                      w = request.w > 0 ? request.w : settings_.w;
-  operation.needed = is_write(operation) ? w : r;
+  operation.needed = quorum_size(operation);
   const std::uint64_t number = ++operations_made_;
   step.count(is_write(operation) ? kCoordinatedWrites : kCoordinatedReads);
   if (is_write(operation)) create_version(step, operation);
@@ -221,13 +223,12 @@ void Replica::send_to_target(Step& step, std::uint64_t number, Operation& operat
     return;
   }
   if (target != id_) return step.send(target, Fetch{.operation = number, .key = key});
-  operation.answers[id_] = local_versions(key);
+  operation.answers[id_] = local_versions(step, key);
 }
 
 // All of this node's versions of a key, including hints.
-Versions Replica::local_versions(const std::string& key) const {
-  const Versions* found = find(key);
-  Versions versions = found ? *found : Versions{};
+Versions Replica::local_versions(Step& step, const std::string& key) {
+  Versions versions = read_key(step, key);
   for (const auto& [whose, hint] : hints_)
     if (whose.second == key) versions.sync(hint.versions);
   return versions;
@@ -251,10 +252,10 @@ void Replica::on_message(Step& step, core::NodeId from, const Fetch& m) {
   on_peer_contact(step, from);
   // It has dropped the key without the coordinator knowing, so an empty response would be
   // misleading.
-  if (settings_.quorum == QuorumMode::strict && !tree_of(partitioning::position_of(m.key)) &&
+  if (settings_.quorum != QuorumMode::sloppy && !tree_of(partitioning::position_of(m.key)) &&
       !find(m.key))
     return step.send(from, membership_history());
-  step.send(from, Fetched{.operation = m.operation, .versions = local_versions(m.key)});
+  step.send(from, Fetched{.operation = m.operation, .versions = local_versions(step, m.key)});
 }
 
 void Replica::on_message(Step& step, core::NodeId from, const Stored& m) {
@@ -274,18 +275,31 @@ void Replica::on_message(Step& step, core::NodeId from, const Fetched& m) {
   check_quorum(step, m.operation);
 }
 
-bool Replica::counts_toward_quorum(const Target& target) const {
-  if (!target.answered) return false;
+// A local quorum is Cassandra's LOCAL_QUORUM. Two of them overlap only within one region.
+std::uint32_t Replica::quorum_size(const Operation& operation) const {
+  if (settings_.quorum == QuorumMode::local) {
+    const auto replicas = std::ranges::count_if(
+        operation.preferred, [this](core::NodeId node) { return is_local(node); });
+    return static_cast<std::uint32_t>(replicas / 2 + 1);
+  }
+  if (is_write(operation)) return operation.request.w > 0 ? operation.request.w : settings_.w;
+  return operation.request.r > 0 ? operation.request.r : settings_.r;
+}
+
+bool Replica::counts_toward_quorum(core::NodeId node, const Target& target) const {
+  if (!target.answered || (settings_.quorum == QuorumMode::local && !is_local(node))) return false;
   if (target.owner == core::kNobody || settings_.quorum == QuorumMode::sloppy) return true;
   return settings_.flaws.count_hint_as_w;
 }
 
 void Replica::check_quorum(Step& step, std::uint64_t number) {
   Operation& operation = open_.at(number);
+  // It may have begun under another setting, and wait for more nodes than its region has.
+  if (settings_.quorum == QuorumMode::local) operation.needed = quorum_size(operation);
   std::uint32_t counted = 0;
   bool all_replied = true;
   for (const auto& [node, target] : operation.targets) {
-    counted += counts_toward_quorum(target) ? 1 : 0;
+    counted += counts_toward_quorum(node, target) ? 1 : 0;
     all_replied = all_replied && target.answered;
   }
   if (!operation.told && counted >= operation.needed + operation.taking_over) {
@@ -346,7 +360,7 @@ void Replica::finish_operation(Step& step, std::uint64_t number) {
   if (!operation.told) {
     std::size_t answered = 0;
     for (const auto& [node, target] : operation.targets)
-      answered += counts_toward_quorum(target) ? 1 : 0;
+      answered += counts_toward_quorum(node, target) ? 1 : 0;
     const std::string why = std::to_string(answered) + " of " +
                             std::to_string(operation.needed + operation.taking_over) +
                             " nodes answered";

@@ -17,6 +17,7 @@ inline constexpr core::Descriptor kDynamo{
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .properties = {core::Property::durable, core::Property::available},
+    .copies_setting = "n",
 };
 
 }  // namespace descriptors

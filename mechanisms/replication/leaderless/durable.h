@@ -5,6 +5,7 @@
 
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/messages.h"
+#include "mechanisms/storage/engine/durable.h"
 
 namespace leaderless {
 
@@ -77,9 +78,10 @@ struct Durable {
   std::map<core::NodeId, Member> members;  // Only members whose standing has ever changed.
   WriterIdentity minted;
   std::uint32_t widest = 0;
+  storage::Durable engine{};  // While it is on, it has the keys.
 
-  using Writes = core::Types<SaveKey, SaveHint, DropHint, DropKey, SaveMember, SaveWriterIdentity,
-                             SaveMaxReplicas>;
+  using Writes = storage::WithEngineWrites<SaveKey, SaveHint, DropHint, DropKey, SaveMember,
+                                           SaveWriterIdentity, SaveMaxReplicas>;
   void apply(const SaveKey& w) { keys[ring_key(w.key)] = w.versions; }
   void apply(const SaveHint& w) { hints[{w.owner, w.key}] = {w.versions, w.since}; }
   void apply(const DropHint& w) { hints.erase({w.owner, w.key}); }
@@ -87,6 +89,10 @@ struct Durable {
   void apply(const SaveMember& w) { members[w.member.node] = w.member; }
   void apply(const SaveWriterIdentity& w) { minted = w.minted; }
   void apply(const SaveMaxReplicas& w) { widest = w.n; }
+  void apply(const storage::EngineWrite auto& w) {
+    engine.apply(w);
+    if (engine.manifest.engine != storage::EngineType::map) keys.clear();
+  }
   void write_snapshot(core::Step& step) const;
   friend bool operator==(const Durable&, const Durable&) = default;
 };

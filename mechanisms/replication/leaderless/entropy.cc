@@ -44,7 +44,7 @@ bool Replica::merge_versions(Step& step, const std::string& key, const Versions&
   if (tree) tree->update_key(place.first, before, digest_of(key, it->second));
   if (!tree || is_deleted(it->second)) offers_.try_emplace(place);
   report_key(key, it->second);
-  step.persist(SaveKey{.key = key, .versions = it->second});
+  save_key(step, key, it->second);
   std::string siblings;
   for (const auto& [server, writes] : it->second.by_server)
     for (const auto& value : writes.values)

@@ -71,9 +71,13 @@ std::string Invariants::after(std::span<const Replica* const> replicas, std::siz
   const auto changed_keys =
       changed ? diff_keys(summary.keys, node->keys()) : std::vector<KeyChange>();
   if (summary.up) broken = check_dropped_keys(replicas, *node, changed_keys);
+  else if (node->engine().is_on()) broken = check_recovered_keys(*node, changed_keys);
   if (broken.empty()) broken = check_keys(*node, changed_keys);
   if (broken.empty() && changed) broken = check_hints(replicas, stepped);
   if (broken.empty()) broken = check_answer(*node, summary);
+  engines_.resize(replicas.size());
+  if (broken.empty())
+    broken = engines_[stepped].after(node->engine(), [&] { return node->encoded_keys(); });
   apply_changes(summary.keys, changed_keys);
   if (changed && (!summary.hints.empty() || !node->hints().empty())) summary.hints = node->hints();
   summary.changes = node->change_count();
@@ -138,6 +142,16 @@ std::string Invariants::check_keys(const Replica& node,
            " does not have a write" + whose + " to " + key +
            " any more, and none of its values supersedes it";
   }
+  return "";
+}
+
+// A key that is missing altogether proves nothing, since the disk may have been replaced.
+std::string Invariants::check_recovered_keys(const Replica& node,
+                                             const std::vector<KeyChange>& changes) {
+  for (const auto& [place, before, now] : changes)
+    if (before && now && !is_deleted(*before) && !now->context().covers(before->context()))
+      return "a crash loses no write that was stored: " + name(node) +
+             " has recovered an old version of " + place->second;
   return "";
 }
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "mechanisms/replication/leaderless/replica.h"
+#include "mechanisms/storage/engine/invariants.h"
 
 namespace leaderless {
 
@@ -63,6 +64,8 @@ class Invariants {
   static std::vector<KeyChange> diff_keys(const Keys& before, const Keys& now);
   static void apply_changes(Keys& keys, const std::vector<KeyChange>& changes);
   std::string check_keys(const Replica& node, const std::vector<KeyChange>& changes) const;
+  static std::string check_recovered_keys(const Replica& node,
+                                          const std::vector<KeyChange>& changes);
   std::string check_answer(const Replica& node, const LastState& before);
   std::string check_hints(std::span<const Replica* const> replicas, std::size_t stepped) const;
   std::string check_dropped_keys(std::span<const Replica* const> replicas, const Replica& node,
@@ -75,6 +78,7 @@ class Invariants {
 
   ClusterHistory facts_;
   std::vector<LastState> summaries_;
+  std::vector<storage::EngineInvariants> engines_;
 };
 
 }  // namespace leaderless

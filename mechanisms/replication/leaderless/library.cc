@@ -75,6 +75,8 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
   if (session.own.coordinator != core::kNobody) return session.own.coordinator;
   std::vector<core::NodeId> others = servers_;
   std::erase(others, session.target);
+  // After a timeout any will do, for the whole region may be down.
+  if (session.target == core::kNobody) others = step.locations.nearest(step.here, others);
   return others.empty() ? session.target : others[step.rng->below(others.size())];
 }
 

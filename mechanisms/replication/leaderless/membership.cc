@@ -6,7 +6,7 @@
 namespace leaderless {
 
 void Replica::rebuild_rings() {
-  ring_ = next_ = partitioning::Ring(points_);
+  ring_ = next_ = partitioning::Ring(points_, locations_);
   ring_digest_ = members_digest_ = 0;
   owners_ = {{}, points_, {}};
   bool changing = false;
@@ -16,6 +16,7 @@ void Replica::rebuild_rings() {
     if (member.standing == MemberState::in || member.standing == MemberState::leaving) {
       ring_.join(node);
       owners_.nodes.push_back(node);
+      if (!locations_.empty()) owners_.zones.push_back(locations_.of(node));
       ring_digest_ = core::fingerprint(ring_digest_, std::uint64_t{node});
     }
     members_digest_ = core::fingerprint(members_digest_, member.change);

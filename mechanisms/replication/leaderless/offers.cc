@@ -198,7 +198,7 @@ void Replica::drop_key(Step& step, const RingKey& place, bool collected) {
   std::erase_if(newest_,
                 [&](const core::KeyState& key_state) { return key_state.key == place.second; });
   ++changes_;
-  step.persist(DropKey{place.second});
+  erase_saved_key(step, place.second);
   step.report_stored(place.second, "");
 }
 

@@ -8,12 +8,15 @@ namespace leaderless {
 Replica::Replica(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
       names_(roster.names),
+      locations_(roster.locations),
       settings_(settings),
       points_(settings.virtual_nodes),
       keys_(std::move(durable.keys)),
+      engine_(std::move(durable.engine)),
       hints_(std::move(durable.hints)),
       minted_(durable.minted),
       widest_(durable.widest) {
+  if (engine_.is_on()) load_from_engine();
   std::uint32_t place = 0;
   for (const core::NodeId node : roster.peers) {
     const bool at_first = settings.members == 0 || place++ < settings.members;
@@ -32,6 +35,7 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
 void Replica::start(Step& step) {
   // Responses to operations from before a crash must not be mistaken for responses to new ones.
   operations_made_ = step.rng->below(std::uint64_t{1} << 24) << 32;
+  configure_engine(step);
   step.set_timer(TimerKind::handoff, settings_.handoff_every);
   schedule_anti_entropy(step);
   schedule_gossip(step);
@@ -49,6 +53,7 @@ void Replica::schedule_anti_entropy(Step& step) {
 void Replica::on_settings(Step& step, const Settings& settings) {
   const bool other_keys = settings.n != settings_.n;
   settings_ = settings;
+  configure_engine(step);
   if (other_keys) rebuild_rings();
   step.set_timer(TimerKind::handoff, settings_.handoff_every);
   schedule_anti_entropy(step);
@@ -96,6 +101,7 @@ Replica::Insides Replica::insides() const {
   Insides shown{member_state(), keys_.size(), siblings_,  hints_.size(), open_.size(), {},
                 newest_,        owners_,      settings_.n};
   for (const auto& [peer, suspicion] : suspicions_) shown.suspected.push_back(peer);
+  shown.engine = engine_.insides();
   return shown;
 }
 

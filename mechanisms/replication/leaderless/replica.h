@@ -44,6 +44,7 @@
 #include "mechanisms/replication/leaderless/in_flight.h"
 #include "mechanisms/replication/leaderless/metrics.h"
 #include "mechanisms/replication/leaderless/settings.h"
+#include "mechanisms/storage/engine/engine.h"
 
 namespace leaderless {
 
@@ -65,26 +66,27 @@ class Replica {
       core::AdminCommand{"handoff", "Offer hints to their target nodes now."},
       core::AdminCommand{"join", "Join the ring and take over a share of the keys."},
       core::AdminCommand{"leave", "Hand all keys over to other nodes and leave the ring."}};
-  static constexpr std::array kMetrics{&kCoordinatedReads,
-                                       &kCoordinatedWrites,
-                                       &kUnavailable,
-                                       &kSuspected,
-                                       &kKeys,
-                                       &kSiblings,
-                                       &kHints,
-                                       &kHintsCreated,
-                                       &kHintsDelivered,
-                                       &kHintsExpired,
-                                       &kReadRepairs,
-                                       &kSyncRounds,
-                                       &kSyncBytes,
-                                       &kSyncKeys,
-                                       &kOnRing,
-                                       &kOffered,
-                                       &kHandedOver,
-                                       &kGivenUp,
-                                       &kTombstones,
-                                       &kCollected};
+  static constexpr auto kMetrics = core::concat_metrics(std::array{&kCoordinatedReads,
+                                                                   &kCoordinatedWrites,
+                                                                   &kUnavailable,
+                                                                   &kSuspected,
+                                                                   &kKeys,
+                                                                   &kSiblings,
+                                                                   &kHints,
+                                                                   &kHintsCreated,
+                                                                   &kHintsDelivered,
+                                                                   &kHintsExpired,
+                                                                   &kReadRepairs,
+                                                                   &kSyncRounds,
+                                                                   &kSyncBytes,
+                                                                   &kSyncKeys,
+                                                                   &kOnRing,
+                                                                   &kOffered,
+                                                                   &kHandedOver,
+                                                                   &kGivenUp,
+                                                                   &kTombstones,
+                                                                   &kCollected},
+                                                        storage::kEngineMetrics);
 
   Replica(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -119,6 +121,8 @@ class Replica {
   std::string name_of(core::NodeId id) const { return names_.of(id); }
   const Settings& settings() const { return settings_; }
   const Keys& keys() const { return keys_; }
+  const storage::Engine& engine() const { return engine_; }
+  storage::KeyValues encoded_keys() const;
   const Hints& hints() const { return hints_; }
   const partitioning::Ring& ring() const { return ring_; }
   MemberState member_state() const { return members_.at(id_).standing; }
@@ -158,8 +162,12 @@ class Replica {
   void choose_targets(Operation& operation);
   core::NodeId pick_fallback_node(const Operation& operation) const;
   void send_to_target(Step& step, std::uint64_t number, Operation& operation, core::NodeId target);
-  bool counts_toward_quorum(const Target& target) const;
-  Versions local_versions(const std::string& key) const;
+  bool is_local(core::NodeId node) const {
+    return locations_.of(node).region == locations_.of(id_).region;
+  }
+  std::uint32_t quorum_size(const Operation& operation) const;
+  bool counts_toward_quorum(core::NodeId node, const Target& target) const;
+  Versions local_versions(Step& step, const std::string& key);
   void check_quorum(Step& step, std::uint64_t number);
   void reply_to_client(Step& step, std::uint64_t number, Operation& operation, Reply reply);
   void time_out(Step& step, std::uint64_t number);
@@ -204,6 +212,13 @@ class Replica {
   void drop_key(Step& step, const RingKey& place, bool collected);
   core::NodeId writer_id() const { return id_ | minted_.name << kNameBits; }
 
+  // storage.cc
+  void load_from_engine();
+  void configure_engine(Step& step);
+  Versions read_key(Step& step, const std::string& key);
+  void save_key(Step& step, const std::string& key, const Versions& versions);
+  void erase_saved_key(Step& step, const std::string& key);
+
   // entropy.cc
   bool merge_versions(Step& step, const std::string& key, const Versions& versions);
   void report_key(const std::string& key, const Versions& versions);
@@ -222,11 +237,13 @@ class Replica {
   core::NodeId id_;
   std::vector<core::NodeId> peers_;  // The others.
   core::NodeNames names_;
+  core::Locations locations_;
   Settings settings_;
   std::uint32_t points_;
 
   // Durable: every change goes through Step::persist in the same step.
   Keys keys_;
+  storage::Engine engine_;
   Hints hints_;
   std::map<core::NodeId, Member> members_;  // Of all nodes.
   WriterIdentity minted_;

@@ -5,6 +5,7 @@
 #include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/storage/engine/settings.h"
 
 namespace leaderless {
 
@@ -12,8 +13,11 @@ namespace leaderless {
 enum class QuorumMode : std::uint8_t {
   strict,  // Only the key's N replicas.
   sloppy,  // The first N nodes that respond, replicas or not.
+  local,   // A majority of the key's replicas in the coordinator's region, whatever R and W are.
 };
-constexpr auto names(QuorumMode) { return std::array<std::string_view, 2>{"strict", "sloppy"}; }
+constexpr auto names(QuorumMode) {
+  return std::array<std::string_view, 3>{"strict", "sloppy", "local"};
+}
 
 // How concurrent writes are resolved.
 enum class ConflictResolution : std::uint8_t {
@@ -42,8 +46,9 @@ struct Flaws {
   bool stale_context{};
   bool leave_at_once{};
   bool collect_at_once{};
+  storage::Flaws engine{};
   FIELDS(Flaws, forget_hints, drop_siblings, merge_by_clock, count_hint_as_w, stale_context,
-         leave_at_once, collect_at_once)
+         leave_at_once, collect_at_once, engine)
   static constexpr auto kDeclared = std::array{
       core::Setting{"forget_hints", "", "", "",
                     "Hints are kept only in memory, so a stand-in loses them when it crashes."},
@@ -81,10 +86,11 @@ struct Settings {
   core::Duration gossip_every = std::chrono::seconds(1);
   core::Duration tombstone_grace = std::chrono::hours(240);
   bool any_quorum = false;
+  ::storage::Settings storage{};
   Flaws flaws;
   FIELDS(Settings, n, r, w, quorum, conflicts, coordinators, virtual_nodes, members, timeout,
          suspect, max_suspect, hinted_handoff, hint_expiry, handoff_every, read_repair,
-         anti_entropy_every, gossip_every, tombstone_grace, any_quorum, flaws)
+         anti_entropy_every, gossip_every, tombstone_grace, any_quorum, storage, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"n", "1", "100", "nodes", "How many nodes store each key."},
       core::Setting{"r", "1", "100", "nodes",
@@ -92,7 +98,8 @@ struct Settings {
       core::Setting{"w", "1", "100", "nodes",
                     "How many replicas must have a write before it is acknowledged."},
       core::Setting{"quorum", "", "", "",
-                    "Whether other nodes may stand in for unresponsive replicas."},
+                    "Whether other nodes may stand in for unresponsive replicas. local: a majority "
+                    "of the replicas in the nearest region is enough."},
       core::Setting{"conflicts", "", "", "", "How concurrent writes are resolved."},
       core::Setting{"coordinators", "", "", "",
                     "Whether a node that does not store a key forwards its requests to a replica, "
@@ -103,7 +110,7 @@ struct Settings {
           "members", "0", "1000", "nodes",
           "How many nodes are on the ring initially; the rest stand by. 0: all. Read at startup."},
       core::Setting{"timeout", "1ms", "1h", "",
-                    "How long a coordinator waits for a node before it suspects it."},
+                    "How long a coordinator waits for a node before it suspects it.", "1s"},
       core::Setting{
           "suspect", "1ms", "1h", "",
           "How long a suspected node is skipped; doubles each time it still does not respond."},

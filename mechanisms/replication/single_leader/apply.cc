@@ -87,6 +87,7 @@ void Replica::apply_one(Step& step, Index index) {
   if (!skips) answer = store_.apply(index, entry);
   if (const auto* command = std::get_if<Command>(&entry.payload))
     clients::report_applied(step, *command, store_.data());
+  write_to_engine(step, entry);
   applied_ = index;
   if (const auto* sums = std::get_if<ChecksumEntry>(&entry.payload)) verify_checksums(step, *sums);
   auto* leading = std::get_if<PrimaryState>(&role_);

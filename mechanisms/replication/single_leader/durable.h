@@ -4,6 +4,7 @@
 #include "mechanisms/core/step.h"
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/replication/single_leader/log.h"
+#include "mechanisms/storage/engine/durable.h"
 
 namespace single_leader {
 
@@ -38,9 +39,10 @@ struct Durable {
   std::vector<Entry> entries;  // The entries after the snapshot's base.
   Index acknowledged = 0;
   membership::SwimAgent::DurableMembers swim{};
+  storage::Durable engine{};
   static constexpr std::tuple kParts{&Durable::swim};
 
-  using Writes = core::Types<SaveEpoch, SaveEntries, SaveSnapshot>;
+  using Writes = storage::WithEngineWrites<SaveEpoch, SaveEntries, SaveSnapshot>;
   void apply(const SaveEpoch& record) { epoch = record; }
   void apply(const SaveEntries& save) {
     CHECK(save.first > snapshot.base && save.first <= snapshot.base + entries.size() + 1);
@@ -60,7 +62,9 @@ struct Durable {
     snapshot = newer;
     snapshot.replaces = false;
   }
+  void apply(const storage::EngineWrite auto& write) { engine.apply(write); }
   void write_snapshot(core::Step& step) const {
+    engine.write_snapshot(step);
     step.persist(epoch);
     if (!snapshot.store.empty()) {
       SaveSnapshot whole = snapshot;

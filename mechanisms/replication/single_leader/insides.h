@@ -2,6 +2,7 @@
 #pragma once
 #include "mechanisms/core/picture.h"
 #include "mechanisms/replication/single_leader/types.h"
+#include "mechanisms/storage/engine/insides.h"
 
 namespace single_leader {
 
@@ -40,8 +41,9 @@ struct Insides {
   std::vector<EpochStart> epochs;        // The last ones, at most four.
   std::vector<ReplicaInsides> replicas;  // Of a primary.
   std::vector<std::string> entries;      // Descriptions of the last log entries.
+  std::optional<storage::EngineInsides> engine{};
   FIELDS(Insides, epoch, primary, first, last, applied, commit, waiting, asynchronous, at_work,
-         keys, changed_by_hand, epochs, replicas, entries)
+         keys, changed_by_hand, epochs, replicas, entries, engine)
   friend core::Picture picture(const Insides& shown) {
     core::LogTail log{shown.last.index, shown.applied, {}, shown.entries};
     for (std::size_t i = 0; i < shown.entries.size(); ++i) {
@@ -50,7 +52,9 @@ struct Insides {
         if (start.first + shown.entries.size() <= shown.last.index + i + 1) epoch = start.epoch;
       log.epochs.push_back(epoch);
     }
-    return {.log = log};
+    core::Picture result{.log = log};
+    if (shown.engine) shown.engine->add_to(result);
+    return result;
   }
 };
 

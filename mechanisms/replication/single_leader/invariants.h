@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "mechanisms/replication/single_leader/replica.h"
+#include "mechanisms/storage/engine/invariants.h"
 
 namespace single_leader {
 
@@ -73,6 +74,7 @@ class Invariants {
 
   ClusterHistory facts_;
   std::vector<LastState> summaries_;
+  std::vector<storage::EngineInvariants> engines_;
   std::vector<LogFingerprints> prints_;
 };
 

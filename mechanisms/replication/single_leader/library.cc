@@ -33,6 +33,8 @@ core::NodeId LibraryProtocol::random_replica(core::Step& step) const {
   std::vector<core::NodeId> some = nodes_;
   if (settings_.read_from == ReadPreference::replicas && some.size() > 1)
     std::erase(some, primary_);
+  if (settings_.read_from == ReadPreference::nearest)
+    some = step.locations.nearest(step.here, some);
   return some[step.rng->below(some.size())];
 }
 

@@ -12,9 +12,9 @@
 
 namespace single_leader {
 
-enum class ReadPreference : std::uint8_t { primary, replicas, any };
+enum class ReadPreference : std::uint8_t { primary, replicas, any, nearest };
 constexpr auto names(ReadPreference) {
-  return std::array<std::string_view, 3>{"primary", "replicas", "any"};
+  return std::array<std::string_view, 4>{"primary", "replicas", "any", "nearest"};
 }
 
 enum class SessionMode : std::uint8_t {
@@ -33,8 +33,9 @@ struct LibrarySettings {
   core::Duration pin = std::chrono::seconds(1);
   FIELDS(LibrarySettings, library, read_from, session, pin)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"read_from", "", "", "",
-                    "Whether gets go to the primary, to replicas, or to any node."},
+      core::Setting{
+          "read_from", "", "", "",
+          "Whether gets go to the primary, to replicas, to any node, or to the nearest region."},
       core::Setting{
           "session", "", "", "",
           "How a session ensures that it reads its own writes and never goes back in time."},

@@ -68,7 +68,7 @@ struct MonitorSettings {
       core::Setting{"active", "", "", "",
                     "Whether the monitor fails over automatically; off: it only watches."},
       core::Setting{"interval", "1ms", "1h", "",
-                    "How often the monitor sends a health check to every node."},
+                    "How often the monitor sends a health check to every node.", "500ms"},
       core::Setting{"threshold", "1", "1000", "checks",
                     "The primary is considered dead after this many consecutive missed checks."},
       core::Setting{"quorum", "0", "100", "nodes",
@@ -85,7 +85,8 @@ struct MonitorSettings {
       core::Setting{
           "election_timeout", "1ms", "1h", "",
           "With several monitors: one that hears from no leader for a random time in this "
-          "range stands for election."}};
+          "range stands for election.",
+          "1s..2s"}};
   raft::Settings election_settings() const {
     raft::Settings settings;
     settings.election_timeout = election_timeout;

@@ -107,6 +107,7 @@ void Replica::discard_divergent(Step& step, Index from) {
     const Store before = std::move(store_);
     roll_back(from - 1);
     clients::report_replaced(step, before.data(), store_.data());
+    engine_.replace_all(step, store_.data());
   }
   next_ = applied_ + 1;
 }
@@ -188,6 +189,7 @@ void Replica::install_snapshot(Step& step, const Snapshot& whole) {
   log_.reset_to_base(whole.index, whole.log_bytes, whole.history);
   clients::report_replaced(step, store_.data(), fresh.data());
   store_ = std::move(fresh);
+  engine_.replace_all(step, store_.data());
   applied_ = whole.index;
   next_ = applied_ + 1;
   by_hand_ = whole.by_hand;

@@ -63,6 +63,7 @@
 #include "mechanisms/replication/single_leader/roles.h"
 #include "mechanisms/replication/single_leader/settings.h"
 #include "mechanisms/replication/single_leader/store.h"
+#include "mechanisms/storage/engine/engine.h"
 
 namespace single_leader {
 
@@ -89,31 +90,32 @@ class Replica {
       core::AdminCommand{
           "change K V",
           "Change a key on this replica directly, bypassing the log, so that it diverges."}};
-  static constexpr std::array kMetrics{&kLagEntries,
-                                       &kLagBytes,
-                                       &kLagMs,
-                                       &kEpoch,
-                                       &kLogEntries,
-                                       &kAppliedIndex,
-                                       &kReceivedIndex,
-                                       &kQueue,
-                                       &kWorkersBusy,
-                                       &kConflicts,
-                                       &kWrites,
-                                       &kReads,
-                                       &kTokenWaits,
-                                       &kRejected,
-                                       &kWaitingAcks,
-                                       &kSynchronous,
-                                       &kFallbacks,
-                                       &kPromotions,
-                                       &kFenced,
-                                       &kTruncated,
-                                       &kLost,
-                                       &kSnapshotsSent,
-                                       &kSnapshotsInstalled,
-                                       &kDrift,
-                                       &kRepairs};
+  static constexpr auto kMetrics = core::concat_metrics(std::array{&kLagEntries,
+                                                                   &kLagBytes,
+                                                                   &kLagMs,
+                                                                   &kEpoch,
+                                                                   &kLogEntries,
+                                                                   &kAppliedIndex,
+                                                                   &kReceivedIndex,
+                                                                   &kQueue,
+                                                                   &kWorkersBusy,
+                                                                   &kConflicts,
+                                                                   &kWrites,
+                                                                   &kReads,
+                                                                   &kTokenWaits,
+                                                                   &kRejected,
+                                                                   &kWaitingAcks,
+                                                                   &kSynchronous,
+                                                                   &kFallbacks,
+                                                                   &kPromotions,
+                                                                   &kFenced,
+                                                                   &kTruncated,
+                                                                   &kLost,
+                                                                   &kSnapshotsSent,
+                                                                   &kSnapshotsInstalled,
+                                                                   &kDrift,
+                                                                   &kRepairs},
+                                                        storage::kEngineMetrics);
   static constexpr std::string_view kLeadingRole = "primary", kEpochWord = "epoch";
 
   Replica(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -159,6 +161,7 @@ class Replica {
     return 0;
   }
   const Store& store() const { return store_; }
+  const storage::Engine& engine() const { return engine_; }
   bool was_edited_manually() const { return by_hand_; }
   std::pair<Position, Position> last_read() const { return {read_token_, read_at_}; }
   friend bool operator==(const Replica&, const Replica&) = default;
@@ -207,6 +210,11 @@ class Replica {
   void measure_lag(Step& step);
   void trim_log(Step& step);
   void save_snapshot(Step& step, Index base);
+
+  // storage.cc
+  void configure_engine(Step& step);
+  void write_to_engine(Step& step, const Entry& entry);
+  Result read_key(Step& step, const std::string& key);
 
   // apply.cc
   void run_apply_workers(Step& step);
@@ -263,6 +271,7 @@ class Replica {
   std::map<Index, bool> at_work_;
   bool conflict_counted_ = false;  // For the entry at next_.
   Store store_;
+  storage::Engine engine_;
   std::vector<ParkedGet> parked_;
   std::uint64_t parked_number_ = 0;
   // On a primary: the copy count used for acknowledgements up to each index.

@@ -5,6 +5,7 @@
 #include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/storage/engine/settings.h"
 
 namespace single_leader {
 
@@ -71,11 +72,12 @@ struct Settings {
   std::uint32_t max_in_flight = 4;
   core::Duration verify_every{};
   bool repair = true;
+  ::storage::Settings storage{};
   Flaws flaws;
   FIELDS(Settings, mode, acks, ack_timeout, on_timeout, heartbeat, lease, lease_replicas,
          lease_drift_bound, when_behind, behind_timeout, workers, apply_cost, keep_entries,
          snapshot_chunk, max_batch_entries, max_batch_bytes, max_in_flight, verify_every, repair,
-         flaws)
+         storage, flaws)
   static constexpr auto kDeclared =
       std::array{core::Setting{"mode", "", "", "",
                                "When a write is acknowledged: once the primary has it, once some "
@@ -118,7 +120,7 @@ struct Settings {
                  core::Setting{"max_batch_bytes", "1", "16MiB", "bytes",
                                "Approximate maximum size of a message."},
                  core::Setting{"max_in_flight", "1", "1000", "messages",
-                               "Maximum number of unacknowledged messages with entries."},
+                               "Maximum number of unacknowledged messages with entries.", "256"},
                  core::Setting{"verify_every", "0", "1h", "",
                                "How often the primary logs checksums of its data for replicas to "
                                "compare; 0: only on command."},

@@ -1,6 +1,7 @@
 // What a job stores: a consistent cut through its sources, workers and sink.
 #pragma once
 #include "mechanisms/core/rng.h"
+#include "mechanisms/streams/processing/key_sketches.h"
 #include "mechanisms/streams/processing/messages.h"
 #include "mechanisms/streams/processing/windows.h"
 
@@ -12,7 +13,8 @@ struct OutputSummary {
   std::uint64_t rows{}, count{}, sum{};
   std::uint64_t checksum{};  // Over all rows, in any order.
   core::TimeWindows windows;
-  FIELDS(OutputSummary, rows, count, sum, checksum, windows)
+  std::optional<KeySketches> sketches{};
+  FIELDS(OutputSummary, rows, count, sum, checksum, windows, sketches)
 
   void add(const ResultRow& row) {
     ++rows;

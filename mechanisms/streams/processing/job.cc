@@ -180,9 +180,20 @@ OutputSummary Job::publish(Step& step, const std::vector<ResultRow>& rows) {
     oldest = std::min(oldest, row.window.until);
   }
   queue_results(step, rows);
+  update_sketches(step, rows, output);
   step.count(metrics::kRows, static_cast<double>(rows.size()));
   step.timing(metrics::kLatency, std::max(0.0, core::to_ms(step.now - core::kStart) - oldest));
   return output;
+}
+
+Job::Insides Job::insides() const {
+  const OutputSummary& output = data_.output;
+  return {.attempt = data_.epoch,
+          .checkpoint = data_.checkpoint.number,
+          .uncommitted = before_barrier_.size() + after_barrier_.size(),
+          // The sketches themselves are too large to record after every step.
+          .published = {output.rows, output.count, output.sum, output.checksum, output.windows},
+          .sketches = sketch_report_};
 }
 
 core::RoleInfo Job::role_info() const {

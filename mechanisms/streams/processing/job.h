@@ -10,7 +10,8 @@
 //
 // If the job subscribes to topics, it is a source itself (topic_input.h). Each committed result goes
 // to the stores and topics that it is connected to, as `KEY:START` = `COUNT SUM`, with the window's
-// start in milliseconds. A result that is sent twice is the same both times.
+// start in milliseconds. A result that is sent twice is the same both times. With sketches
+// (key_sketches.h), each batch of results ends with `sketch:ROWS` = `DISTINCT TOP_KEY TOP_COUNT`.
 //
 // Guarantee, while checkpoints are on: the published results and the checkpointed state are what a
 // single machine computes from the same input. Only the first node of a group runs the job.
@@ -36,12 +37,12 @@ struct JobFlaws {
 struct JobSettings {
   std::string topic;
   Query query;
-  std::uint32_t parallelism = 2, buffer = 1000;
+  std::uint32_t parallelism = 2, buffer = 1000, sketch_size = 0;
   core::Duration checkpoint_every = 500ms, poll = 50ms, timeout = 500ms;
   bool verify = true;
   JobFlaws flaws;
-  FIELDS(JobSettings, topic, query, parallelism, buffer, checkpoint_every, poll, timeout, verify,
-         flaws)
+  FIELDS(JobSettings, topic, query, parallelism, buffer, sketch_size, checkpoint_every, poll,
+         timeout, verify, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"topic", "", "", "",
                     "Of the topics that it subscribes to, count only this one."},
@@ -49,6 +50,9 @@ struct JobSettings {
                     "How many workers share the keys. The others are spares."},
       core::Setting{"buffer", "10", "100000", "events",
                     "The buffer at each end of the channel from a source to a worker."},
+      core::Setting{"sketch_size", "0", "4096", "cells",
+                    "The width of the sketches that count keys over all windows. A change resets "
+                    "them. 0: none."},
       core::Setting{
           "checkpoint_every", "0s", "1m", "",
           "0s: no checkpoints. Results are published at once, and a rollback repeats them."},
@@ -92,9 +96,12 @@ class Job {
   struct Insides {
     std::uint64_t attempt{}, checkpoint{}, uncommitted{};
     OutputSummary published;
-    FIELDS(Insides, attempt, checkpoint, uncommitted, published)
+    std::optional<SketchReport> sketches{};
+    FIELDS(Insides, attempt, checkpoint, uncommitted, published, sketches)
     friend core::Picture picture(const Insides& shown) {
-      return {.windows = shown.published.windows};
+      core::Picture result{.windows = shown.published.windows};
+      if (shown.sketches) result.accuracy = shown.sketches->accuracy();
+      return result;
     }
   };
   class Invariants {
@@ -107,7 +114,8 @@ class Job {
   static constexpr auto kMetrics = core::concat_metrics(
       std::array{&metrics::kLatency, &metrics::kRows, &metrics::kCheckpointTime,
                  &metrics::kCheckpoints, &metrics::kRestarts, &metrics::kArrived, &metrics::kLag,
-                 &metrics::kBackpressure, &metrics::kReplayed, &serving::kOutboxLength},
+                 &metrics::kBackpressure, &metrics::kReplayed, &metrics::kDistinctKeys,
+                 &metrics::kDistinctError, &metrics::kTopKeyEvents, &serving::kOutboxLength},
       serving::metrics_of(serving::kUpstream));
 
   Job(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -129,10 +137,7 @@ class Job {
   void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
                              std::string_view value);
 
-  Insides insides() const {
-    return {data_.epoch, data_.checkpoint.number, before_barrier_.size() + after_barrier_.size(),
-            data_.output};
-  }
+  Insides insides() const;
   core::RoleInfo role_info() const;
 
  private:
@@ -155,6 +160,9 @@ class Job {
   void subscribe(Step& step);
   void advance_input(Step& step);
   void queue_results(Step& step, const std::vector<ResultRow>& rows);
+  void update_sketches(Step& step, const std::vector<ResultRow>& rows, OutputSummary& output);
+  void queue_result(Step& step, const core::Connection& connection, std::string key,
+                    std::string value);
   void send_results(Step& step);
   void save(Step& step, const auto& write) {
     step.persist(write);
@@ -178,6 +186,8 @@ class Job {
   core::Time polled_at_{};
   // Results that wait for the next checkpoint, and for the one after it.
   std::vector<ResultRow> before_barrier_, after_barrier_;
+  SketchMeter meter_;
+  std::optional<SketchReport> sketch_report_;
 };
 
 }  // namespace streams

@@ -24,6 +24,11 @@ std::string output_error(const core::Connection& connection) {
   return "";
 }
 
+std::string key_name(const std::map<std::uint32_t, std::string>& names, const ResultRow& row) {
+  const auto name = names.find(row.window.key);
+  return name != names.end() ? name->second : "k" + std::to_string(row.window.key);
+}
+
 }  // namespace
 
 core::Contract JobSettings::contract(const core::GroupContext& group) const {
@@ -98,18 +103,45 @@ void Job::queue_results(Step& step, const std::vector<ResultRow>& rows) {
   for (const core::Connection& connection : upstreams_.connections()) {
     if (!connection.calls) continue;
     const auto names = data_.input.key_names();
-    for (const ResultRow& row : rows) {
-      const auto name = names.find(row.window.key);
-      serving::Request request;
-      request.operation = std::uint64_t{id_} << 40 | step.numbers->take();
-      request.function = connection.offer.is_topic() ? core::Function::send : core::Function::put;
-      if (connection.offer.is_topic()) request.endpoint = kResultsTopic;
-      request.key = (name != names.end() ? name->second : "k" + std::to_string(row.window.key)) +
-                    ":" + std::to_string(row.window.from);
-      request.value = std::to_string(row.count) + " " + std::to_string(row.sum);
-      results_.add(step, {.group = connection.group, .request = std::move(request)});
-    }
+    for (const ResultRow& row : rows)
+      queue_result(step, connection, key_name(names, row) + ":" + std::to_string(row.window.from),
+                   std::to_string(row.count) + " " + std::to_string(row.sum));
   }
+}
+
+void Job::update_sketches(Step& step, const std::vector<ResultRow>& rows, OutputSummary& output) {
+  std::optional<KeySketches>& sketches = output.sketches;
+  if (sketches && sketches->distinct.size() != settings_.sketch_size) {
+    sketches.reset();
+    sketch_report_.reset();
+    meter_ = {};
+  }
+  if (settings_.sketch_size == 0) return;
+  if (!sketches) sketches = KeySketches::of_size(settings_.sketch_size, settings_.verify);
+  const auto names = data_.input.key_names();
+  for (const ResultRow& row : rows) sketches->add(key_name(names, row), row.count);
+  const std::uint64_t distinct = sketches->distinct_keys(), top_count = sketches->top_count();
+  for (const core::Connection& connection : upstreams_.connections())
+    if (connection.calls)
+      queue_result(
+          step, connection, "sketch:" + std::to_string(output.rows),
+          std::to_string(distinct) + " " + sketches->top_key + " " + std::to_string(top_count));
+  step.gauge(metrics::kDistinctKeys, static_cast<double>(distinct));
+  step.gauge(metrics::kTopKeyEvents, static_cast<double>(top_count));
+  sketch_report_ = meter_.measure(*sketches);
+  if (sketch_report_)
+    step.gauge(metrics::kDistinctError, 100 * sketch_report_->distinct.measured_error);
+}
+
+void Job::queue_result(Step& step, const core::Connection& connection, std::string key,
+                       std::string value) {
+  serving::Request request;
+  request.operation = std::uint64_t{id_} << 40 | step.numbers->take();
+  request.function = connection.offer.is_topic() ? core::Function::send : core::Function::put;
+  if (connection.offer.is_topic()) request.endpoint = kResultsTopic;
+  request.key = std::move(key);
+  request.value = std::move(value);
+  results_.add(step, {.group = connection.group, .request = std::move(request)});
 }
 
 void Job::send_results(Step& step) {

@@ -55,5 +55,14 @@ inline constexpr core::Metric kRestarts{
     "stream_restarts_total", Kind::counter, "restarts",
     "Rollbacks to the last checkpoint, after a failure or to change the job.",
     BetterDirection::lower};
+inline constexpr core::Metric kDistinctKeys{
+    "stream_distinct_keys", Kind::gauge, "keys",
+    "Different keys in all windows, as HyperLogLog estimates them."};
+inline constexpr core::Metric kDistinctError{
+    "stream_distinct_error_percent", Kind::gauge, "percent",
+    "The measured standard error of the number of different keys.", BetterDirection::lower};
+inline constexpr core::Metric kTopKeyEvents{
+    "stream_top_key_events", Kind::gauge, "events",
+    "Events of the most frequent key, as count-min estimates them."};
 
 }  // namespace streams::metrics

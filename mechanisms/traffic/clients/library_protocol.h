@@ -47,7 +47,8 @@ struct LibrarySettings {
   FIELDS(LibrarySettings, attempt_timeout, max_sessions, only_server)
   static constexpr std::array kDeclared{
       core::Setting{"attempt_timeout", "1ms", "1h", "",
-                    "How long the client library waits for a server before it tries another."},
+                    "How long the client library waits for a server before it tries another.",
+                    "1500ms"},
       core::Setting{"max_sessions", "1", "10000", "sessions",
                     "How many calls the client library has in flight. Further calls wait."},
       core::Setting{

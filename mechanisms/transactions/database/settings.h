@@ -108,7 +108,7 @@ struct Settings {
                     "How long the application thinks between two steps of a transaction."},
       core::Setting{
           "attempt_timeout", "1ms", "1h", "",
-          "An attempt that makes no progress for this long is aborted, unless it has voted."},
+          "An attempt that makes no progress for this long is aborted, unless it has voted.", "5s"},
       core::Setting{"attempts", "1", "1000", "",
                     "How often an aborted transaction is tried before its client is told."},
       core::Setting{"escalate_after", "1", "1000000", "keys",
@@ -127,7 +127,8 @@ struct Settings {
       core::Setting{"resend", "1ms", "1h", "",
                     "How long two-phase commit waits for an answer before it repeats a message, "
                     "and a transaction for a lock "
-                    "before it looks for a deadlock across databases."},
+                    "before it looks for a deadlock across databases.",
+                    "1s"},
       core::Setting{"gc_interval", "1ms", "1h", "",
                     "How often versions that are no longer readable are dropped."},
       core::Setting{"accounts", "0", "100000", "accounts",

@@ -54,7 +54,8 @@ struct Settings {
                     "How long after a write an asynchronous index is updated."},
       core::Setting{
           "resend", "1ms", "1m", "",
-          "How long a shard waits for an acknowledgement before it repeats an index update."}};
+          "How long a shard waits for an acknowledgement before it repeats an index update.",
+          "1s"}};
 };
 
 namespace metrics {

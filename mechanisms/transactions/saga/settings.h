@@ -56,9 +56,10 @@ struct Settings {
                     "may be taken back."},
       core::Setting{"pause", "0", "1m", "", "The time between two steps of a saga."},
       core::Setting{"step_timeout", "1ms", "1h", "",
-                    "A step that takes longer is abandoned, and the earlier steps are undone."},
+                    "A step that takes longer is abandoned, and the earlier steps are undone.",
+                    "3s"},
       core::Setting{"resend", "1ms", "1h", "",
-                    "How long a service waits for an answer before it repeats a message."},
+                    "How long a service waits for an answer before it repeats a message.", "1s"},
       core::Setting{"accounts", "0", "100000", "accounts",
                     "New services have the accounts a1, a2, .. up to this one."},
       core::Setting{"balance", "0", "1000000", "", "The initial balance of each account."}};

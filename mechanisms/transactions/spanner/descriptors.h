@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kSpanner{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .companion = {.kind = "ntp", .is_called = true},
+    .copies_setting = "copies",
 };
 
 }  // namespace descriptors

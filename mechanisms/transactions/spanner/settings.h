@@ -91,14 +91,14 @@ struct Settings {
           "retention", "10ms", "24h", "",
           "How long overwritten versions are kept. Reads from before that may be refused."},
       core::Setting{"lease", "10ms", "1m", "",
-                    "How long a leader may serve before a majority has to confirm it again."},
+                    "How long a leader may serve before a majority has to confirm it again.", "2s"},
       core::Setting{
           "close_interval", "1ms", "1m", "",
           "How often leaders tell the other copies up to which timestamp they are complete."},
       core::Setting{"pause", "0", "1m", "",
                     "How long the application thinks between two steps of a transaction."},
       core::Setting{"attempt_timeout", "1ms", "1h", "",
-                    "An attempt that makes no progress for this long is aborted."},
+                    "An attempt that makes no progress for this long is aborted.", "5s"},
       core::Setting{"attempts", "1", "1000", "",
                     "How often an aborted transaction is tried before its client is told."}};
   consensus::RangeSettings range_settings() const {

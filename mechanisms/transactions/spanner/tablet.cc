@@ -92,6 +92,7 @@ void Tablet::drain_notifications(Step& step) {
       if (!unwrap_if_in_order(decided->command)) continue;
       const std::size_t versions = state_.version_store().version_count();
       reshaped = apply(*decided) || reshaped;
+      for (const auto& [key, value] : state_.take_installed()) step.report_stored(key, value);
       if (decided->command.type() == core::type_id<CollectGarbage>)
         step.count(metrics::kCollected,
                    static_cast<double>(versions - state_.version_store().version_count()));

@@ -38,7 +38,10 @@ std::int64_t parse_balance(const std::string& text) {
 }
 
 void TabletState::install(const Writes& writes, std::uint64_t writer, Timestamp at) {
-  for (const auto& [key, value] : writes) versions_.write(key, {at, value, writer});
+  for (const auto& [key, value] : writes) {
+    versions_.write(key, {at, value, writer});
+    installed_[key] = value;
+  }
   newest_ = std::max(newest_, at);
 }
 

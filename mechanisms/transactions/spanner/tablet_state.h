@@ -123,6 +123,9 @@ class TabletState {
     apply(command.decide);
   }
 
+  // What the commands have committed since the last call.
+  Writes take_installed() { return std::exchange(installed_, {}); }
+
   const consensus::Shape& shape() const { return shape_; }
   // Returns the right part.
   TabletState split_off(const std::string& at);
@@ -169,6 +172,7 @@ class TabletState {
 
   consensus::Shape shape_;
   transactions::VersionStore versions_;
+  Writes installed_;
   std::map<TransactionId, PrepareCommand> prepared_;
   std::map<TransactionId, Decision> outcomes_;
   TransactionId forgotten_ = 0;  // The highest transaction whose decision was dropped.

@@ -97,6 +97,13 @@ class Hands {
     visitor_.type(world::delay_text(link.duration, link.distribution));
     give_with("button:Set");
   }
+  void operator()(const world::MoveCommand& move) {
+    for (const core::NodeId id : select(move.who)) {
+      const std::size_t frame = find_prefix("frame:" + core::location_text(move.to) + ":", 0);
+      const ImVec2 to = Visitor::center(visitor_.probes()[frame]);
+      give([&] { visitor_.drag("node:" + nodes_[id - 1].name, to); });
+    }
+  }
   void operator()(const world::MarkCommand&) {}  // It only lets time pass.
   void operator()(const auto&) { visitor_.fail("teach the hands this control"); }
 
@@ -115,7 +122,7 @@ class Hands {
       core::RoleInfo role;
       if (state.up && state.role != 0) role.role = *roles.insert(view.run.name(state.role)).first;
       role.epoch = static_cast<decltype(role.epoch)>(state.epoch);
-      candidates.push_back({&node, role});
+      candidates.push_back({&node, role, view.moment.nodes[node.id - 1].location});
     }
     return world::resolve_selectors(candidates, selectors);
   }
@@ -185,7 +192,7 @@ class Hands {
   void give(const std::function<void()>& gesture) {
     const std::size_t before = visitor_.view().status.own_commands;
     gesture();
-    if (visitor_.view().status.own_commands == before) visitor_.fail("the menu gave no command");
+    if (visitor_.view().status.own_commands == before) visitor_.fail("the gesture gave no command");
     if (visitor_.sees("choice:both ways")) visitor_.press({kEscape});
   }
 

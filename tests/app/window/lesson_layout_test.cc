@@ -149,6 +149,9 @@ TEST_F(LessonLayout, StackedPlotsHaveBordersToo) {
   drag("border:last 3 plots", 0, -40);
   drag("border:last 2 plots", 0, 30);
   drag("border:last plot", 0, 20);
+  const auto dragged = whole.shell().preferences.stacked_plots;
+  whole.start_again();
+  EXPECT_EQ(whole.shell().preferences.stacked_plots, dragged);
 }
 
 TEST_F(LessonLayout, EveryPanelCanBeHiddenAndEnlarged) {

@@ -53,6 +53,7 @@ class Typist {
         {"load", one_of({"300", "off"})},
         {"set", setting(node())},
         {"send", admin_command(node())},
+        {"move", "1 to ap-south-1b"},
         {"mark", "here"},
         {"flap", node().name + " | rest every 100ms for 1s"},
         {"strobe-skews", "200ms every 100ms for 1s"},

@@ -121,7 +121,7 @@ TEST(SystemToml, RandomSystemsRoundTrip) {
       group.name = std::string(names[rng.below(std::size(names))]) + "." + std::to_string(i);
       group.kind = catalog::kinds()[rng.below(catalog::kinds().size())];
       group.count = 1 + rng.below(20);
-      while (!group.kind->conflict({}, group.count).empty()) ++group.count;
+      while (!group.kind->conflict({}, group.count).empty()) group.count = 1 + rng.below(20);
       if (i > 0 && rng.chance(0.8)) group.to.push_back(system.groups[rng.below(i)].name);
       for (const auto& setting : group.kind->settings)
         if (rng.chance(0.3)) group.settings.emplace_back(setting.name, setting.initial);
@@ -222,7 +222,7 @@ TEST(SystemToml, AnInvalidConnectionIsRejectedWithAlternatives) {
                  "of what it uses"),
       std::string::npos)
       << wrong;
-  EXPECT_NE(wrong.find("proxy, service, cache"), std::string::npos) << wrong;
+  EXPECT_NE(wrong.find("proxy, cell-router, service, cache"), std::string::npos) << wrong;
   const auto mute = why_refused(
       "[[group]]\nkind = \"raft\"\n[[group]]\nkind = \"dynamo\"\ncount = 3\nto = [\"raft\"]\n");
   EXPECT_NE(mute.find("`dynamo` sends no requests"), std::string::npos) << mute;

@@ -119,7 +119,16 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
 }
 
 TEST(Kinds, AreFewAndMostOfThemJoinOthers) {
-  EXPECT_LE(catalog::kinds().size(), 40u);
+  // A kind beyond the first forty needs a reason why none of them could serve.
+  const std::set<std::string> later{
+      "multi-leader",  // Every node has every key, and no request waits for another node.
+      "editor",        // A person types into it.
+      "backup",        // Its disk must outlive the store.
+      "cell-router"};  // Unlike a proxy, it keeps a map on disk, and moves data.
+  EXPECT_LE(
+      std::ranges::count_if(catalog::kinds(),
+                            [&](const world::Kind* kind) { return !later.contains(kind->name); }),
+      40);
   int alone = 0;
   for (const world::Kind* kind : catalog::kinds()) {
     const auto joins = [&](const world::Kind* other) {

@@ -40,6 +40,21 @@ TEST(StreamJob, KeepsItsResultsUntilTheStoreIsBack) {
   }
 }
 
+TEST(StreamJob, ItsSketchesCountEachMessageOnceAcrossACrash) {
+  SystemRun run(job_between("queue", group("out", "database", 1)));
+  for (const char* command : {"set job.sketch_size=64", "set users.keys.count=1"})
+    run.apply(command);
+  run.run_for(2200ms);
+  for (const char* command : {"crash job", "restart job"}) run.apply(command);
+  run.run_for(1s);
+  run.apply("load off");
+  run.run_for(6s);
+  EXPECT_EQ(run.metric("job", "stream_distinct_keys"), 1);
+  EXPECT_EQ(run.metric("job", "stream_top_key_events"), run.metric("users", "user_answers_total"));
+  EXPECT_GT(run.metric("job", "upstream_answered_total"),
+            run.metric("job", "stream_results_total"));
+}
+
 TEST(StreamJob, RefusesAnOutputThatTakesNoResults) {
   const std::string why =
       refusal(job_between("queue", group("out", "service", 1, "on.view = [\"work 1ms\"]")));

@@ -42,7 +42,8 @@ std::string setting_summary(const world::Group& group) {
         info.type == Type::text)
       continue;
     if (best == nullptr) best = &info;
-    if (find_setting_override(group.settings, info.name) != nullptr) {
+    if (find_setting_override(group.settings, info.name) != nullptr &&
+        find_setting_override(group.wide_area_defaults, info.name) == nullptr) {
       best = &info;
       break;
     }

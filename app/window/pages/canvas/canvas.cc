@@ -12,6 +12,7 @@
 #include "app/window/pages/canvas/overlay_card.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/shell/keys.h"
+#include "app/window/shell/panel_layout.h"
 #include "app/window/shell/top_bar.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
@@ -19,6 +20,8 @@
 
 namespace window {
 namespace {
+
+constexpr float kRegionsButton = 86;  // The width that it takes from the status line.
 
 // A separate column on one side of the sheet.
 void begin_column(const char* id, ImVec2 at, ImVec2 size) {
@@ -283,6 +286,11 @@ void SystemCanvas::draw_diagram(const RunView* run) {
   analyze_draft();  // Input may have changed the draft.
   if (draft.system.groups.empty()) return window::empty(wrong_);
   draw_status_line();
+  // In a window of its own, because the sheet takes the mouse.
+  if (begin_region("regions button", {region_max().x - px(kRegionsButton), region_min().y + px(6)},
+                   px(kRegionsButton, 32), 0, {0, 0}))
+    diagram_.draw_regions_menu(draft);
+  ImGui::EndChild();
   const bool ran = run != nullptr && (running_ || run->lab.text == lab_of_run_);
   capacity_.draw(draft.system, estimate_,
                  ran ? measure_capacity(*run, draft.system) : catalog::Capacity{});
@@ -292,7 +300,7 @@ void SystemCanvas::draw_diagram(const RunView* run) {
 // The status line at the top: the effect of a change, or a problem that no box can show.
 void SystemCanvas::draw_status_line() const {
   const ImVec2 least = region_min(), greatest = region_max();
-  const float room = greatest.x - least.x - px(36);
+  const float room = greatest.x - least.x - px(24 + kRegionsButton);
   std::string text = "drag from a box's right edge to the box it should call \u00b7 scroll to zoom";
   Color ink = theme().faint;
   if (running_) {

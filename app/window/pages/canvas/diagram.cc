@@ -22,11 +22,14 @@ void Diagram::draw(Draft& draft, const std::vector<Diagnostic>& troubles,
   top_left_ = least;
   greatest_ = greatest;
   drop_stale_state(draft);
+  if (gesture_.button < 0) map_.lay_out(draft);  // Or the frames would flee from a dragged box.
   if (std::exchange(fits_, false) || (resized && !touched_)) fit_to_view(draft, covered);
   handle_mouse(draft);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.PushClipRect(top_left_, greatest_, true);
   paint_background(list);
+  paint_regions(list);
+  for (const RegionMap::Chip& chip : map_.chips) paint_chip(list, draft, chip);
   paint_connections(list, draft, troubles);
   for (std::size_t i = 0; i < draft.spots.size(); ++i) {
     const bool trouble =
@@ -49,6 +52,7 @@ void Diagram::drop_stale_state(const Draft& draft) {
   if (gone(chosen.box) || gone(chosen.to) || no_line) chosen = {};
   if (gone(gesture_.on.box) || gone(gesture_.on.to)) gesture_ = {};
   if (gone(under_.box) || gone(under_.to)) under_ = {};
+  std::erase_if(map_.chips, [&](const RegionMap::Chip& chip) { return gone(chip.group); });
   if (gone(open_end_.box)) open_end_ = {};
 }
 
@@ -65,6 +69,10 @@ void Diagram::fit_to_view(const Draft& draft, float covered) {
     last = {std::max(last.x, box_position.x), std::max(last.y, box_position.y)};
   }
   last = {last.x + kBoxSize.x, last.y + kBoxSize.y};
+  for (const PlaceFrame& frame : map_.frames) {
+    first.x = std::min(first.x, frame.box.least.x);
+    last = box_around(last, frame.box.greatest).greatest;
+  }
   const float scale = ui().scale, margin = px(kMargin);
   zoom_ = std::clamp(
       std::min((wide - 2 * margin) / (last.x - first.x), (tall - 2 * margin) / (last.y - first.y)) /

@@ -10,6 +10,7 @@
 
 #include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/pages/canvas/line_routes.h"
+#include "app/window/pages/canvas/region_map.h"
 #include "app/window/widgets/ui_context.h"
 
 namespace window {
@@ -34,9 +35,11 @@ class Diagram {
   void clear_state() {
     chosen = {};
     gesture_ = {};
+    map_ = {};
     fits_ = true;
     touched_ = false;
   }
+  void draw_regions_menu(Draft& draft);  // With its button, at the layout cursor.
   bool remove_selected(Draft& draft);
   bool contains(ImVec2 on_screen) const;
   BoxPosition screen_to_diagram(ImVec2 on_screen) const;
@@ -50,8 +53,9 @@ class Diagram {
 
  private:
   struct HitTarget {
-    enum class Kind : unsigned char { ground, box, out, in, line } what = Kind::ground;
+    enum class Kind : unsigned char { ground, box, out, in, line, chip } what = Kind::ground;
     std::size_t box = kNoGroup, to = kNoGroup;
+    core::Location place{};  // Of a chip, or of the frame on the ground.
   };
   struct Gesture {
     int button = -1;  // -1: none is held.
@@ -75,6 +79,12 @@ class Diagram {
   void draw_menu(Draft& draft);
   void draw_connect_suggestions(Draft& draft);
 
+  // Regions (diagram_regions.cc).
+  core::Location drop_target(const Gesture& gesture) const;
+  void drop_into_frame(Draft& draft, const Gesture& done) const;
+  void paint_regions(ImDrawList& list) const;
+  void paint_chip(ImDrawList& list, const Draft& draft, const RegionMap::Chip& chip) const;
+
   // Painting (diagram_paint.cc).
   void paint_background(ImDrawList& list) const;
   void paint_connections(ImDrawList& list, const Draft& draft,
@@ -92,6 +102,7 @@ class Diagram {
   float zoom_ = 1;
   bool fits_ = true, touched_ = false;
   mutable LineRoutes routes_;
+  RegionMap map_;
   HitTarget under_;
   Gesture gesture_;
   struct {  // A line dropped on empty space.

@@ -50,6 +50,9 @@ void Diagram::handle_mouse(Draft& draft) {
     ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
   if (gesture_.button < 0 && under_.what == HitTarget::Kind::out)
     tooltip("Drag to the box it should call. From a topic: to the service that subscribes.");
+  if (gesture_.button < 0 && under_.place.region != core::Region::none &&
+      under_.place.zone == core::Zone::any)
+    tooltip(round_trips_from(under_.place.region, map_.frames));
 }
 
 Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
@@ -69,7 +72,10 @@ Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
     for (const std::size_t to : callees_of(draft.system, i))
       if (distance_to_polyline(to_screen(routes_.between(draft.spots, i, to)), mouse) < px(7))
         return {HitTarget::Kind::line, i, to};
-  return {};
+  for (const RegionMap::Chip& chip : map_.chips)
+    if (chip.box.contains(screen_to_diagram(mouse)))
+      return {.what = HitTarget::Kind::chip, .box = chip.group, .place = chip.zone};
+  return {.place = place_at(map_.frames, screen_to_diagram(mouse))};
 }
 
 bool Diagram::is_dragging_line() const {
@@ -96,7 +102,7 @@ void Diagram::on_drag(Draft& draft, ImVec2 mouse) {
         std::round(gesture_.grabbed.x + (mouse.x - gesture_.pressed.x) / pixels_per_unit()),
         std::round(gesture_.grabbed.y + (mouse.y - gesture_.pressed.y) / pixels_per_unit())};
     touched_ = true;
-  } else if (!is_dragging_line()) {
+  } else if (!is_dragging_line() && on.what != HitTarget::Kind::chip) {
     const ImVec2 by = begins ? ImVec2(mouse.x - gesture_.pressed.x, mouse.y - gesture_.pressed.y)
                              : ImGui::GetIO().MouseDelta;
     shift_.x += by.x;
@@ -123,7 +129,7 @@ void Diagram::on_release(Draft& draft, ImVec2 mouse) {
     }
     return;
   }
-  if (done.moved) return;
+  if (done.moved) return drop_into_frame(draft, done);
   if (done.on.what == HitTarget::Kind::ground) chosen = {};
   if (done.button == 1) ImGui::OpenPopup(kMenu);
 }

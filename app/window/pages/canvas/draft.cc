@@ -6,9 +6,11 @@
 #include <sstream>
 #include <utility>
 
+#include "app/window/pages/canvas/cells.h"
 #include "app/window/pages/canvas/handler_edits.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/markdown.h"
 #include "labs/guide/toml_parsing.h"
@@ -125,10 +127,11 @@ void update_wiring(Draft& draft) {
 
 Draft make_draft(std::string title, std::uint64_t seed, world::System system) {
   Draft draft{std::move(title), std::to_string(seed), std::move(system), {}};
+  for (world::Group& group : draft.system.groups) world::remove_wide_area_defaults(group);
   draft.spots.resize(draft.system.groups.size());
   for (std::size_t i = draft.spots.size(); i-- > 0;)
     if (const world::Group& group = draft.system.groups[i];
-        !group.owner.empty() && group.settings.empty())
+        !group.owner.empty() && group.settings.empty() && group.place.empty())
       remove_group(draft, i);
   draft.spots = auto_layout(draft.system);
   update_wiring(draft);
@@ -199,7 +202,7 @@ void change_kind(Draft& draft, std::size_t which, const world::Kind& kind) {
   changed.kind = &kind;
   if (!world::can_be_sharded(kind)) changed.shards = 1;
   if (!world::can_be_preloaded(kind)) changed.preload = 0;
-  changed.count = kind.descriptor.nodes * changed.shards;
+  changed.count = kind.descriptor.nodes * changed.cluster_count();
   update_wiring(draft);
   for (world::Group& group : draft.system.groups)
     std::erase_if(group.settings, [&](const auto& entry) {
@@ -215,8 +218,13 @@ bool is_connected(const world::System& system, std::size_t from, std::size_t to)
 }
 
 void connect(Draft& draft, std::size_t from, std::size_t to) {
-  if (!is_connected(draft.system, from, to))
-    draft.system.groups[from].to.push_back(draft.system.groups[to].name);
+  auto& groups = draft.system.groups;
+  const bool is_called = std::ranges::any_of(groups, [&](const world::Group& group) {
+    return std::ranges::count(group.to, groups[to].name) > 0;
+  });
+  // A box joins the cells of its first caller.
+  if (!is_called && groups[to].cells == 1) set_cells(groups[to], groups[from].cells);
+  if (!is_connected(draft.system, from, to)) groups[from].to.push_back(groups[to].name);
   update_wiring(draft);
 }
 

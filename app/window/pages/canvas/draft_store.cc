@@ -7,6 +7,7 @@
 
 #include "app/library/atomic_file.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/regions/deployment.h"
 
 namespace window {
 namespace {
@@ -25,6 +26,9 @@ void for_each_property(auto& system, const auto& visit) {
   world::GatewayLimits::fields(system.gateway, [&](std::string_view name, auto& limit) {
     visit("gateway." + std::string(name), limit);
   });
+  system.link.regions.fields(system.link.regions, [&](std::string_view name, auto& value) {
+    visit("regions." + std::string(name), value);
+  });
 }
 
 // Not a lab file, because the reader of labs refuses a system that cannot run.
@@ -38,11 +42,16 @@ json to_json(const Draft& draft) {
     document[name] = core::text(value);
   });
   for (std::size_t i = 0; i < draft.system.groups.size(); ++i) {
-    const world::Group& group = draft.system.groups[i];
+    world::Group group = draft.system.groups[i];
+    world::remove_wide_area_defaults(group);
+    std::vector<std::string> places;
+    for (const core::Location place : group.place) places.push_back(core::location_text(place));
     document["groups"].push_back({{"name", group.name},
                                   {"kind", group.kind->name},
                                   {"count", group.count},
                                   {"shards", group.shards},
+                                  {"cells", group.cells},
+                                  {"place", places},
                                   {"preload", group.preload},
                                   {"to", group.to},
                                   {"settings", group.settings},
@@ -60,7 +69,7 @@ Draft from_json(const json& document) {
   draft.saved = {document.at("saved_as"), document.at("saved_text"), document.at("saved_title")};
   draft.system.link.distribution = document.at("link.distribution");
   for_each_property(draft.system, [&](const std::string& name, auto& value) {
-    core::parse(document.at(name).get<std::string>(), value);
+    if (document.contains(name)) core::parse(document.at(name).get<std::string>(), value);
   });
   for (const json& item : document.at("groups")) {
     const world::Kind* const kind = catalog::find_kind(item.at("kind").get<std::string>());
@@ -68,7 +77,12 @@ Draft from_json(const json& document) {
     draft.system.groups.push_back({item.at("name"), kind, item.at("count"), item.at("to"),
                                    item.at("settings"),
                                    std::max<std::size_t>(1, item.value("shards", 1))});
-    draft.system.groups.back().preload = item.value("preload", std::uint64_t{0});
+    world::Group& group = draft.system.groups.back();
+    group.cells = std::clamp<std::size_t>(item.value("cells", 1), 1, world::kMaxCells);
+    for (const std::string& text : item.value("place", std::vector<std::string>{}))
+      if (core::Location place; core::parse_location(text, place).empty())
+        group.place.push_back(place);
+    group.preload = item.value("preload", std::uint64_t{0});
     draft.spots.push_back({item.at("x"), item.at("y")});
   }
   update_wiring(draft);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/window/pages/canvas/cells.h"
 #include "app/window/pages/canvas/overlay_card.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/card.h"
@@ -81,6 +82,7 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
   draw_variant_setting(draft);
   draw_replicated_setting(draft);
   draw_name_field(draft, of_);
+  draw_cells(draft.system);
   draw_store_layout(group);
   ImGui::Unindent(px(10));
   if (runs_handlers(*group.kind)) {
@@ -130,8 +132,11 @@ void PropertiesPanel::draw_name_field(Draft& draft, std::size_t which) {
   }
   gap(4);
   if (const auto count = node_count_control("count", group.shard_size(),
-                                            group.shards > 1 ? "In each shard." : "", holding_))
-    group.count = *count * group.shards;
+                                            group.shards > 1  ? "In each shard."
+                                            : group.cells > 1 ? "In each cell."
+                                                              : "",
+                                            holding_))
+    group.count = *count * group.cluster_count();
 }
 
 void PropertiesPanel::draw_variant_setting(Draft& draft) {
@@ -224,12 +229,27 @@ std::optional<std::uint64_t> PropertiesPanel::draw_number(const std::string& nam
   return value;
 }
 
+void PropertiesPanel::draw_cells(world::System& system) {
+  const bool is_router = system.groups[of_].kind->descriptor.routes_to_cells;
+  if (!is_router && system.groups[of_].cells == 1 && !is_behind_cell_router(system, of_)) return;
+  const auto divided = is_router ? groups_behind(system, of_) : std::vector<std::size_t>{of_};
+  if (divided.empty()) {
+    paragraph("Draw a line to the boxes that you want to divide into cells.");
+    return;
+  }
+  if (const auto cells = draw_number(
+          "cells", system.groups[divided.front()].cells, {1, world::kMaxCells},
+          is_router ? "Independent copies of all the boxes behind this router."
+                    : "Copies of this box, one for each cell. With 1, all cells share it."))
+    for (const std::size_t i : divided) set_cells(system.groups[i], *cells);
+}
+
 void PropertiesPanel::draw_store_layout(world::Group& group) {
   if (world::can_be_sharded(*group.kind))
     if (const auto shards =
             draw_number("shards", group.shards, {1, 16},
                         "Independent copies of this box. Callers hash the keys over them.")) {
-      group.count = group.shard_size() * *shards;
+      group.count = group.shard_size() * group.cells * *shards;
       group.shards = *shards;
     }
   if (world::can_be_preloaded(*group.kind))

@@ -128,8 +128,8 @@ void Gallery::draw_section(const Frame& frame) {
   switch (section_.kind) {
     case Section::Kind::start:
       draw_entries(frame);
-      draw_paths(frame);
-      return draw_continue(frame);
+      draw_continue(frame);
+      return draw_paths(frame);
     case Section::Kind::subject: {
       const guide::Syllabus::Subject& subject = syllabus_.subjects[section_.index];
       draw_gallery_heading(subject.title, subject.summary);

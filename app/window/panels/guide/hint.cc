@@ -61,6 +61,10 @@ std::string command_hint(const world::Command& command, const guide::Direction& 
           [](const world::FireTimer& c) { return node_menu_hint(c.who, "Clock"); },
           [](const world::DiskCommand& c) { return node_menu_hint(c.who, "Disk"); },
           [](const world::LieCommand& c) { return node_menu_hint(c.who, "Lies"); },
+          [](const world::MoveCommand& c) {
+            return "Drag " + describe_target(c.who) + " into " +
+                   string(core::title_of(c.to.region)) + ".";
+          },
           [](const world::NodeCommand& c) { return node_menu_hint(c.who, "Send a command"); },
           [&](const world::SetCommand& c) { return settings_hint(c, show); },
           [](const world::CompositeFault& c) -> string {

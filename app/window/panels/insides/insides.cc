@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/window/panels/editors/document_view.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
@@ -139,6 +140,7 @@ void draw_data_structures(const NodeInsides& node, bool named) {
   for (const core::LogOverview& strip : picture.strips) draw_log_with_readers(strip);
   if (picture.windows) draw_time_windows(*picture.windows);
   if (picture.estimate) draw_error_bar(*picture.estimate);
+  if (picture.document) DocumentView::draw(*picture.document);
 }
 
 }  // namespace

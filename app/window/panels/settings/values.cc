@@ -187,7 +187,7 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
 }
 
 std::string singular(std::string noun) {
-  if (noun.find_first_of(" /") != std::string::npos || noun.size() < 3) return noun;
+  if (noun.find_first_of(" /") != std::string::npos || noun.size() <= 3) return noun;
   if (noun.ends_with("ies")) return noun.substr(0, noun.size() - 3) + "y";
   if (noun.ends_with('s')) noun.pop_back();
   return noun;

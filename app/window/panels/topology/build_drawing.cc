@@ -101,6 +101,10 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
       if (well && !selected && a.group == b.group && !group_layout.to.empty() &&
           group_layout.nodes.size() > kFew)
         continue;
+      // Among regions, a line between two shards would suggest that data crosses over.
+      if (well && !places.frames.empty() && a.group == b.group &&
+          view.line.first_peer(x) != view.line.first_peer(y))
+        continue;
       const Box span = box_around(lens.camera.to_screen(a.at), lens.camera.to_screen(b.at));
       if (!overlap(span, lens.window)) continue;
       DrawnLink link{link_route(places, a, b, lens), x, y};

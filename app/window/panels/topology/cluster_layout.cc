@@ -14,6 +14,7 @@ constexpr std::size_t kMaxOnOneRing = 30;
 constexpr float kBetweenGroups = 190;
 constexpr float kBetweenCardGroups = kBetweenGroups * 0.55f;
 constexpr float kBetweenBoxes = 106;
+constexpr float kAroundRegions = 26;  // Links between other regions keep this distance.
 constexpr float kCollapsedRadius = 56;
 constexpr float kBetweenCards = 20;  // Within a group; stacked groups are twice as far apart.
 constexpr std::size_t kCardsInColumn = 5, kMaxCards = 20;
@@ -74,6 +75,7 @@ std::vector<GroupLayout> collect_groups(const std::vector<record::NodeInfo>& nod
   for (const auto& group : groups) {
     const std::size_t from = find(group.name);
     if (from == layouts.size()) continue;
+    layouts[from].cells = group.cells;
     for (const auto& name : group.to)
       if (const std::size_t to = find(name); to != layouts.size() && to != from) {
         layouts[from].to.push_back(to);
@@ -259,16 +261,36 @@ Box outline_of(const NodeSite& site) {
   return {site.at - half, site.at + half};
 }
 
-std::vector<Point> find_detour(const ClusterLayout& places, const NodeSite& a, const NodeSite& b) {
-  std::vector<Box> cards;
+std::vector<Box> obstacles_between(const ClusterLayout& places, const NodeSite& a,
+                                   const NodeSite& b) {
+  std::vector<Box> obstacles;
   for (const NodeSite& site : places.sites)
-    if (site.card && &site != &a && &site != &b) cards.push_back(outline_of(site));
+    if ((site.card || places.has_frames()) && &site != &a && &site != &b)
+      obstacles.push_back(grown(outline_of(site), site.card ? 0 : 8));
+  for (const PlaceFrame& frame : places.frames)
+    if (const Box around = grown(frame.box, kAroundRegions);
+        frame.is_region() && !around.contains(a.at) && !around.contains(b.at))
+      obstacles.push_back(around);
+  for (const Box& cell : places.cell_frames)
+    if (!cell.contains(a.at) && !cell.contains(b.at)) obstacles.push_back(cell);
+  return obstacles;
+}
+
+std::vector<Point> find_detour(const ClusterLayout& places, const NodeSite& a, const NodeSite& b) {
+  const std::vector<Box> obstacles = obstacles_between(places, a, b);
   const bool from_edges = a.card && b.card && std::abs(a.at.x - b.at.x) > kHalfCard.x;
-  if (from_edges && stays_between_columns(outline_of(a), outline_of(b), cards)) return {};
-  std::vector<Point> way = shortest_way(a.at, b.at, cards);
+  if (from_edges && stays_between_columns(outline_of(a), outline_of(b), obstacles)) return {};
+  std::vector<Point> way = shortest_way(a.at, b.at, obstacles);
   // Even a clear line from center to center needs a point, or it would be drawn from the edges.
   if (way.size() == 2 && from_edges) return {(a.at + b.at) * 0.5f};
   return way.empty() ? way : std::vector<Point>(way.begin() + 1, way.end() - 1);
+}
+
+// A router reaches all cells of a group that is divided differently from its own.
+bool in_different_cells(const ClusterLayout& places, core::NodeId a, core::NodeId b) {
+  if (a == core::kNobody || b == core::kNobody) return false;
+  const GroupLayout &one = places.group_of(a), &other = places.group_of(b);
+  return one.cells > 1 && one.cells == other.cells && one.cell_of(a) != other.cell_of(b);
 }
 
 ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
@@ -330,7 +352,7 @@ ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide:
 }
 
 std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeSite& b) const {
-  if (&a == &b || !has_cards()) return {};
+  if (&a == &b || !has_detours()) return {};
   const auto [first, second] = std::minmax({&a, &b});
   const auto [entry, is_new] = detours.try_emplace({first - sites.data(), second - sites.data()});
   std::vector<Point>& corners = entry->second;
@@ -339,7 +361,7 @@ std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeS
 }
 
 bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {
-  if (&a == &b) return false;
+  if (&a == &b || in_different_cells(*this, a.node, b.node)) return false;
   if (a.group == b.group) return !groups[a.group].clients;
   const auto knows = [&](std::size_t from, std::size_t to) {
     const GroupLayout& group = groups[from];
@@ -370,6 +392,8 @@ Box ClusterLayout::bounds() const {
     box.greatest = {std::max(box.greatest.x, site.at.x + half.x),
                     std::max(box.greatest.y, site.at.y + half.y)};
   }
+  for (const PlaceFrame& frame : frames) box = box_around(box, frame.box);
+  for (const Box& cell : cell_frames) box = box_around(box, cell);
   return box;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "app/window/panels/topology/geometry.h"
+#include "app/window/panels/topology/regions/frames.h"
 #include "labs/engine/record/event.h"
 #include "labs/engine/world/system.h"
 #include "labs/guide/lab.h"
@@ -45,6 +46,11 @@ struct GroupLayout {
   bool can_collapse = false;  // The user can collapse and expand it.
   Point center;
   float radius = 0;  // The radius of its outermost ring.
+  std::size_t cells = 1;
+
+  std::size_t cell_of(core::NodeId node) const {
+    return (node - nodes.front()) * cells / nodes.size();
+  }
 };
 
 struct ClusterLayout {
@@ -56,10 +62,16 @@ struct ClusterLayout {
   bool is_overview = false;
   // The corners found so far, by the indexes of two sites.
   mutable std::map<std::pair<std::size_t, std::size_t>, std::vector<Point>> detours{};
+  // Both are empty in a system without regions: see regions/region_layout.h.
+  PlaceFrames frames{};
+  std::vector<core::Location> locations{};  // Indexed by node ID - 1.
+  std::vector<Box> cell_frames{};           // Only in a system without regions.
 
-  // Of the line from one of `sites` to another, if a card is in the way.
+  // Of the line from one of `sites` to another, if a card or a region is in the way.
   std::vector<Point> corners_between(const NodeSite& a, const NodeSite& b) const;
   bool has_cards() const { return std::ranges::any_of(groups, &GroupLayout::cards); }
+  bool has_frames() const { return !frames.empty() || !cell_frames.empty(); }
+  bool has_detours() const { return has_cards() || (has_frames() && sites.size() <= 30); }
   const NodeSite& site_for(core::NodeId node) const { return sites[site_of[node - 1]]; }
   const GroupLayout& group_of(core::NodeId node) const { return groups[site_for(node).group]; }
   // The node that stands for this one in lines: itself, or the first of its collapsed group.
@@ -67,7 +79,8 @@ struct ClusterLayout {
     const NodeSite& site = site_for(node);
     return site.node != core::kNobody ? site.node : groups[site.group].nodes.front();
   }
-  // True if two nodes can talk: they are in the same non-client group, or in connected groups.
+  // True if two nodes can talk: they are in the same non-client group, or in connected groups,
+  // and not in different cells.
   bool linked(core::NodeId a, core::NodeId b) const;
   bool linked(const NodeSite& a, const NodeSite& b) const;
   Box bounds() const;

@@ -5,6 +5,9 @@
 #include <numbers>
 #include <set>
 
+#include "app/window/panels/topology/detours.h"
+#include "app/window/panels/topology/regions/region_layout.h"
+
 namespace window {
 namespace {
 
@@ -138,6 +141,32 @@ std::map<Ids, Ids> bundle_cuts(const ClusterLayout& places, const NodePairSet& l
     by_other_end[ids].push_back(node);
   }
   return by_other_end;
+}
+
+// The two sides of each region whose links to the others are all cut. Takes those links from `cut`.
+std::vector<std::pair<Ids, Ids>> take_isolated_regions(const ClusterLayout& places,
+                                                       NodePairSet& cut) {
+  const NodePairSet all = cut;
+  std::vector<std::pair<Ids, Ids>> found;
+  for (auto frame = places.frames.rbegin(); frame != places.frames.rend(); ++frame) {
+    if (!frame->is_region()) continue;
+    const Ids inside = nodes_in(places, frame->place);
+    Ids outside;
+    bool is_new = false, is_whole = true;
+    for (const NodeSite& site : places.sites) {
+      if (contains_id(inside, site.node)) continue;
+      outside.push_back(site.node);
+      for (const core::NodeId id : inside) {
+        if (!places.linked(id, site.node)) continue;
+        is_new = is_new || cut.has(id, site.node);
+        is_whole = is_whole && all.has(id, site.node);
+      }
+    }
+    if (!is_new || !is_whole) continue;
+    erase_between(inside, outside, cut);
+    found.emplace_back(inside, outside);
+  }
+  return found;
 }
 
 }  // namespace
@@ -278,6 +307,8 @@ std::vector<Cut> active_cuts(const ClusterLayout& places,
       }
     cuts.push_back(std::move(cut));
   };
+  for (const auto& [inside, outside] : take_isolated_regions(places, left))
+    add(inside, outside, true);
   for (std::size_t g = 0; g < places.groups.size(); ++g) {
     if (places.groups[g].clients) continue;
     auto parts = connected_components(places.groups[g].nodes, left);
@@ -323,6 +354,22 @@ Ids nodes_on_ring(const ClusterLayout& places, const Ids& ids) {
   return some.empty() ? ids : some;
 }
 
+// With round corners. It begins and ends at the middle of the bottom.
+std::vector<Point> curve_around(const Box& frame) {
+  constexpr float kRadius = 14;
+  const auto [least, greatest] = grown(frame, -kRadius);
+  std::vector<Point> curve{{frame.center().x, frame.greatest.y}};
+  float angle = std::numbers::pi_v<float> / 2;
+  for (const Point corner :
+       {Point{least.x, greatest.y}, least, Point{greatest.x, least.y}, greatest}) {
+    for (const float turn : {0.0f, 0.125f, 0.25f, 0.375f, 0.5f})
+      curve.push_back(corner + unit_vector(angle + turn * std::numbers::pi_v<float>) * kRadius);
+    angle += std::numbers::pi_v<float> / 2;
+  }
+  curve.push_back(curve.front());
+  return curve;
+}
+
 float normalize_angle(float angle) {
   while (angle > std::numbers::pi_v<float>) angle -= 2 * std::numbers::pi_v<float>;
   while (angle < -std::numbers::pi_v<float>) angle += 2 * std::numbers::pi_v<float>;
@@ -363,6 +410,8 @@ std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point 
     const Point middle = (a + b) * 0.5f + moved, across = right_normal(a, b) * 20;
     return {middle - across, middle + across};
   }
+  if (const PlaceFrame* const frame = frame_holding(places, cut.a))
+    return curve_around({frame->box.least + moved, frame->box.greatest + moved});
   const Ids a = nodes_on_ring(places, cut.a), b = nodes_on_ring(places, cut.b);
   const Point around = centroid(places, a);
   float rho = 0, nearest = 1e30f;

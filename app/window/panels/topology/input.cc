@@ -110,7 +110,25 @@ void Topology::on_drag() {
   if (gesture_.what == What::press) return;
   if (gesture_.what == What::pan) lens_.camera.at = lens_.camera.at + to_point(io.MouseDelta);
   else move_site(gesture_.on.index, gesture_.grabbed + off * (1 / lens_.camera.zoom));
-  fitted_ = false;  // Otherwise the view would jump on release.
+  // Otherwise the view would jump on release. Among frames, the node snaps into place instead.
+  if (gesture_.what == What::pan || places_.frames.empty()) fitted_ = false;
+}
+
+core::Location Topology::place_under_mouse() const {
+  return place_at(places_.frames, lens_.camera.to_plane(to_point(ImGui::GetMousePos())));
+}
+
+void Topology::drop_into_frame(const RunView& view, ActionQueue& actions) {
+  if (places_.frames.empty() || gesture_.what != Gesture::Kind::node || ImGui::IsMouseDown(0))
+    return;
+  placed_ = false;
+  const core::NodeId node = places_.sites[gesture_.on.index].node;
+  const core::Location to = place_under_mouse();
+  if (to.region == core::Region::none || to.contains(places_.locations[node - 1]) ||
+      view.is_open_incident())
+    return;
+  actions.issue_command("move " + format_node_list(view.run.header().nodes, {node}) + " to " +
+                        core::location_text(to));
 }
 
 void Topology::on_click(Selection& selection) {
@@ -194,6 +212,8 @@ void Topology::open_menu(Selection& selection) {
       return menu_.open_for_link(members(gesture_.from), members(gesture_.to));
     case What::ground:
     case What::legend:
+      if (const core::Location place = place_under_mouse(); place.region != core::Region::none)
+        return menu_.open_for_place(place);
       return menu_.open_for_background();
   }
 }

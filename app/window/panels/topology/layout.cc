@@ -50,14 +50,12 @@ float space_beside(const Drawing& drawing, const Box& window, const DrawnNode& n
 // The penalty for a title that covers a node or text rather than just a line.
 constexpr int kCovered = 10;
 
-int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& layout,
-                    const DrawnNode& owner) {
+int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& layout) {
   int bad = 0;
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i) {
     const auto& node = drawing.nodes[i];
     const Box sides = side_labels_box(node, layout.rooms[i]);
     if (sides.width() > 0 && overlap(box, sides)) bad += kCovered;
-    if (&node == &owner) continue;
     const Point half = node.box ? node.half : Point{node.radius, node.radius};
     if (overlap(box, {node.at - half, node.at + half})) bad += kCovered;
   }
@@ -89,7 +87,7 @@ Box place_title(const Drawing& drawing, const LabelLayout& layout, const DrawnNo
   const auto take = [&](float wanted, float y) {
     const float x = std::clamp(wanted, least, greatest);
     const Box box{{x, y}, {x + size.x, y + size.y}};
-    const int bad = overlap_penalty(box, drawing, layout, node);
+    const int bad = overlap_penalty(box, drawing, layout);
     if (bad < fewest) {
       fewest = bad;
       best = box;

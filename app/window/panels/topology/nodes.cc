@@ -155,6 +155,17 @@ void add_setting_chips(const RunView& view, const ClusterLayout& places, Drawing
   for (const std::size_t site : sites) out.nodes[site].chips.push_back(chip);
 }
 
+// Where whole sides of a cut suspect each other, labels would single out no node and only repeat the cut.
+void drop_suspicions_across_cuts(const timeline::ClusterSnapshot& moment,
+                                 std::vector<Ids>& doubted) {
+  constexpr std::ptrdiff_t kMaxSuspects = 2;
+  if (std::ranges::count_if(doubted, [](const Ids& by) { return !by.empty(); }) <= kMaxSuspects)
+    return;
+  for (const timeline::LinkState& link : moment.links)
+    if (link.faults.cut && link.from - 1 < doubted.size())
+      std::erase(doubted[link.from - 1], link.to);
+}
+
 struct NodeBuilder {
   const RunView& view;
   const Selection& selection;
@@ -206,6 +217,7 @@ struct NodeBuilder {
       const std::size_t count = doubters.size();
       std::erase_if(doubters, [&](core::NodeId id) { return suspects[id - 1].size() > count; });
     }
+    drop_suspicions_across_cuts(view.moment, doubted);
   }
 
   void build_single_node(const NodeSite& site, DrawnNode& node) {
@@ -397,7 +409,7 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
     // A lone node that calls others has its links on the right.
     node.outer_left =
         site.at.x < group.center.x - 1 || (group.nodes.size() == 1 && !group.to.empty());
-    node.low = site.at.y > group.center.y + 1;
+    node.low = !places.has_frames() && site.at.y > group.center.y + 1;
     node.top = group.nodes.size() > 3 && !node.low && std::abs(site.at.x - group.center.x) <= 1;
     if (site.node != core::kNobody) builder.build_single_node(site, node);
     else {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "app/window/panels/topology/node_health.h"
+#include "app/window/panels/topology/regions/region_layout.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/analysis/requests/request_health.h"
@@ -95,9 +96,11 @@ void add_cut_problems(const RunView& view, const ClusterLayout& places,
     };
     if (cut.a.empty() || cut.b.empty()) continue;
     const Ids& smaller = weight(cut.b) < weight(cut.a) ? cut.b : cut.a;
-    add_status_item(items,
-                    {format_node_list(nodes, smaller), one_way ? "cut off one way" : "cut off",
-                     cut.since, true, smaller.size()});
+    const PlaceFrame* const frame = frame_holding(places, cut.a);
+    add_status_item(
+        items, {frame != nullptr ? location_title(frame->place) : format_node_list(nodes, smaller),
+                one_way ? "cut off one way" : "cut off", cut.since, true,
+                frame != nullptr ? 1 : smaller.size()});
   }
 }
 

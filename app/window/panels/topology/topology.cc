@@ -3,6 +3,8 @@
 #include <cmath>
 
 #include "app/window/panels/topology/guide_overlay.h"
+#include "app/window/panels/topology/regions/region_layout.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/panels/topology/status_line.h"
 #include "app/window/panels/topology/text/stage_tooltips.h"
 #include "app/window/platform/input_queue.h"
@@ -33,9 +35,10 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   lens_.barriers = cuts_.update(view, places_, lens_);
   build_drawing(view, selection, places_, names_, lens_, drawing_);
   if (veiled) hide_numbers(drawing_);
-  if (!shows_insides) std::ranges::for_each(drawing_.nodes, hide_insides);
+  if (!shows_insides || places_.has_frames()) std::ranges::for_each(drawing_.nodes, hide_insides);
   layout_ = lay_out(drawing_, lens_.window, cuts_.place_labels(drawing_));
   const bool hovered = update_hover();
+  drop_into_frame(view, actions);
   const bool takes_faults = !view.is_open_incident();
   if (takes_faults &&
       cuts_.handle_mouse(hovered && gesture_.what == Gesture::Kind::none, under_, menu_, actions)) {
@@ -60,6 +63,9 @@ void Topology::paint_stage(ImDrawList& list, const RunView& view) {
   TextSpace space(list);
   for (const Box& pill : layout_.pills)
     TextSpace::take(to_imvec(pill.least), to_imvec(pill.greatest));
+  paint_frames(list, frames_with_faults(places_, view.moment), lens_.camera,
+               gesture_.what == Gesture::Kind::node ? place_under_mouse() : core::Location{});
+  paint_cell_frames(list, places_.cell_frames, lens_.camera);
   cuts_.paint_curves(list);
   paint_topology(list, drawing_, layout_, names_, lens_.flow, view.playing ? ui().clock : 0,
                  under_);
@@ -70,19 +76,40 @@ void Topology::paint_stage(ImDrawList& list, const RunView& view) {
     paint_status_line(list, problems, lens_.window);
   }
   paint_guide_overlay(list, view, veiled, places_, drawing_, layout_);
+  paint_round_trips(list, places_, drawing_, lens_.camera);
   if (!view.is_open_incident()) paint_hint();
   cuts_.paint_overlay(list, view.can_undo);
 }
 
 // Nodes keep their default positions until the user moves them.
 void Topology::update_positions(const RunView& view) {
+  if (view.run.header().nodes[0].location.region != core::Region::none)
+    return update_positions_in_regions(view);
   if (!placed_) {
-    places_ = place_lab(view.run.header().nodes, view.lab, opened_);
+    const std::vector<world::Group>& groups = view.lab.system.groups;
+    const bool has_cells =
+        std::ranges::any_of(groups, [](const auto& group) { return group.cells > 1; });
+    places_ = has_cells ? place_in_cells(view.run.header().nodes, groups)
+                        : place_lab(view.run.header().nodes, view.lab, opened_);
     for (auto& site : places_.sites)
       if (const auto it = moved_.find({site.group, site.node}); it != moved_.end())
         site.at = it->second;
     placed_ = true;
   }
+}
+
+void Topology::update_positions_in_regions(const RunView& view) {
+  constexpr Point kMargins{52, 130};
+  std::vector<core::Location> locations;
+  for (const timeline::NodeSnapshot& node : view.moment.nodes) locations.push_back(node.location);
+  const Point room =
+      (to_point(region_max()) - to_point(region_min())) * (1 / ui().scale) - kMargins;
+  if (placed_ && (gesture_in_progress() || (locations == places_.locations && room == room_)))
+    return;
+  places_ = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
+  place_in_regions(places_, view.run.header().nodes, locations, room);
+  room_ = room;
+  placed_ = true;
 }
 
 void Topology::update_viewport(const RunView& view) {
@@ -126,7 +153,9 @@ void Topology::paint_hint() const {
   ImFont* const font = ui().fonts.small;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const std::string text =
-      drawing_.nodes.size() != places_.site_of.size()
+      !places_.frames.empty()
+          ? "drag a node into another zone \u00b7 right-click a region or a zone for faults"
+      : drawing_.nodes.size() != places_.site_of.size()
           ? "double-click opens a group \u00b7 draw across links to cut \u00b7 right-click for "
             "faults"
           : "double-click: insides \u00b7 draw across links to cut \u00b7 right-click for faults";
@@ -151,7 +180,12 @@ std::string Topology::hover_tooltip(const RunView& view) const {
   std::string text;
   switch (under_.what) {
     case What::ground:
-      return cuts_.tooltip_text();
+      text = cuts_.tooltip_text();
+      if (const core::Location place = place_under_mouse();
+          text.empty() && ImGui::IsWindowHovered() && place.region != core::Region::none &&
+          place.zone == core::Zone::any)
+        text = round_trips_from(place.region, places_.frames);
+      break;
     case What::node:
       for (const auto& line : drawing_.nodes[i].tip) text += (text.empty() ? "" : "\n") + line;
       break;

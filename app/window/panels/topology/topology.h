@@ -1,7 +1,8 @@
 // The cluster at the current time (nodes, links, messages in flight, cuts), and the gestures that
 // inject faults.
 //
-// Dragging a node only moves it. Every other drag with the left button belongs to the cut tool.
+// Dragging a node only moves it, or in a system with regions takes it to another zone.
+// Every other drag with the left button belongs to the cut tool.
 // The wheel zooms, a middle or right drag pans, and a double-click fits the view.
 // A click selects, Shift-click adds to the selection, and a right click opens a menu.
 // Double-clicking a node shows its insides; with two selected, both are shown side by side.
@@ -49,6 +50,7 @@ class Topology {
   };
 
   void update_positions(const RunView& view);
+  void update_positions_in_regions(const RunView& view);
   void update_viewport(const RunView& view);
   // A mouse button is held.
   bool gesture_in_progress() const {
@@ -63,6 +65,8 @@ class Topology {
   void click_node(std::size_t site, bool add, Selection& selection);
   void open_menu(Selection& selection);
   void move_site(std::size_t site, Point to);
+  core::Location place_under_mouse() const;
+  void drop_into_frame(const RunView& view, ActionQueue& actions);
   void toggle_group(std::size_t group);
   void paint_stage(ImDrawList& list, const RunView& view);
   void paint_hint() const;
@@ -80,6 +84,7 @@ class Topology {
   ClusterLayout places_;
   // By group and node (kNobody: the collapsed group).
   std::map<std::pair<std::size_t, core::NodeId>, Point> moved_;
+  Point room_;                     // For which the regions were arranged.
   std::set<std::string> opened_;   // Groups shown node by node.
   std::set<std::string> hidden_;   // Message kinds.
   std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.

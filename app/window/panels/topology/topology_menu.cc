@@ -6,6 +6,8 @@
 
 #include "app/window/panels/topology/node_picker.h"
 #include "app/window/panels/topology/overload.h"
+#include "app/window/panels/topology/regions/region_layout.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
@@ -98,6 +100,10 @@ void TopologyMenu::open_for_link(Ids from, Ids to) {
   nodes_ = std::move(from);
   to_ = std::move(to);
 }
+void TopologyMenu::open_for_place(core::Location place) {
+  begin(Target::place);
+  place_ = place;
+}
 void TopologyMenu::open_for_cut(Cut cut) {
   begin(Target::cut);
   cut_ = std::move(cut);
@@ -128,6 +134,9 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
         break;
       case Target::link:
         draw_link_fault_items(view, actions);
+        break;
+      case Target::place:
+        draw_place_items(view, places, actions);
         break;
       case Target::cut:
         draw_existing_cut_items(view, actions);
@@ -228,6 +237,24 @@ void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
     actions.issue_command("mark " + input_text_);
     ImGui::CloseCurrentPopup();
   }
+}
+
+void TopologyMenu::draw_place_items(const RunView& view, const ClusterLayout& places,
+                                    ActionQueue& actions) {
+  text(location_title(place_), theme().text, ui().fonts.strong);
+  gap(8);
+  const std::size_t inside = nodes_in(places, place_).size();
+  if (inside == 0) return muted_text("No node is here. Drag one into this frame.");
+  const std::string name = core::location_text(place_);
+  const PlaceFaults faults = faults_of(place_, places, view.moment);
+  issue_command_row("Take it down", "crash " + name, actions, faults.up > 0);
+  issue_command_row("Restart", "restart " + name, actions, faults.down > 0);
+  if (inside == places.locations.size()) return;
+  issue_command_row("Cut it off", "isolate " + name, actions, !faults.is_cut_off);
+  issue_command_row("Heal", "heal " + name + " | rest", actions, faults.has_cuts);
+  gap(6);
+  draw_amount_slider({"Slow", "delay " + name + " <-> rest", 1, 5000, SliderSpec::Unit::ms},
+                     to_millis(faults.delay), actions);
 }
 
 void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& places,

@@ -13,11 +13,12 @@ namespace window {
 
 class TopologyMenu {
  public:
-  enum class Target : unsigned char { ground, nodes, link, cut };
+  enum class Target : unsigned char { ground, nodes, link, cut, place };
   void open_for_background();
   void open_for_nodes(Ids nodes);
   void open_for_link(Ids from, Ids to);  // For collapsed groups: all their nodes.
   void open_for_cut(Cut cut);
+  void open_for_place(core::Location place);
   bool is_open() const { return open_; }
 
   // Requests for the panel itself.
@@ -46,6 +47,7 @@ class TopologyMenu {
   void draw_link_fault_items(const RunView& view, ActionQueue& actions);
   void draw_delay_distribution_items(const std::string& delay, const std::string& now,
                                      ActionQueue& actions);
+  void draw_place_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
   void draw_existing_cut_items(const RunView& view, ActionQueue& actions);
 
   // A value set by a slider. The command is `before` + the value + `after`, and is run on release
@@ -63,6 +65,7 @@ class TopologyMenu {
   Ids nodes_, to_;
   std::optional<Ids> choosing_;  // Replaces `nodes_` when the user is done.
   Cut cut_;
+  core::Location place_;
   bool wanted_ = false, open_ = false;
   std::size_t tab_ = 0, direction_ = 0;
   // Values of sliders moved since the menu opened, by label.

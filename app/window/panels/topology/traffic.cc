@@ -35,7 +35,10 @@ struct LinkPath {
 class LinkPaths {
  public:
   LinkPaths(const ClusterLayout& places, const Viewport& lens, const RunView& view)
-      : places_(places), lens_(lens), aside_(4.5f * lens.scale), has_cards_(places.has_cards()) {
+      : places_(places),
+        lens_(lens),
+        aside_(4.5f * lens.scale),
+        has_detours_(places.has_detours()) {
     ends_.reserve(places.sites.size());
     for (const NodeSite& site : places.sites)
       ends_.push_back({lens.camera.to_screen(site.at),
@@ -63,7 +66,7 @@ class LinkPaths {
     if (a == b ||
         (!one.inside && !other.inside && !overlap(box_around(one.at, other.at), lens_.window)))
       return track;
-    if (has_cards_ || (one.rim < 0 && other.rim < 0)) {
+    if (has_detours_ || (one.rim < 0 && other.rim < 0)) {
       Route line = link_route(places_, places_.sites[a], places_.sites[b], lens_);
       track.from = line.a + right_normal(line.a, line.b) * aside_;
       track.way = line.b - line.a;
@@ -87,9 +90,12 @@ class LinkPaths {
     return track;
   }
   double added_delay_ns(core::NodeId from, core::NodeId to) const {
-    if (delays_.empty()) return 0;
-    const auto delay = delays_.find({from, to});
-    return delay == delays_.end() ? 0 : static_cast<double>(delay->second.count());
+    const auto& zones = places_.locations;
+    if (delays_.empty() && zones.empty()) return 0;
+    Duration added =
+        zones.empty() ? Duration{} : core::round_trip(zones[from - 1], zones[to - 1]) / 2;
+    if (const auto delay = delays_.find({from, to}); delay != delays_.end()) added += delay->second;
+    return static_cast<double>(added.count());
   }
   bool clogged(core::NodeId from, core::NodeId to) const {
     return !clogged_.empty() && clogged_.count({from, to}) != 0;
@@ -104,7 +110,7 @@ class LinkPaths {
   const ClusterLayout& places_;
   const Viewport& lens_;
   float aside_;
-  bool has_cards_;
+  bool has_detours_;
   std::vector<End> ends_;
   mutable std::map<std::pair<std::size_t, std::size_t>, Route> detours_;  // By their sites.
   std::set<std::pair<core::NodeId, core::NodeId>> clogged_;
@@ -398,8 +404,12 @@ bool should_draw_flows(const RunView& view, const ClusterLayout& places, const V
                   [](const NodeSite& site) { return site.card; }) &&
       playback_speed(view) >= 0.1)
     return true;
-  const double frames =
-      playback_speed(view) > 0 ? typical_delay_ns(view) / 1e9 / playback_speed(view) * kFrames : 0;
+  const Duration across_regions =
+      places.frames.empty()
+          ? Duration{}
+          : core::round_trip(places.frames.front().place, places.frames.back().place) / 2;
+  const double delay = typical_delay_ns(view) + static_cast<double>(across_regions.count());
+  const double frames = playback_speed(view) > 0 ? delay / 1e9 / playback_speed(view) * kFrames : 0;
   if (view.playing && frames < 2) return true;
   const std::size_t total = view.line.in_flight_count(view.at);
   if (total <= kMaxMessages) return false;

@@ -91,8 +91,9 @@ Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale
   const bool crowd = places.sites.size() > 30;
   // Labels surround the nodes at any zoom: title and legend above, hints below, squares at the
   // sides.
-  const bool words_inside = std::all_of(places.sites.begin(), places.sites.end(),
-                                        [](const NodeSite& s) { return s.card; });
+  const bool words_inside =
+      places.has_frames() || std::all_of(places.sites.begin(), places.sites.end(),
+                                         [](const NodeSite& s) { return s.card; });
   const float sides = with_insides ? 122 : 56;
   const float left = (words_inside ? 26
                       : boxes_left ? 62

@@ -63,6 +63,68 @@ struct Building {
   Tester tester;
 };
 
+TEST(Canvas, ACellRouterDividesTheBoxesBehindIt) {
+  Building b;
+  const auto fill = [&](const std::string& field, const std::string& text) {
+    b.tester.click(field);
+    b.tester.key({kCtrl, kA});
+    b.tester.type(text);
+    b.tester.key({kEnter});
+  };
+  b.tester.click("template:Empty");
+  float down = 0;
+  for (const std::string kind : {"users", "cell-router", "service", "database"}) {
+    fill("field:search mechanisms", std::string(catalog::find_kind(kind)->descriptor.title));
+    down += 0.17f;
+    b.put(kind, down, down);
+  }
+  b.pull("users", "cell-router");
+  b.pull("cell-router", "service");
+  b.tester.click("box:cell-router");
+  fill("value:cells", "3");
+  b.pull("service", "database");
+  const world::System& system = b.canvas.draft.system;
+  EXPECT_EQ(system.find("database")->cells, 3u) << "it joins the cells of its caller";
+  b.tester.click("box:cell-router");
+  fill("value:cells", "4");
+  std::vector<std::size_t> cells;
+  for (const world::Group& group : system.groups) cells.push_back(group.cells);
+  EXPECT_EQ(cells, (std::vector<std::size_t>{1, 1, 4, 4}));
+  EXPECT_EQ(validation_error(b.canvas.draft), "");
+}
+
+TEST(Canvas, BoxesAndNodesAreDraggedIntoRegions) {
+  Building b;
+  b.tester.click("template:Empty");
+  b.put("raft", 0.5f, 0.3f);
+  for (const char* region : {"menu:Add Ireland", "menu:Add Tokyo"}) {
+    b.tester.click("button:Regions");
+    b.tester.click(region);
+  }
+  const auto drag = [&](const std::string& from, const std::string& to) {
+    b.tester.frame(2);
+    b.tester.drag({b.tester.center(from), b.tester.center(to)});
+  };
+  const auto spots = b.canvas.draft.spots;
+  drag("box:raft", "frame:eu-west-1:");
+  EXPECT_EQ(b.canvas.draft.spots, spots);
+  drag("placed:raft:eu-west-1b", "frame:ap-northeast-1c:");
+  EXPECT_NE(
+      lab_text(b.canvas.draft).find(R"(place = ["eu-west-1a", "ap-northeast-1c", "eu-west-1c")"),
+      std::string::npos);
+  EXPECT_TRUE(b.tester.sees("text:204 ms")) << b.tester.all();
+}
+
+TEST(Canvas, PlacesAndCellsSurviveInAKeptDraft) {
+  const guide::Lab lab = catalog::load_lab("data-that-may-not-leave");
+  const program::Folder folder;
+  Draft draft = make_draft(lab, "Mine", 1, lab.system);
+  draft.id = "1";
+  DraftStore(folder / "drafts").autosave(draft);
+  EXPECT_EQ(guide::format_system_toml(DraftStore(folder / "drafts").all().at(0).system),
+            guide::format_system_toml(lab.system));
+}
+
 TEST(Canvas, ASystemOfEightNodesIsBuiltAndRunByMouseAlone) {
   Building b;
   b.tester.click("template:Empty");

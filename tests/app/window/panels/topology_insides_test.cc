@@ -252,6 +252,33 @@ TEST(TopologyInsides, ASilentNodeIsSuspectedByTheOthers) {
   save_picture(at.stage, "insides-suspected");
 }
 
+TEST(TopologyInsides, TheSidesOfACutAreNotLabeledAsSuspects) {
+  InsidesScene at("local-quorums");
+  at.play({{1s, "isolate eu-west-1"}}, 7s);
+  EXPECT_TRUE(at.sees("frame:eu-west-1:cut off"));
+  EXPECT_FALSE(at.sees("suspected by"));
+}
+
+TEST(TopologyInsides, EachCellHasAFrameAndNoLinkToAnother) {
+  InsidesScene at("one-cell-falls");
+  at.play({}, 1s);
+  const auto cell_at = [&](Point point) {
+    for (int cell = 1; cell <= 4; ++cell)
+      if (const TestProbe* const frame = at.stage.find("frame:Cell " + std::to_string(cell));
+          frame != nullptr &&
+          Box{{frame->least.x, frame->least.y}, {frame->greatest.x, frame->greatest.y}}.contains(
+              point))
+        return cell;
+    return 0;
+  };
+  for (const auto& [name, cell] :
+       {std::pair{"R1", 0}, {"A1", 1}, {"A2", 1}, {"D1", 1}, {"A3", 2}, {"A8", 4}, {"D4", 4}})
+    EXPECT_EQ(cell_at(at.node(name).at), cell) << name;
+  EXPECT_FALSE(at.panel.drawing().links.empty());
+  for (const DrawnLink& link : at.panel.drawing().links)
+    EXPECT_TRUE(cell_at(link.a) == 0 || cell_at(link.a) == cell_at(link.b));
+}
+
 TEST(TopologyInsides, ABulkheadIsDrawnOnItsLine) {
   InsidesScene at("bulkhead-holds");
   at.play({{1s, "set app.to.caches.use_bulkhead=on"}}, 3s);

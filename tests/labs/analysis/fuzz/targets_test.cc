@@ -40,6 +40,8 @@ Expectation expectation_for(const std::string& target) {
       {"cache", {.seeds = 150}},
       // 203: busy boards did not catch up after a long outage.
       {"board", {.seeds = 60, .min_operations = 10, .once_failed = {203}}},
+      // 11, 35: a torn write kept only a part of what one step had changed.
+      {"editor", {.seeds = 40, .min_operations = 10, .once_failed = {11, 35}}},
       {"ntp", {.seeds = 150}},
       {"membership", {.seeds = 100}},
       {"gossip", {.seeds = 60}},

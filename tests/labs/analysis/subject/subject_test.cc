@@ -85,6 +85,12 @@ TEST(Subject, AValueIsStoredThoughItsClientWasNeverTold) {
   EXPECT_EQ(tiles_of(lab.board("values server")), "S1: ") << "it was only in memory";
 }
 
+TEST(Subject, CopiesAreNotSaidToAgreeWhileOneIsMissing) {
+  EXPECT_TRUE(PlayedLab("ring-star-all-to-all", 1)
+                  .board("values leaders")
+                  .summary.starts_with("Only some nodes have"));
+}
+
 TEST(Subject, AStaleCopyStandsOut) {
   const Board board = PlayedLab("cache-aside-race", 2).board("values store cache");
   EXPECT_EQ(tiles_of(board), "S1: three; C1: two");
@@ -103,6 +109,20 @@ TEST(Subject, AnOverwrittenValueStandsOut) {
   const Board board = PlayedLab("three-bad-combinations", 1).board("changes orders");
   EXPECT_EQ(tiles_of(board), "O1: order1, , shipped; O1: order1, shipped, paid");
   EXPECT_EQ(count_tiles(board, Tone::bad), 1);
+}
+
+TEST(Subject, ADamagedSnapshotStandsOut) {
+  const Board board = PlayedLab("restore-to-1432", 4).board("files backup");
+  EXPECT_EQ(tiles_of(board), "Full: snapshot 1; Incremental: snapshot 2; Log: archived, replayed");
+  EXPECT_EQ(board.rows[0].tiles[0].tone, Tone::good);
+  EXPECT_EQ(board.rows[1].tiles[0].tone, Tone::bad);
+}
+
+TEST(Subject, ASketchIsWithinATenthOfItsFormula) {
+  const Board board = PlayedLab("counting-with-sketches", 3).board("accuracy job");
+  ASSERT_EQ(board.rows.size(), 2u);
+  for (const Row& row : board.rows)
+    EXPECT_NEAR(std::stod(row.tiles[1].text) / std::stod(row.tiles[2].text), 1, 0.1) << row.name;
 }
 
 TEST(Subject, ARepairedCopyAgreesAgain) {

@@ -93,9 +93,9 @@ TEST_F(Hostile, RowsWithoutTheirColumnsAreRefused) {
 
 TEST_F(Hostile, AnotherFormatIsRefused) {
   expect_refused("PRAGMA application_id = 0", "it is not a run file");
-  for (const std::string version : {"6", "8", "2147483647", "0", "-5"})
+  for (const std::string version : {"7", "9", "2147483647", "0", "-5"})
     expect_refused(("PRAGMA user_version = " + version).c_str(),
-                   ("it has format " + version + ", and this program reads only format 7").c_str());
+                   ("it has format " + version + ", and this program reads only format 8").c_str());
   expect_refused("PRAGMA page_size = 512; VACUUM", "its pages are too small");
 }
 

@@ -50,6 +50,11 @@ TEST(AskedAct, ForAPartitionCutsOffNoOtherServer) {
   EXPECT_EQ(act("isolate followers"), Act::asked);
 }
 
+TEST(AskedAct, ForACrashTakesDownNoOtherNode) {
+  EXPECT_EQ(act_in_step("", "crash S1", "crash S1 S2"), Act::detour);
+  EXPECT_EQ(act_in_step("", "crash S1\ncrash S2", "crash S1 S2"), Act::asked);
+}
+
 TEST(AskedAct, ForARoleIsAnyNodeThatHasIt) {
   int followers = 0, leaders = 0;
   for (const std::string crash : {"crash S1", "crash S2", "crash S3"}) {

@@ -157,8 +157,8 @@ void paint_flow(ImDrawList& list, const DrawnFlow& flow, Color color, float stre
     paint_dashed(list, turn, flow.b, faded(theme().bad, strength * 0.9f),
                  std::max(width, px(1.5f)));
   if (many || length(way) < px(40)) return;
-  // Animated arrows show the direction of the messages.
-  const float at = static_cast<float>(std::fmod(phase * 0.35 + 0.5, 1.0)) * 0.8f + 0.1f;
+  // Animated arrows show the direction. They rest off center, where two opposite ones make no cross.
+  const float at = static_cast<float>(std::fmod(phase * 0.35 + 0.3, 1.0)) * 0.8f + 0.1f;
   if (at < 1 - lost)
     paint_chevron(list, flow.a + way * at, normalized(way), px(3.2f) + width * 0.35f,
                   faded(color, strength), px(1.8f));

@@ -1,0 +1,23 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kMultiLeader{
+    .name = "multi-leader",
+    .title = "Multi-leader store",
+    .summary = "A store in which every node takes writes, and merges those of the others later.",
+    .products = "CouchDB, Redis Active-Active, AntidoteDB",
+    .purpose = core::NodeCategory::data,
+    .nodes = 3,
+    .guarantees = {"Takes writes while any one node can be reached",
+                   "Nodes that have the same updates hold the same values"},
+    .usual_role = "leader",
+    .provides = {core::Interface::store},
+    .operations =
+        core::kBasicOperations | core::Operations{core::Function::add, core::Function::insert},
+    .properties = {core::Property::durable, core::Property::available},
+};
+
+}  // namespace descriptors

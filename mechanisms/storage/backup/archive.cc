@@ -1,0 +1,111 @@
+#include "mechanisms/storage/backup/archive.h"
+
+#include <algorithm>
+#include <span>
+
+#include "mechanisms/core/fingerprint.h"
+
+namespace backup {
+namespace {
+
+void apply_changes(KeyValues& data, const Changes& changes) {
+  for (const auto& [key, value] : changes) {
+    if (value) data[key] = *value;
+    else data.erase(key);
+  }
+}
+
+// A key that the archive first met after `moment` had the same value then.
+void add_preexisting(KeyValues& data, const std::vector<LogEntry>& log, core::Time moment) {
+  Keys met;
+  for (const LogEntry& entry : log)
+    for (const auto& [key, value] : entry.changes)
+      if (met.insert(key).second && entry.is_preexisting && entry.at > moment && value)
+        data.emplace(key, *value);
+}
+
+// An incremental snapshot is of no use without the one before it.
+RecoverySources choose_snapshots(const Archive& archive, core::Time moment, const Flaws& flaws) {
+  RecoverySources sources;
+  for (const auto& [number, snapshot] : archive.snapshots) {
+    if (snapshot.at > moment) break;
+    if (!flaws.skip_checksum && !snapshot.is_intact()) sources.damaged.insert(number);
+    else if (snapshot.is_full) sources.used = {number};
+    else if (sources.used.contains(number - 1)) sources.used.insert(number);
+  }
+  return sources;
+}
+
+}  // namespace
+
+std::uint64_t Snapshot::compute_checksum() const {
+  std::uint64_t sum = core::fingerprint(number, position);
+  for (const auto& [key, value] : rows)
+    sum = core::fingerprint(core::fingerprint(sum + value.has_value(), key), value.value_or(""));
+  return sum;
+}
+
+std::uint64_t Archive::entries_since_snapshot() const {
+  return log_end() - (snapshots.empty() ? log_start : snapshots.rbegin()->second.position);
+}
+
+core::Time Archive::timestamp(core::Time now) const {
+  if (!log.empty()) now = std::max(now, log.back().at);
+  return snapshots.empty() ? now : std::max(now, snapshots.rbegin()->second.at);
+}
+
+Snapshot Archive::next_snapshot(core::Time now, bool is_full, const Flaws& flaws) const {
+  Snapshot snapshot{.number = snapshots.empty() ? 1 : snapshots.rbegin()->first + 1,
+                    .at = timestamp(now),
+                    .position = log_end(),
+                    .is_full = is_full};
+  if (is_full) {
+    snapshot.rows.insert(current.begin(), current.end());
+  } else {
+    for (const LogEntry& entry : std::span(log).last(entries_since_snapshot()))
+      for (const auto& [key, value] : entry.changes)
+        if (value || !flaws.omit_deletes) snapshot.rows[key] = value;
+  }
+  snapshot.checksum = snapshot.compute_checksum();
+  return snapshot;
+}
+
+Recovery Archive::recover(core::Time moment, const Flaws& flaws) const {
+  Recovery recovery{.data = {}, .sources = choose_snapshots(*this, moment, flaws)};
+  const std::set<std::uint64_t>& used = recovery.sources.used;
+  if (used.empty()) return recovery;
+  for (const std::uint64_t number : used) apply_changes(recovery.data, snapshots.at(number).rows);
+  const std::uint64_t position = snapshots.at(*used.rbegin()).position;
+  for (const LogEntry& entry : std::span(log).subspan(position - log_start)) {
+    if (entry.at > moment) break;
+    apply_changes(recovery.data, entry.changes);
+    ++recovery.sources.replayed;
+  }
+  add_preexisting(recovery.data, log, moment);
+  return recovery;
+}
+
+void Archive::apply(const ResolveIntent& write) {
+  for (const std::string& key : write.keys) unresolved.erase(key);
+}
+
+void Archive::apply(const LogEntry& write) {
+  log.push_back(write);
+  apply_changes(current, write.changes);
+}
+
+void Archive::apply(const ExpireBackups& write) {
+  const std::uint64_t position = snapshots.at(write.oldest).position;
+  snapshots.erase(snapshots.begin(), snapshots.find(write.oldest));
+  log.erase(log.begin(), log.begin() + static_cast<std::ptrdiff_t>(position - log_start));
+  log_start = position;
+}
+
+void Archive::apply(const RestorePoint& write) {
+  constexpr std::size_t kMaxPoints = 100;
+  std::erase_if(points, [&](const RestorePoint& point) { return point.name == write.name; });
+  if (points.size() == kMaxPoints) points.erase(points.begin());
+  points.push_back(write);
+}
+
+}  // namespace backup

@@ -1,0 +1,117 @@
+// Point-in-time recovery: finds what the data was, and writes it back to the store.
+#include <algorithm>
+
+#include "mechanisms/core/text.h"
+#include "mechanisms/serving/operations.h"
+#include "mechanisms/storage/backup/server.h"
+
+namespace backup {
+namespace {
+
+constexpr std::size_t kRowsInFlight = 8;
+
+std::optional<core::Time> parse_moment(const Archive& archive, const std::string& text,
+                                       core::Time now) {
+  const auto point = std::ranges::find(archive.points, text, &RestorePoint::name);
+  if (point != archive.points.end()) return point->at;
+  core::Duration time{};
+  if (!core::parse(text, time)) return std::nullopt;
+  return (text.starts_with('-') ? now : core::kStart) + time;
+}
+
+std::string recovery_error(const Archive& archive, const RecoverySources& sources) {
+  const std::string cause = sources.damaged.empty()
+                                ? "the backups do not reach back that far"
+                                : "every full snapshot before that moment is damaged";
+  for (const auto& [number, snapshot] : archive.snapshots) {
+    if (!snapshot.is_full || !snapshot.is_intact()) continue;
+    const core::Duration earliest =
+        std::chrono::ceil<std::chrono::milliseconds>(snapshot.at - core::kStart);
+    return cause + ". Restore to " + core::text(earliest) +
+           " or later, and raise `keep` to hold more snapshots";
+  }
+  return cause + ". Take a new one now with `snapshot`, and raise `keep` to hold more of them";
+}
+
+// Rows that seem unchanged are written too, since the store may have lost its disks.
+RestorePlan plan_restore(const Archive& archive, const KeyValues& wanted,
+                         const std::string& prefix) {
+  RestorePlan plan{.rows = Changes(wanted.begin(), wanted.end())};
+  for (const auto& [key, value] : archive.current) plan.rows.try_emplace(key);
+  for (const std::string& key : archive.unresolved) plan.rows.try_emplace(key);
+  std::erase_if(plan.rows, [&](const auto& row) { return !row.first.starts_with(prefix); });
+  return plan;
+}
+
+}  // namespace
+
+std::string Server::begin_restore(Step& step, const std::string& when, const std::string& prefix) {
+  if (is_restoring()) return "a restore is under way. Wait until it is done";
+  const core::Time now = archive_.timestamp(step.now);
+  const auto moment = parse_moment(archive_, when, now);
+  if (!moment || *moment > now)
+    return "`" + when +
+           "` is not a past moment. Give the name of a mark, a time such as 14s, or -5s for five "
+           "seconds ago";
+  const auto [data, sources] = archive_.recover(*moment, settings_.flaws);
+  shown_.last_restore = sources;
+  for (const std::uint64_t number : sources.damaged) {
+    step.count(kDamaged);
+    step.refuse("snapshot " + std::to_string(number) + " is damaged: its checksum does not match");
+  }
+  if (sources.used.empty()) return recovery_error(archive_, sources);
+  step.log("restores to " + when + " from snapshot " + std::to_string(*sources.used.rbegin()) +
+           " and " + core::counted(sources.replayed, "write") + " of the log");
+  RestorePlan plan = plan_restore(archive_, data, prefix);
+  if (!upstreams_.connections()[0].offer.operations.contains(core::Function::del))
+    if (const auto newer = std::erase_if(plan.rows, [](const auto& row) { return !row.second; }))
+      step.refuse("the store cannot delete, so it keeps " + core::counted(newer, "newer key"));
+  archive_.save(step, plan);
+  unrestored_ = archive_.plan.rows;
+  if (unrestored_.empty()) finish_restore(step);
+  continue_restore(step);
+  drain_results(step);
+  return "";
+}
+
+// Its writes join the run's history. The checkers would otherwise take old values for stale reads.
+void Server::continue_restore(Step& step) {
+  for (; restoring_ < kRowsInFlight && !unrestored_.empty(); ++restoring_) {
+    const auto row = unrestored_.extract(unrestored_.begin());
+    serving::Request request = archiver_.make_request(
+        step, row.mapped() ? core::Function::put : core::Function::del, row.key());
+    request.value = row.mapped().value_or("");
+    step.invoke({.id = request.operation,
+                 .process = request.operation,
+                 .function = request.function,
+                 .key = request.key,
+                 .value = request.value,
+                 .expected = {}});
+    archiver_.submit(context(step), {.request = std::move(request)});
+  }
+}
+
+void Server::on_row_restored(Step& step, const Archiver::Write& write) {
+  --restoring_;
+  core::Completion completion = serving::to_completion(write.request.function, write.reply);
+  completion.id = write.request.operation;
+  step.complete(completion);
+  if (write.reply.status == serving::Status::unsupported) {
+    step.refuse("cannot restore " + write.request.key + ": " + write.reply.value);
+  } else if (!serving::is_answered(write.reply.status)) {
+    // Not sent again at once: that would spin while the store is down.
+    unrestored_[write.request.key] = archive_.plan.rows.at(write.request.key);
+    return;
+  }
+  continue_restore(step);
+  if (restoring_ == 0) finish_restore(step);
+}
+
+void Server::finish_restore(Step& step) {
+  step.log("has restored " + core::counted(archive_.plan.rows.size(), "key"));
+  archive_.save(step, RestorePlan{});
+  step.count(kRestores);
+  report_metrics(step);
+}
+
+}  // namespace backup
