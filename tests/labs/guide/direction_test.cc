@@ -83,8 +83,7 @@ TEST(Direction, EveryStepOfTheCourseHasAPlotAndNoneStaysEmpty) {
     const LabResult result = run_lab(lab, world, stats, {});
     for (std::size_t i = 0; i < result.steps.size(); ++i) {
       const Direction& show = lab.is_incident() ? lab.challenges[i].show : lab.steps[i].show;
-      // The editors take the place of the plots.
-      EXPECT_FALSE(show.plots.empty() && show.view != "editors") << lab.name << ", step " << i + 1;
+      EXPECT_FALSE(show.plots.empty()) << lab.name << ", step " << i + 1;
       for (const Direction::Item& plot : show.plots) {
         const std::vector<std::string> words = core::split_words(plot.what);
         if (words[0] == "roles") continue;
