@@ -369,8 +369,13 @@ template <class Filter>
 std::string format_settings(const world::SettingValues& settings, std::size_t skip,
                             const Filter& filter) {
   std::vector<std::string> entries;
-  for (const auto& [name, value] : settings)
-    if (filter(name)) entries.push_back(name.substr(skip) + " = " + toml_quoted(value));
+  for (auto entry = settings.begin(); entry != settings.end(); ++entry) {
+    const auto& [name, value] = *entry;
+    const bool is_overridden = std::ranges::count(entry + 1, settings.end(), name,
+                                                  &world::SettingValues::value_type::first) > 0;
+    if (filter(name) && !is_overridden)
+      entries.push_back(name.substr(skip) + " = " + toml_quoted(value));
+  }
   return entries.empty() ? "" : "settings = { " + strings::join(entries, ", ") + " }\n";
 }
 

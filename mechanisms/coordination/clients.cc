@@ -73,8 +73,9 @@ void Service::on_message(Step& step, core::NodeId from, const Transact& m) {
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Read& m) {
+  const Index after = settings_.flaws.ignore_seen_index ? 0 : m.line.seen;
   if (Connection* const c = find_or_add_connection(step, from, m.line))
-    park_request(step, *c, {m, m.line, 0, m.line.seen, {}},
+    park_request(step, *c, {m, m.line, 0, after, {}},
                  m.sync && !settings_.flaws.sync_without_leader);
 }
 

@@ -26,11 +26,12 @@ std::string LibraryProtocol::refusal(const interfaces::Call& call) {
   return "";
 }
 
-SessionClient::Call LibraryProtocol::make_call(const KvOperation& wants, core::Rng& rng) const {
+SessionClient::Call LibraryProtocol::make_call(const Session& session, core::Rng& rng) const {
+  const KvOperation& wants = session.wants;
   const std::string path = path_of(wants.key);
   switch (wants.function) {
     case Function::get:
-      return Read{.line = {},
+      return Read{.line = {.seen = session.own.seen_by_user},
                   .path = path,
                   .sync = options_.sync,
                   .list = false,
@@ -48,7 +49,7 @@ SessionClient::Call LibraryProtocol::make_call(const KvOperation& wants, core::R
   }
 }
 
-void LibraryProtocol::begin(core::Step& step, Session& session) const {
+void LibraryProtocol::begin(core::Step& step, Session& session) {
   auto& connection = session.own.connection;
   if (!connection) connection.emplace(servers_, session.slot);
   if (connection->session_id() == 0)
@@ -56,14 +57,15 @@ void LibraryProtocol::begin(core::Step& step, Session& session) const {
   session.process = connection->session_id();
   session.operation = connection->call_number() + 1;  // That of its first call.
   const KvOperation& wants = session.wants;
+  session.own.seen_by_user = options_.sync ? 0 : seen_by(session.call.user);
   session.own.update.reset();
   for (const Function computed : {Function::append, Function::add, Function::insert, Function::txn})
     if (wants.function == computed) session.own.update.emplace(wants);
 }
 
 void LibraryProtocol::send(core::Step& step, Session& session) const {
-  session.own.connection->submit(step, session.own.update ? session.own.update->next_call()
-                                                          : make_call(session.wants, *step.rng));
+  session.own.connection->submit(
+      step, session.own.update ? session.own.update->next_call() : make_call(session, *step.rng));
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId from,
@@ -74,6 +76,8 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId 
   connection.take_events();
   if (!answer || !session.open) return {};
   note_seen_index(m.index, step.now);
+  Index& seen = seen_by(session.call.user);
+  seen = std::max(seen, m.index);
   if (answer->status == Status::expired || answer->status == Status::denied)
     return ReplyAction::end(core::Outcome::unknown);
   if (session.own.update) {
@@ -86,6 +90,13 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId 
   if (session.wants.function != Function::get) return ReplyAction::end(core::Outcome::ok);
   step.timing(metrics::kStaleness, core::to_ms(staleness(m.index, session.began)));
   return ReplyAction::end(core::Outcome::ok, answer->found.value_or(ReadResult{}).data);
+}
+
+// A user who has been forgotten may have seen anything that this library has.
+Index& LibraryProtocol::seen_by(std::uint64_t user) {
+  Index& seen = seen_by_user_[user];
+  if (seen == 0 && !seen_indexes_.empty()) seen = seen_indexes_.back().first;
+  return seen;
 }
 
 void LibraryProtocol::note_seen_index(Index index, core::Time now) {

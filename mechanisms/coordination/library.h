@@ -1,5 +1,7 @@
 // The client library of a coordination service. As a store, each key is a child of the tree's root.
-// A read with `sync` is linearizable; without it, a read may be stale, as on any follower.
+// A read with `sync` is linearizable. Without it, the store is sequentially consistent: any server
+// answers, once it has applied the last index that the user has seen (Hunt et al., ZooKeeper, 2010,
+// section 4.4). Servers apply only what is committed, so no failover takes that index back.
 // Operations that a tree lacks are optimistic updates (update.h). Locks are in
 // recipes/lock_holders.h, and have sessions of their own, so that callers who wait for a lock cannot
 // keep its holder from the store. So do the programs behind a gateway (external_session.h).
@@ -14,6 +16,7 @@
 #include "mechanisms/coordination/update.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/traffic/clients/library.h"
+#include "mechanisms/traffic/clients/recent_map.h"
 
 namespace coordination {
 
@@ -43,6 +46,7 @@ struct LibrarySettings {
 struct ClientSession {
   std::optional<SessionClient> connection;
   std::optional<OptimisticUpdate> update;  // Of an outstanding operation that takes several calls.
+  Index seen_by_user = 0;                  // When that operation began.
 };
 
 class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
@@ -57,7 +61,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
       : id_(roster.self), servers_(roster.servers()) {}
   void configure(const Options& options) { options_ = options; }
   static std::string refusal(const interfaces::Call& call);
-  void begin(core::Step& step, Session& session) const;
+  void begin(core::Step& step, Session& session);
   void send(core::Step& step, Session& session) const;
   static bool matches_reply(const SessionReply& m, const Session& session) {
     return m.line.session != 0 && session.own.connection &&
@@ -77,7 +81,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   const std::vector<core::NodeId>& servers() const { return servers_; }
 
  private:
-  SessionClient::Call make_call(const clients::KvOperation& wants, core::Rng& rng) const;
+  SessionClient::Call make_call(const Session& session, core::Rng& rng) const;
+  Index& seen_by(std::uint64_t user);
   void note_seen_index(Index index, core::Time now);
   core::Duration staleness(Index read, core::Time began) const;
 
@@ -86,6 +91,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   Options options_;
   // The latest states that any session saw, and when it first did. Ascending.
   std::deque<std::pair<Index, core::Time>> seen_indexes_;
+  // By user, whose calls are served by any session of the pool, and outlive sessions that expire.
+  clients::RecentMap<std::uint64_t, Index> seen_by_user_;
 };
 
 class Library : public clients::Library<LibraryProtocol> {

@@ -63,7 +63,10 @@ void SessionClient::send_call(core::Step& step) {
     step.send(server_, Transact{.line = make_header(last_call_), .changes = *changes});
   } else {
     Read read = std::get<Read>(*call_);
+    // The caller may have seen a later state through another session.
+    const Index seen = std::max(read.line.seen, last_seen_index_);
     read.line = make_header(last_call_);
+    read.line.seen = seen;
     step.send(server_, read);
   }
   step.set_timer(SessionTimer::unanswered, slot_, reply_timeout());

@@ -12,7 +12,8 @@ struct Flaws {
   bool sync_without_leader{};
   bool late_events{};
   bool keep_ephemerals{};
-  FIELDS(Flaws, repeat_calls, sync_without_leader, late_events, keep_ephemerals)
+  bool ignore_seen_index{};
+  FIELDS(Flaws, repeat_calls, sync_without_leader, late_events, keep_ephemerals, ignore_seen_index)
   static constexpr std::array kDeclared{
       core::Setting{"repeat_calls", "", "", "",
                     "Applies a change twice when the client retries it after a lost reply."},
@@ -22,7 +23,9 @@ struct Flaws {
       core::Setting{"late_events", "", "", "",
                     "Returns changed data before the watch event that announces the change."},
       core::Setting{"keep_ephemerals", "", "", "",
-                    "Keeps the ephemeral nodes of a session after it ends."}};
+                    "Keeps the ephemeral nodes of a session after it ends."},
+      core::Setting{"ignore_seen_index", "", "", "",
+                    "Answers a read from an older state than the client has already seen."}};
 };
 
 struct ServiceSettings {

@@ -42,6 +42,14 @@ bool should_merge(const RangeDirectory& directory, const RangeSettings& settings
          thresholds_of(settings).should_merge(usage_of(left->second), usage_of(right));
 }
 
+NodeWeights copies_per_live_node(const RangeDirectory& directory, const RangeSettings& settings,
+                                 core::Time now) {
+  NodeWeights copies;
+  for (const auto& [holder, count] : directory.copies_per_node(now - 3 * settings.rebalance))
+    copies[holder] = static_cast<double>(count);
+  return copies;
+}
+
 // The nodes that must not take over the copy on `from`: those that have one, and those that share
 // more of their fate with the remaining copies than another node would.
 std::vector<core::NodeId> unfit_nodes(const NodeWeights& nodes, std::vector<core::NodeId> holders,
@@ -90,9 +98,8 @@ std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
                                           core::NodeId node, const core::Locations& locations) {
   std::vector<RangeOrder> orders;
   const partitioning::Thresholds thresholds = thresholds_of(settings);
-  NodeWeights copies;
-  for (const auto& [holder, count] : directory.copies_per_node(now - 3 * settings.rebalance))
-    copies[holder] = static_cast<double>(count);
+  const core::Locations zones = settings.flaws.moves_ignore_zones ? core::Locations{} : locations;
+  NodeWeights copies = copies_per_live_node(directory, settings, now);
   for (const auto& [id, range] : directory.ranges()) {
     if (range.leader != node || directory.was_merged(id)) continue;
     if (thresholds.too_busy(usage_of(range))) orders.push_back({Op::split_load, id});
@@ -102,15 +109,26 @@ std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
     for (const core::NodeId silent : range.report.nodes) {
       if (directory.has_reported_since(silent, now - settings.replace_after)) continue;
       const core::NodeId to = partitioning::lightest_node(
-          copies, unfit_nodes(copies, range.report.nodes, silent, locations));
+          copies, unfit_nodes(copies, range.report.nodes, silent, zones));
       if (to == core::kNobody) break;
       ++copies[to];
       orders.push_back({Op::move, id, "", silent, to});
       break;  // Only one change per group at a time.
     }
   }
-  if (orders.empty()) plan_move(directory, copies, node, locations, orders);
+  if (orders.empty()) plan_move(directory, copies, node, zones, orders);
   return orders;
+}
+
+ZoneChoice zone_choice(const RangeOrder& move, const RangeDirectory& directory,
+                       const RangeSettings& settings, core::Time now,
+                       const core::Locations& locations) {
+  ZoneChoice choice{.range = move.range, .chosen = locations.of(move.to)};
+  for (const core::NodeId holder : directory.ranges().at(move.range).report.nodes)
+    if (holder != move.from) choice.occupied.push_back(locations.of(holder));
+  for (const auto& [node, copies] : copies_per_live_node(directory, settings, now))
+    choice.available.push_back(locations.of(node));
+  return choice;
 }
 
 }  // namespace consensus

@@ -40,4 +40,16 @@ std::vector<RangeOrder> plan_range_orders(const RangeDirectory& directory,
                                           const RangeSettings& settings, core::Time now,
                                           core::NodeId node, const core::Locations& locations = {});
 
+// The zones that a planned move had to choose from, for checking guarantee 3.
+struct ZoneChoice {
+  RangeId range{};
+  core::Location chosen{};
+  std::vector<core::Location> occupied{};   // By the copies that stay.
+  std::vector<core::Location> available{};  // Those of the live nodes.
+  FIELDS(ZoneChoice, range, chosen, occupied, available)
+};
+ZoneChoice zone_choice(const RangeOrder& move, const RangeDirectory& directory,
+                       const RangeSettings& settings, core::Time now,
+                       const core::Locations& locations);
+
 }  // namespace consensus

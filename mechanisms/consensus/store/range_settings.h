@@ -10,15 +10,18 @@
 namespace consensus {
 
 struct RangeFlaws {
-  bool split_keeps_keys{}, split_forgets_sessions{}, merge_without_freeze{};
-  FIELDS(RangeFlaws, split_keeps_keys, split_forgets_sessions, merge_without_freeze)
+  bool split_keeps_keys{}, split_forgets_sessions{}, merge_without_freeze{}, moves_ignore_zones{};
+  FIELDS(RangeFlaws, split_keeps_keys, split_forgets_sessions, merge_without_freeze,
+         moves_ignore_zones)
   static constexpr std::array kDeclared{
       core::Setting{"split_keeps_keys", "", "", "",
                     "After a split, the old range keeps serving the keys it gave away."},
       core::Setting{"split_forgets_sessions", "", "", "",
                     "A new range does not know which requests were applied before the split."},
       core::Setting{"merge_without_freeze", "", "", "",
-                    "A range keeps accepting writes while it is being merged into its neighbor."}};
+                    "A range keeps accepting writes while it is being merged into its neighbor."},
+      core::Setting{"moves_ignore_zones", "", "", "",
+                    "A copy moves to the emptiest node, even if its zone has another copy."}};
 };
 
 struct RangeSettings {

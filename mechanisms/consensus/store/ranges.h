@@ -106,6 +106,7 @@ class Ranges {
   // The leader of a range, if this node knows it.
   std::optional<partitioning::Shard> leader_of(RangeId range) const;
   std::uint64_t shape_change_count() const { return changes_; }  // Of any shape.
+  const std::vector<ZoneChoice>& zone_choices() const { return zone_choices_; }
   std::vector<core::ShardCopy> placement() const;
 
   Insides insides() const { return {copies_.numbers().size(), led_.size()}; }
@@ -145,6 +146,7 @@ class Ranges {
   std::map<RangeId, std::uint64_t> versions_;          // The last seen version of each shape.
   std::map<RangeId, std::uint64_t> announced_;  // The term in which it announced its leadership.
   std::set<RangeId> led_, touched_;
+  std::vector<ZoneChoice> zone_choices_;  // Of the latest plan.
   std::uint64_t changes_ = 0;
 };
 

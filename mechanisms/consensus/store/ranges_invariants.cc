@@ -13,4 +13,14 @@ std::string RangeOverlapChecker::claim(RangeId range, const Shape& shape) {
   return "";
 }
 
+std::string check_zone_choice(const ZoneChoice& choice) {
+  if (std::ranges::count(choice.occupied, choice.chosen) == 0) return "";
+  for (const core::Location zone : choice.available)
+    if (std::ranges::count(choice.occupied, zone) == 0)
+      return "Copies are in different zones: range " + std::to_string(choice.range) +
+             " gets a second one in " + location_text(choice.chosen) +
+             ", and is left with none in " + location_text(zone);
+  return "";
+}
+
 }  // namespace consensus

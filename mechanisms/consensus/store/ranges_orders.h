@@ -75,9 +75,12 @@ void Ranges<Replica>::rebalance(Step& step) {
           !directory_.has_copy(node, range))
         step.send(node, detail::make_invite(range, server));
   }
-  for (const RangeOrder& order :
-       plan_range_orders(directory_, settings_, step.now, id_, step.locations))
-    execute_order(step, order);
+  const auto orders = plan_range_orders(directory_, settings_, step.now, id_, step.locations);
+  zone_choices_.clear();
+  for (const RangeOrder& order : orders)
+    if (order.does == RangeOrder::Op::move)
+      zone_choices_.push_back(zone_choice(order, directory_, settings_, step.now, step.locations));
+  for (const RangeOrder& order : orders) execute_order(step, order);
 }
 
 // All nodes visit the ranges in the same order with nearly the same data, so they agree on which

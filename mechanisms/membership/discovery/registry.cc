@@ -55,11 +55,16 @@ void Registry::refresh_instances(Step& step) {
   step.gauge(kListed, static_cast<double>(listing_.listed));
 }
 
-bool Registry::send_instances(Step& step, core::NodeId caller) const {
-  const serving::Instances answer{.healthy = steer(step, settings_.steering, caller,
-                                                   {.instances = roster_.servers(),
-                                                    .healthy = listing_.healthy,
-                                                    .weights = overrides_.weights}),
+bool Registry::send_instances(Step& step, core::NodeId caller) {
+  const Deployment deployment{
+      .instances = roster_.servers(), .healthy = listing_.healthy, .weights = overrides_.weights};
+  last_decision_ = {
+      .policy = settings_.steering,
+      .caller = caller,
+      .deployment = deployment,
+      .locations = step.locations,
+      .answer = steer(step, settings_.steering, caller, deployment, settings_.flaws.steering)};
+  const serving::Instances answer{.healthy = last_decision_.answer,
                                   .ttl = listing_.ttl,
                                   .is_route = settings_.steering == Steering::anycast};
   // It has just started, or is cut off. An empty list would take all servers away from a caller
@@ -69,7 +74,7 @@ bool Registry::send_instances(Step& step, core::NodeId caller) const {
 }
 
 // Callers that asked during the first round of checks got only part of the list.
-void Registry::push_instances(Step& step) const {
+void Registry::push_instances(Step& step) {
   if (settings_.push || settings_.steering == Steering::anycast || rounds_ == 1)
     for (const core::NodeId caller : callers_) send_instances(step, caller);
 }
@@ -143,7 +148,7 @@ std::string Registry::Invariants::after(std::span<const Registry* const> nodes,
            (health.passed ? " is listed after its lease has run out"
                           : " has failed its health check");
   }
-  return "";
+  return registry->last_decision_.violation(registry->roster_.names);
 }
 
 }  // namespace discovery

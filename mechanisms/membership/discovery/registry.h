@@ -26,7 +26,8 @@ namespace discovery {
 
 struct Flaws {
   bool never_expire{}, ignore_health{};
-  FIELDS(Flaws, never_expire, ignore_health)
+  SteeringFlaws steering{};
+  FIELDS(Flaws, never_expire, ignore_health, steering)
   static constexpr std::array kDeclared{
       core::Setting{"never_expire", "", "", "", "Keeps listing an instance that has gone silent."},
       core::Setting{"ignore_health", "", "", "",
@@ -137,8 +138,8 @@ class Registry {
   core::Belief belief_about(core::NodeId node) const;
   void refresh_instances(Step& step);
   // Returns false if it has none for this caller.
-  bool send_instances(Step& step, core::NodeId caller) const;
-  void push_instances(Step& step) const;
+  bool send_instances(Step& step, core::NodeId caller);
+  void push_instances(Step& step);
   bool answer_lookup(Step& step, core::NodeId caller);
   std::string weigh_region(Step& step, const std::string& name, const std::string& weight_text);
 
@@ -150,6 +151,7 @@ class Registry {
   std::uint64_t rounds_ = 0;  // Rounds of health checks.
   ServiceListing listing_;
   core::Time listed_at_{};
+  SteeringDecision last_decision_;
 };
 
 }  // namespace discovery

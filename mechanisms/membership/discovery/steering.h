@@ -1,9 +1,14 @@
 // Global load balancing: which region's instances a registry names to a caller. The policies are
 // those of Amazon Route 53.
+//
+// Guarantees
+//   1. No caller is sent to a region that has been evacuated.
+//   2. By place, a caller stays on its continent if the service is deployed there.
 #pragma once
 #include <map>
 #include <vector>
 
+#include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
 
 namespace discovery {
@@ -32,8 +37,33 @@ struct Deployment {
   RegionWeights weights;
 };
 
+struct SteeringFlaws {
+  bool weights_only_by_weight{}, fall_back_abroad{};
+  FIELDS(SteeringFlaws, weights_only_by_weight, fall_back_abroad)
+  static constexpr bool kFlattenSettings = true;
+  static constexpr std::array kDeclared{
+      core::Setting{"weights_only_by_weight", "", "", "",
+                    "Only steering by weight reads the weights, so other policies keep using an "
+                    "evacuated region."},
+      core::Setting{
+          "fall_back_abroad", "", "", "",
+          "Steering by place treats a continent whose instances are down as one that has none."}};
+};
+
 // May be empty.
 std::vector<core::NodeId> steer(core::Step& step, Steering policy, core::NodeId caller,
-                                const Deployment& deployment);
+                                const Deployment& deployment, const SteeringFlaws& flaws);
+
+// An answer, with what it was based on.
+struct SteeringDecision {
+  Steering policy{};
+  core::NodeId caller{};
+  Deployment deployment{};
+  core::Locations locations{};
+  std::vector<core::NodeId> answer{};
+
+  // The guarantee that it breaks, or an empty string.
+  std::string violation(const core::NodeNames& names) const;
+};
 
 }  // namespace discovery

@@ -18,7 +18,10 @@ struct Mutator {
     delta.added.versions[dot] = assign.version;
   }
   void operator()(const Add& add) {
-    delta.added.counter = value.counter.add(dot.replica, add.amount);
+    const Dot share{.replica = dot.replica, .number = add.share == 0 ? dot.number : add.share};
+    if (const auto old = value.counter.shares.find(dot.replica); old != value.counter.shares.end())
+      remove({.replica = dot.replica, .number = old->second.first});
+    delta.added.counter = value.counter.add(share, add.amount);
   }
   // The new dot stands for the earlier inserts too, so that they do not pile up.
   void operator()(const Insert& insert) {
@@ -30,6 +33,8 @@ struct Mutator {
       if (element == removal.element) remove(old);
   }
   void operator()(const Collect&) {
+    for (const auto& [replica, share] : value.counter.shares)
+      remove({.replica = replica, .number = share.first});
     for (const auto& [old, version] : value.versions) remove(old);
   }
 

@@ -19,7 +19,9 @@ struct Assign {
 };
 struct Add {
   std::int64_t amount{};
-  FIELDS(Add, amount)
+  std::uint64_t
+      share{};  // Counter::open_share. With 0, a new share replaces the replica's old one.
+  FIELDS(Add, amount, share)
 };
 struct Insert {
   std::string element{};
@@ -29,7 +31,7 @@ struct Remove {
   std::string element{};
   FIELDS(Remove, element)
 };
-// Drops a tombstone, and the older versions that it hides.
+// Drops a tombstone, and the older versions and the shares that it hides.
 struct Collect {
   FIELDS(Collect)
 };

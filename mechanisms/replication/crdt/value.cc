@@ -7,7 +7,7 @@ namespace crdt {
 void Value::join(const Value& other, JoinContexts seen) {
   join_dotted(versions, other.versions, seen);
   join_dotted(elements, other.elements, seen);
-  counter.join(other.counter);
+  counter.join(other.counter, seen);
 }
 
 std::vector<Dot> Value::newest_first() const {

@@ -3,6 +3,7 @@
 // nodes stand in for unresponsive ones (4.6).
 #include <algorithm>
 
+#include "mechanisms/core/fingerprint.h"
 #include "mechanisms/replication/leaderless/replica.h"
 
 namespace leaderless {
@@ -275,19 +276,22 @@ void Replica::on_message(Step& step, core::NodeId from, const Fetched& m) {
   check_quorum(step, m.operation);
 }
 
+std::uint32_t Replica::local_replica_count(const Operation& operation) const {
+  return static_cast<std::uint32_t>(std::ranges::count_if(
+      operation.preferred, [this](core::NodeId node) { return is_local(node); }));
+}
+
 // A local quorum is Cassandra's LOCAL_QUORUM. Two of them overlap only within one region.
 std::uint32_t Replica::quorum_size(const Operation& operation) const {
-  if (settings_.quorum == QuorumMode::local) {
-    const auto replicas = std::ranges::count_if(
-        operation.preferred, [this](core::NodeId node) { return is_local(node); });
-    return static_cast<std::uint32_t>(replicas / 2 + 1);
-  }
+  if (settings_.quorum == QuorumMode::local) return local_replica_count(operation) / 2 + 1;
   if (is_write(operation)) return operation.request.w > 0 ? operation.request.w : settings_.w;
   return operation.request.r > 0 ? operation.request.r : settings_.r;
 }
 
 bool Replica::counts_toward_quorum(core::NodeId node, const Target& target) const {
-  if (!target.answered || (settings_.quorum == QuorumMode::local && !is_local(node))) return false;
+  if (!target.answered) return false;
+  if (settings_.quorum == QuorumMode::local && !is_local(node))
+    return settings_.flaws.count_remote_as_local;
   if (target.owner == core::kNobody || settings_.quorum == QuorumMode::sloppy) return true;
   return settings_.flaws.count_hint_as_w;
 }
@@ -319,6 +323,11 @@ void Replica::reply_to_client(Step& step, std::uint64_t number, Operation& opera
   operation.told = true;
   answered_ = SentReply{operation.client, operation.request, number, operation.n,
                         operation.needed, operation.ring,    reply};
+  if (settings_.quorum == QuorumMode::local) {  // Each region counts as a ring of its own.
+    answered_->n = local_replica_count(operation);
+    answered_->ring = core::fingerprint(operation.ring,
+                                        static_cast<std::uint64_t>(locations_.of(id_).region) + 1);
+  }
   step.send(operation.client, std::move(reply));
 }
 

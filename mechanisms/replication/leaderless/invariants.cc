@@ -51,6 +51,26 @@ bool has_deleted_value(const Versions& versions, const clocks::VectorClock& dele
 
 std::string name(const Replica& node) { return "node " + node.name_of(node.id()); }
 
+// Guarantee 7.
+std::string check_zones(const Replica& node, const std::string& key) {
+  if (node.locations().empty()) return "";
+  const auto zone_of = [&](core::NodeId id) { return node.locations().of(id); };
+  const auto replicas =
+      node.ring().preference_list(partitioning::position_of(key), node.settings().n);
+  const auto copies_beside = [&](core::NodeId id) {
+    return std::ranges::count(replicas, zone_of(id), zone_of);
+  };
+  for (const core::NodeId replica : replicas) {
+    if (copies_beside(replica) == 1) continue;
+    for (const auto& point : node.ring().points())
+      if (copies_beside(point.node) == 0)
+        return "copies are in different zones: " + key + " has several in " +
+               location_text(zone_of(replica)) + " and none in " +
+               location_text(zone_of(point.node));
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string Invariants::after(std::span<const Replica* const> replicas, std::size_t stepped) {
@@ -261,7 +281,8 @@ std::string Invariants::check_answer(const Replica& node, const LastState& befor
   if (!facts_.by_clock && find_lost_write(answer.reply.versions, nullptr, deleted_context(key)))
     return "a context covers only what comes with it: " + name(node) + " answered a request for " +
            key + " without a value that its context covers";
-  if (node.settings().quorum != QuorumMode::strict) return "";
+  if (std::string broken = check_zones(node, key); !broken.empty()) return broken;
+  if (node.settings().quorum == QuorumMode::sloppy) return "";
   if (answer.request.function != Function::get) {
     facts_.acknowledged[key][{answer.ring, answer.n, answer.needed}].merge(context);
     return "";
@@ -270,6 +291,9 @@ std::string Invariants::check_answer(const Replica& node, const LastState& befor
     const auto& [ring, n, w] = quorum;
     if (ring != answer.ring || n != answer.n || answer.needed + w <= n || context.covers(required))
       continue;
+    if (node.settings().quorum == QuorumMode::local)
+      return "a local quorum sees every write acknowledged in its region: " + name(node) +
+             " read " + key + " and missed one";
     return "with R + W > N a read sees every acknowledged write: " + name(node) + " read " + key +
            " with R = " + std::to_string(answer.needed) +
            " and missed a write with W = " + std::to_string(w);

@@ -1,4 +1,4 @@
-// The guarantees of a leaderless cluster (replica.h, 1 to 3, 5 and 6), checked after every step of
+// The guarantees of a leaderless cluster (replica.h, 1 to 3 and 5 to 7), checked after every step of
 // any node. Facts accumulates what clients were told and what each node stores, whether up or down.
 // A node in the middle of a durable write cannot be inspected, but may already have sent messages;
 // when that leaves doubt, no violation is reported.
@@ -23,7 +23,7 @@ struct ClusterHistory {
   // For one key, per ring, N and W: the acknowledged writes and everything they had seen.
   using AcknowledgedWrites =
       std::map<std::tuple<std::uint64_t, std::uint32_t, std::uint32_t>, clocks::VectorClock>;
-  // By key. Only for writes with strict quorums.
+  // By key. Only for writes with strict or local quorums.
   std::map<std::string, AcknowledgedWrites> acknowledged;
   // What had been acknowledged when a read began, by the read's coordinator and number.
   std::map<std::pair<core::NodeId, std::uint64_t>, AcknowledgedWrites> reads;

@@ -6,7 +6,8 @@
 namespace leaderless {
 
 void Replica::rebuild_rings() {
-  ring_ = next_ = partitioning::Ring(points_, locations_);
+  const core::Locations zones = settings_.flaws.ring_ignores_zones ? core::Locations{} : locations_;
+  ring_ = next_ = partitioning::Ring(points_, zones);
   ring_digest_ = members_digest_ = 0;
   owners_ = {{}, points_, {}};
   bool changing = false;
@@ -16,7 +17,7 @@ void Replica::rebuild_rings() {
     if (member.standing == MemberState::in || member.standing == MemberState::leaving) {
       ring_.join(node);
       owners_.nodes.push_back(node);
-      if (!locations_.empty()) owners_.zones.push_back(locations_.of(node));
+      if (!zones.empty()) owners_.zones.push_back(zones.of(node));
       ring_digest_ = core::fingerprint(ring_digest_, std::uint64_t{node});
     }
     members_digest_ = core::fingerprint(members_digest_, member.change);

@@ -51,7 +51,8 @@ void Replica::schedule_anti_entropy(Step& step) {
 }
 
 void Replica::on_settings(Step& step, const Settings& settings) {
-  const bool other_keys = settings.n != settings_.n;
+  const bool other_keys = settings.n != settings_.n ||
+                          settings.flaws.ring_ignores_zones != settings_.flaws.ring_ignores_zones;
   settings_ = settings;
   configure_engine(step);
   if (other_keys) rebuild_rings();

@@ -10,7 +10,7 @@
 // Guarantees, provided that disks do not lose synced writes:
 //   1. With strict quorums and R + W > N, a read sees every write acknowledged before it began, if
 //      their coordinators had the same view of the ring. Views may differ while a node joins or
-//      leaves.
+//      leaves. With local quorums, the same holds among the coordinators of one region.
 //   2. With siblings, no write replaces a value that its client had not read, and no node drops a
 //      value that was not replaced.
 //   3. A hint is discarded only when its target node has it, or when it expires.
@@ -21,6 +21,7 @@
 //   6. A tombstone is removed only after `tombstone_grace`, and when no replica of the key has
 //      anything older (Cassandra's gc_grace_seconds). A node that was off the ring for longer may
 //      still resurrect deleted data.
+//   7. A key's replicas are in as many zones as the ring allows.
 //
 // Without R + W > N, with a sloppy quorum, or with last write wins, an acknowledged write may be
 // missed or lost for good. That is the price of their lower latency and higher availability.
@@ -125,6 +126,7 @@ class Replica {
   storage::KeyValues encoded_keys() const;
   const Hints& hints() const { return hints_; }
   const partitioning::Ring& ring() const { return ring_; }
+  const core::Locations& locations() const { return locations_; }
   MemberState member_state() const { return members_.at(id_).standing; }
   bool suspects(core::NodeId peer) const { return suspicions_.count(peer) != 0; }
   std::uint64_t expired_hint_count() const { return hints_expired_; }
@@ -165,6 +167,7 @@ class Replica {
   bool is_local(core::NodeId node) const {
     return locations_.of(node).region == locations_.of(id_).region;
   }
+  std::uint32_t local_replica_count(const Operation& operation) const;
   std::uint32_t quorum_size(const Operation& operation) const;
   bool counts_toward_quorum(core::NodeId node, const Target& target) const;
   Versions local_versions(Step& step, const std::string& key);

@@ -46,9 +46,11 @@ struct Flaws {
   bool stale_context{};
   bool leave_at_once{};
   bool collect_at_once{};
+  bool count_remote_as_local{};
+  bool ring_ignores_zones{};
   storage::Flaws engine{};
   FIELDS(Flaws, forget_hints, drop_siblings, merge_by_clock, count_hint_as_w, stale_context,
-         leave_at_once, collect_at_once, engine)
+         leave_at_once, collect_at_once, count_remote_as_local, ring_ignores_zones, engine)
   static constexpr auto kDeclared = std::array{
       core::Setting{"forget_hints", "", "", "",
                     "Hints are kept only in memory, so a stand-in loses them when it crashes."},
@@ -65,7 +67,11 @@ struct Flaws {
                     "handing it over."},
       core::Setting{"collect_at_once", "", "", "",
                     "Removes a tombstone immediately, so a replica that missed the delete brings "
-                    "the value back."}};
+                    "the value back."},
+      core::Setting{"count_remote_as_local", "", "", "",
+                    "Counts answers from other regions towards a local quorum."},
+      core::Setting{"ring_ignores_zones", "", "", "",
+                    "Stores a key on the next N nodes of the ring, even if they share a zone."}};
 };
 
 struct Settings {

@@ -10,9 +10,8 @@ namespace {
 constexpr std::size_t kMaxWaiting = 1000;
 constexpr std::size_t kKeysShown = 3;
 
-// A deleted counter keeps its tombstone, which says how much of each share no longer counts.
 bool awaits_collection(const crdt::Value& value, MergeRule rule) {
-  return !value.versions.empty() && value.counter.shares.empty() && read_value(value, rule).empty();
+  return !value.versions.empty() && read_value(value, rule).empty();
 }
 
 std::string stored_text(const crdt::Value& value, MergeRule rule) {
@@ -123,7 +122,7 @@ Result Leader::execute(Step& step, const Command& command) {
 
 Result Leader::perform(Step& step, const Command& command, std::vector<Update>& updates) {
   auto [result, operations] =
-      prepare(command, map().at(command.key), settings_.merge, next_stamp(step));
+      prepare(command, map().at(command.key), settings_.merge, disk_.id, next_stamp(step));
   for (const crdt::Operation& operation : operations)
     updates.push_back(originate(step, command.key, operation));
   push(step, updates);

@@ -47,11 +47,12 @@ std::vector<crdt::Operation> edits_between(const Words& before, const Words& aft
 
 // Nothing if the command is not about a counter or a set.
 std::optional<std::vector<crdt::Operation>> typed_operations(const Command& command,
-                                                             const crdt::Value& value) {
+                                                             const crdt::Value& value,
+                                                             crdt::ReplicaId replica) {
   if (command.function == core::Function::insert) return edits_between({}, {command.value});
   if (command.function == core::Function::put && is_set(value))
     return edits_between(value.members(), words_of(command.value));
-  crdt::Add add;
+  crdt::Add add{.share = value.counter.open_share(replica, value.newest().counted)};
   if (command.function == core::Function::add && value.elements.empty() &&
       core::parse(command.value, add.amount))
     return std::vector<crdt::Operation>{add};
@@ -83,7 +84,7 @@ std::string position_of(const crdt::Value& value, MergeRule rule) {
 }
 
 PreparedCommand prepare(const Command& command, const crdt::Value& value, MergeRule rule,
-                        std::uint64_t stamp) {
+                        crdt::ReplicaId replica, std::uint64_t stamp) {
   const std::vector<std::string> texts = read_value(value, rule);
   const bool overwrites =
       command.function == core::Function::put || command.function == core::Function::del;
@@ -100,9 +101,11 @@ PreparedCommand prepare(const Command& command, const crdt::Value& value, MergeR
   if (command.function == core::Function::get || result.status != Status::ok)
     return {.result = result};
   if (rule == MergeRule::crdt)
-    if (auto typed = typed_operations(command, value))
+    if (auto typed = typed_operations(command, value, replica))
       return {.result = result, .operations = std::move(*typed)};
   crdt::Assign assign{.version = {.stamp = stamp, .counted = value.counter}};
+  // What was overwritten stays so, even if it has not arrived here yet.
+  assign.version.counted.join(value.newest().counted);
   if (const std::string* const text = data.find(command.key)) assign.version.text = *text;
   return {.result = result, .operations = {std::move(assign)}};
 }

@@ -54,6 +54,6 @@ struct PreparedCommand {
 };
 // The half of an update that runs only at its origin (Shapiro et al., 2011).
 PreparedCommand prepare(const Command& command, const crdt::Value& value, MergeRule rule,
-                        std::uint64_t stamp);
+                        crdt::ReplicaId replica, std::uint64_t stamp);
 
 }  // namespace multi_leader

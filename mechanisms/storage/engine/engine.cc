@@ -28,6 +28,7 @@ void Engine::configure(core::Step& step, const Settings& settings, const DataSou
   if (settings.engine != context_.pager.manifest().engine) change_tree(step, data());
   if (!is_on()) return;
   std::visit([&](auto& tree) { tree.rebuild_filters(context_); }, *tree_);
+  if (settings.engine == EngineType::lsm) summarize_levels();  // They show the merged filter.
   context_.filter_stats = {};
   totals_ = {.data_bytes = unsaved_bytes_};
   step.gauge(kLogLength, static_cast<double>(shown_.logged));

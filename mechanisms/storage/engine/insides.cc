@@ -15,6 +15,10 @@ core::FileGroup level_picture(EngineType engine, const LevelSummary& level, std:
         {.name = "no. " + std::to_string(id), .contents = core::counted(keys, "key")});
   if (!group.files.empty() && level.files > group.files.size())
     group.files.back() = {.name = std::to_string(level.files - group.files.size() + 1) + " more"};
+  if (level.has_merged_filter)
+    group.files.push_back({.name = core::counted(level.files, "filter"),
+                           .contents = "merged",
+                           .state = core::FileView::State::in_memory});
   return group;
 }
 

@@ -22,7 +22,8 @@ struct LevelSummary {
   static constexpr std::size_t kFilesShown = 4;
   std::uint64_t files{};
   std::vector<std::pair<FileId, std::uint64_t>> first{};  // With the number of their keys.
-  FIELDS(LevelSummary, files, first)
+  bool has_merged_filter{};
+  FIELDS(LevelSummary, files, first, has_merged_filter)
   void add(FileId id, const File& file) {
     if (++files <= kFilesShown) first.emplace_back(id, file.rows.size());
   }

@@ -40,6 +40,13 @@ void KeyFilter::erase(const std::string& key) {
   if (filter_) std::visit([&](auto& filter) { filter.erase(filter_hash(key)); }, *filter_);
 }
 
+void KeyFilter::merge(KeyFilter other) {
+  auto& ours = std::get<QuotientFilter>(*filter_);
+  auto& theirs = std::get<QuotientFilter>(*other.filter_);
+  if (theirs.fingerprint_bits() < ours.fingerprint_bits()) std::swap(ours, theirs);
+  ours.merge(theirs);
+}
+
 bool KeyFilter::may_contain(const std::string& key) const {
   return !filter_ ||
          std::visit([&](const auto& filter) { return filter.may_contain(filter_hash(key)); },

@@ -18,6 +18,8 @@ class KeyFilter {
   bool make_room();
   void insert(const std::string& key);
   void erase(const std::string& key);
+  // Adds the keys of `other`, without reading them. Both must be quotient filters.
+  void merge(KeyFilter other);
 
   // Returns what `search` finds on disk, or null at once if the filter rules the key out.
   const Row* find(const std::string& key, FilterStats& stats, const auto& search) const {

@@ -27,20 +27,40 @@ LsmTree::LsmTree(TreeContext& context, const Manifest& manifest)
 
 Value LsmTree::get(TreeContext& context, const std::string& key) const {
   if (const auto found = memtable_.find(key); found != memtable_.end()) return found->second;
-  for (const Level& level : levels_) {
-    for (const Table& table : level) {
-      if (!table.overlaps(key, key)) continue;
-      const Row* const row = table.filter.find(key, context.filter_stats, [&] {
-        // A table's index is in memory, and leads to the one page that can have the key.
-        const File& index = context.pager.peek(table.id);
-        const std::size_t page =
-            index.lower_bound(key) * pages_for(table.bytes) / index.rows.size();
-        return context.pager.read(table.id, page).find(key);
-      });
-      if (row != nullptr) return row->value;
-    }
+  const Row* row = nullptr;
+  auto level = levels_.begin();
+  if (level0_filter_) {
+    FilterStats uncounted;  // The formula does not hold for keys that have passed a filter already.
+    row = level0_filter_->find(key, context.filter_stats,
+                               [&] { return search(*level, key, context.pager, uncounted); });
+    ++level;
   }
-  return std::nullopt;
+  for (; row == nullptr && level != levels_.end(); ++level)
+    row = search(*level, key, context.pager, context.filter_stats);
+  return row == nullptr ? std::nullopt : row->value;
+}
+
+const Row* LsmTree::search(const Level& level, const std::string& key, Pager& pager,
+                           FilterStats& stats) {
+  for (const Table& table : level) {
+    if (!table.overlaps(key, key)) continue;
+    const Row* const row = table.filter.find(key, stats, [&] {
+      // A table's index is in memory, and leads to the one page that can have the key.
+      const File& index = pager.peek(table.id);
+      const std::size_t page = index.lower_bound(key) * pages_for(table.bytes) / index.rows.size();
+      return pager.read(table.id, page).find(key);
+    });
+    if (row != nullptr) return row;
+  }
+  return nullptr;
+}
+
+void LsmTree::merge_level0_filters(const Settings& settings) {
+  const Level& tables = levels_[0];
+  level0_filter_.reset();
+  if (settings.filter != FilterType::quotient || tables.size() < 2) return;
+  level0_filter_ = tables[0].filter;
+  for (std::size_t i = 1; i < tables.size(); ++i) level0_filter_->merge(tables[i].filter);
 }
 
 void LsmTree::checkpoint(TreeContext& context, core::Step& step) {
@@ -52,6 +72,9 @@ void LsmTree::checkpoint(TreeContext& context, core::Step& step) {
       commit(context.pager, step);
     }
   }
+  merge_level0_filters(context.settings);
+  if (level0_filter_)
+    step.log("merges the filters of " + core::counted(levels_[0].size(), "table"));
 }
 
 bool LsmTree::needs_compaction(const Settings& settings, std::size_t level) const {
@@ -138,6 +161,7 @@ void LsmTree::commit(Pager& pager, core::Step& step) const {
 void LsmTree::rebuild_filters(const TreeContext& context) {
   for (Level& level : levels_)
     for (Table& table : level) table = Table(context, table.id);
+  merge_level0_filters(context.settings);
 }
 
 KeyValues LsmTree::scan(const Pager& pager) const {
@@ -155,6 +179,7 @@ std::vector<LevelSummary> LsmTree::summarize(const Pager& pager) const {
   std::vector<LevelSummary> summaries(levels_.size());
   for (std::size_t level = 0; level < levels_.size(); ++level)
     for (const Table& table : levels_[level]) summaries[level].add(table.id, pager.peek(table.id));
+  summaries[0].has_merged_filter = level0_filter_.has_value();
   return summaries;
 }
 

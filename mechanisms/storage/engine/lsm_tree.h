@@ -38,6 +38,9 @@ class LsmTree {
   };
   using Level = std::vector<Table>;
 
+  static const Row* search(const Level& level, const std::string& key, Pager& pager,
+                           FilterStats& stats);
+  void merge_level0_filters(const Settings& settings);
   bool needs_compaction(const Settings& settings, std::size_t level) const;
   Level::iterator cheapest_table(std::size_t level);
   Level take_inputs(std::size_t level);
@@ -50,6 +53,8 @@ class LsmTree {
   // A key's newer rows come before its older ones. The tables of level 0 may overlap, and those of
   // any other level do not.
   std::vector<Level> levels_;
+  // The quotient filters of level 0 merged into one, so that one probe rules out all of its tables.
+  std::optional<KeyFilter> level0_filter_;
 };
 
 }  // namespace storage

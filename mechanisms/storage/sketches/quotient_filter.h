@@ -28,6 +28,7 @@ class QuotientFilter {
 
   bool is_full() const { return keys_ >= capacity(); }
   std::uint32_t remainder_bits() const { return remainder_bits_; }
+  std::uint32_t fingerprint_bits() const { return quotient_bits_ + remainder_bits_; }
   // The chance that an absent key has the fingerprint of another: 1 - e^(-n/2^(q+r)).
   double expected_error() const;
   friend bool operator==(const QuotientFilter&, const QuotientFilter&) = default;
@@ -45,7 +46,6 @@ class QuotientFilter {
 
   // Clusters get long when more than three quarters of the slots are in use.
   std::size_t capacity() const { return (std::size_t{3} << quotient_bits_) / 4; }
-  std::uint32_t fingerprint_bits() const { return quotient_bits_ + remainder_bits_; }
   std::uint64_t fingerprint_of(std::uint64_t hash) const {
     return hash >> (64 - fingerprint_bits());
   }

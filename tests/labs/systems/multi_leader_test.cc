@@ -75,6 +75,26 @@ TEST(MultiLeader, KeepsATombstoneUntilNoOlderWriteCanArrive) {
   for (const int leader : {1, 2, 3}) EXPECT_EQ(ask(run, leader, "get x"), "");
 }
 
+TEST(MultiLeader, CollectsADeletedCounterAndLosesNoAddThatRacesWithIt) {
+  for (const std::string ship : {"deltas", "operations", "states"}) {
+    SystemRun run(store_with("ship = '" + ship + "'", "active = false"));
+    run.apply("delay L1 -> L2 100ms");
+    ask(run, 1, "add n 1");
+    for (auto pause = 0ms; pause < 1500ms; pause += 50ms) {
+      ask(run, 1, "delete n");
+      EXPECT_GE(run.metric("leaders", "deleted_keys"), 1);
+      run.run_for(pause);
+      ask(run, 2, "add n 5");
+      run.run_for(2s);
+      EXPECT_EQ(ask(run, 3, "get n"), "5") << ship;
+    }
+    ask(run, 1, "delete n");
+    run.run_for(3s);
+    EXPECT_EQ(run.metric("leaders", "deleted_keys"), 0);
+    EXPECT_EQ(run.stats.violation(), "");
+  }
+}
+
 // Users who roam among leaders with a slow link and a slow clock.
 check::Verdict::Answer judge_roaming(check::Promise promise, const std::string& session,
                                      const std::string& causal = "false") {

@@ -131,6 +131,18 @@ TEST(StorageEngine, AFilterSavesReadsAsItsFormulaSays) {
   }
 }
 
+TEST(StorageEngine, OneMergedQuotientFilterAnswersForAllOfLevel0) {
+  EngineRig rig({.engine = EngineType::lsm, .filter = FilterType::quotient});
+  for (int i = 0; rig.engine.insides()->levels[0].files < 3; ++i)
+    rig.write({.key = std::to_string(i * 7919 % 10'000), .value = "value"});
+  rig.time_to_get("5x");
+  EXPECT_EQ(rig.engine.insides()->filter_stats.misses, 1u);
+  for (const auto& [key, value] : rig.model) EXPECT_EQ(rig.engine.get(rig.step, key), value);
+  core::Picture picture;
+  rig.engine.insides()->add_to(picture);
+  EXPECT_EQ(picture.files.at(1).files.back().name, "3 filters");
+}
+
 TEST(StorageEngine, DoesNothingWhileItIsOff) {
   core::Step step;
   Engine engine;

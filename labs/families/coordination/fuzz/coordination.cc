@@ -104,4 +104,16 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
   return draw;
 }
 
+// Without `sync`, reads may be stale, but the store stays sequentially consistent.
+check::Scenario local_reads_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
+  check::Scenario draw = coordination_scenario(rng, flaws);
+  draw.promises = {check::Promise::sequential};
+  // With unique values, each read names its write, which keeps the search for an order short.
+  auto& clients = draw.system.groups[1].settings;
+  clients.insert(
+      clients.end(),
+      {{"to.servers.sync", "off"}, {"mix.deletes", "0"}, {"mix.counters", "0"}, {"mix.sets", "0"}});
+  return draw;
+}
+
 }  // namespace catalog

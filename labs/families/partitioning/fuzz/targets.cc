@@ -2,7 +2,7 @@
 
 namespace catalog {
 
-check::ScenarioGenerator shards_scenario, ranges_scenario, cells_scenario;
+check::ScenarioGenerator shards_scenario, ranges_scenario, zones_scenario, cells_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
   targets.push_back(
@@ -11,6 +11,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
       {.name = "ranges",
        .draw = ranges_scenario,
        .flaws = {"split_keeps_keys", "split_forgets_sessions", "merge_without_freeze"}});
+  targets.push_back({.name = "zones", .draw = zones_scenario, .flaws = {"moves_ignore_zones"}});
   targets.push_back(
       {.name = "cells", .draw = cells_scenario, .flaws = own_flaws_of({"cell-router"})});
 }

@@ -117,7 +117,10 @@ TEST_P(WeakerMode, LosesWhatItDoesNotPromise) {
   }
 }
 
+const check::FuzzTarget& local_reads() { return *catalog::find_fuzz_target("local-reads"); }
+
 const Loses kLoses[] = {
+    {"LocalReadsOfACoordinationService", local_reads, {kSeq}, {kLin}, 1, 30},
     {"ATokenAtReplicas", single_leader, {kSeq}, {kLin}, 1, 60},
     {"ACarefulFailoverLosesWhatWasOnlyRead", single_leader, {kRyw, kMw}, {kLin, kMr}, 1, 4000},
     {"ACarefulFailoverWritesAgainWhatWasRead", single_leader, {kRyw, kMw}, {kWfr}, 1, 200},

@@ -43,8 +43,8 @@ struct Cluster {
     return maps[0];
   }
   void write(std::uint32_t at, Function function, const std::string& value = "") {
-    const auto prepared =
-        multi_leader::prepare({function, "x", value}, maps[at].at("x"), rule, events.size() + 1);
+    const auto prepared = multi_leader::prepare({function, "x", value}, maps[at].at("x"), rule,
+                                                {at + 1, 1}, events.size() + 1);
     for (const Operation& operation : prepared.operations) update(at, "x", operation);
   }
   Texts merged() { return multi_leader::read_value(converge().at("x"), rule); }
@@ -52,16 +52,16 @@ struct Cluster {
 
 using Script = std::vector<std::array<std::uint8_t, 4>>;
 
-Cluster play(const Script& script) {
+Cluster play(const Script& script, bool removes_shares = true) {
   Cluster cluster;
   for (const auto& [replica, action, key, argument] : script) {
     const std::string word = std::to_string(argument % 3);
-    const std::vector<Operation> operations{Assign{{.stamp = argument, .text = word}},
-                                            Assign{{.stamp = argument}},
-                                            Add{argument - 100},
-                                            Insert{word},
-                                            Remove{word},
-                                            Collect{}};
+    const Counter& counter = cluster.maps[replica % 3u].at(std::to_string(key % 2)).counter;
+    std::vector<Operation> operations{
+        Assign{{.stamp = argument, .text = word}}, Assign{{.stamp = argument}},
+        Add{argument - 100, counter.open_share({replica % 3u + 1, 1}, {})}, Insert{word},
+        Remove{word}};
+    if (removes_shares) operations.insert(operations.end(), {Collect{}, Add{argument}});
     const std::size_t choice = action % (operations.size() + 2);
     if (choice < operations.size())
       cluster.update(replica % 3u, std::to_string(key % 2), operations[choice]);
@@ -112,7 +112,7 @@ RC_GTEST_PROP(CrdtLaws, OperationsInAnyCausalOrderGiveTheJoinedState,
 }
 
 RC_GTEST_PROP(CrdtLaws, ACounterIsTheSumOfAllAdds, (const Script& script)) {
-  Cluster cluster = play(script);
+  Cluster cluster = play(script, false);
   std::int64_t sum = 0;
   for (const Event& event : cluster.events)
     if (const auto* add = std::get_if<Add>(&event.operation); add && event.key == "0")
@@ -166,6 +166,19 @@ TEST(MergeRules, ATombstoneHidesAnOlderWriteAndItsCollectionLeavesNothing) {
   EXPECT_EQ(cluster.merged(), Texts{});
   cluster.update(0, "x", Collect{});
   EXPECT_TRUE(cluster.converge().values().empty());
+}
+
+TEST(MergeRules, CollectingACounterLeavesNothingButAConcurrentAdd) {
+  Cluster cluster;
+  cluster.write(1, Function::add, "10");
+  cluster.converge();
+  cluster.write(0, Function::del);
+  cluster.converge();
+  cluster.update(0, "x", Collect{});
+  EXPECT_TRUE(Cluster(cluster).converge().values().empty());
+  cluster.write(1, Function::add, "1");
+  cluster.write(1, Function::add, "2");
+  EXPECT_EQ(cluster.merged(), Texts{"3"});
 }
 
 TEST(MergeRules, SiblingsRefuseAnAddUntilAPutReplacesThem) {
