@@ -64,6 +64,7 @@ endif()
 
 find_package(Threads REQUIRED)
 find_package(SQLite3 REQUIRED)
+find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(glfw3 REQUIRED)
@@ -71,6 +72,7 @@ find_package(Freetype REQUIRED)   # ImGui renders text with it.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(IMGUI REQUIRED IMPORTED_TARGET imgui)
 pkg_check_modules(MD4C REQUIRED IMPORTED_TARGET md4c)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 # Embed the fonts from Debian's packages in the program.
 find_file(INTER Inter-Regular.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
 find_file(INTER_STRONG Inter-SemiBold.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
@@ -160,7 +162,7 @@ target_link_options(engine PRIVATE ${SHARED_LINK})
 # Asio 1.22 picks its allocator from a standard library macro whose visibility depends on include order. Fix the choice so that
 # all files agree.
 target_compile_definitions(engine PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
-target_link_libraries(engine PUBLIC SQLite::SQLite3 Threads::Threads PRIVATE PkgConfig::MD4C fmt::fmt ${CMAKE_DL_LIBS})
+target_link_libraries(engine PUBLIC SQLite::SQLite3 Threads::Threads PRIVATE PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto fmt::fmt ${CMAKE_DL_LIBS})
 link_mechanisms(engine PRIVATE)
 target_precompile_headers(engine PRIVATE <algorithm> <functional> <map> <memory> <string> <vector>
                           <labs/engine/timeline/timeline.h>)

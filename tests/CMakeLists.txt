@@ -72,6 +72,7 @@ test_program(scripts plain)
 test_programs_below(system app RUNS_FAULTLINE)
 
 target_sources(app_window_test PRIVATE bench/flood.cc)  # For TopologyCost.
+target_sources(app_library_test PRIVATE bench/report.cc)  # For BenchReport.
 set_target_properties(labs_engine_catalog_test PROPERTIES LINK_DEPENDS $<TARGET_FILE:faultline>)  # It reads the program's symbols.
 set_target_properties(hostile_test PROPERTIES UNITY_BUILD OFF)
 set_source_files_properties(system/screen/drop_source.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # X11 defines too many macros.

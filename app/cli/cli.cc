@@ -164,10 +164,11 @@ int parse_and_dispatch(int argc, const char* const* argv) {
       "Run `faultline SUBCOMMAND --help` for details.\n\nExample:\n  faultline run raft-elections");
   CommandLine arguments;
   add_subcommands(app, arguments);
-  // Internal commands for shell completion, installation, and the `run` script of a new family.
+  // Internal commands for shell completion, installation, other machines, and the `run` script of a new family.
   const std::string_view first = argc > 1 ? argv[1] : "";
   if (first == "__complete") return print_completions(full_usage(app), {argv + 2, argv + argc});
   if (first == "__manual") return print_man_page(full_usage(app));
+  if (first == "__job" && argc == 3) return run_cluster_job(argv[2]);
   if (first == "__engine-folder") {
     std::cout << catalog::engine_library_folder() << "\n";
     return kValid;

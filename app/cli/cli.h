@@ -15,7 +15,7 @@ namespace cli {
 // Exit codes. Verdicts follow Jepsen (valid, invalid, unknown); usage and data errors follow
 // sysexits.h.
 inline constexpr int kValid = 0, kInvalid = 1, kUnknown = 2, kUsage = 64, kBadData = 65,
-                     kBroken = 70, kCannotWrite = 73;
+                     kUnavailable = 69, kBroken = 70, kCannotWrite = 73;
 // 128 + SIGINT, the shell convention for Ctrl-C.
 inline constexpr int kInterrupted = 130;
 
@@ -86,9 +86,17 @@ struct DeskArguments {
 };
 int run_desk(const DeskArguments& arguments);
 
+struct MachineArguments {
+  std::string on = "local";
+  unsigned jobs = 0;  // 0: the default.
+};
+// `faultline __job JOB`, which runs on the other machines.
+int run_cluster_job(const std::string& job);
+
 struct FuzzArguments {
   std::string mechanism, seeds = "1..100", save = "found", lie = "off", promise;
   std::vector<std::string> flaws;
+  MachineArguments machines;
   bool list_flaws = false;
 };
 int run_fuzzer(const FuzzArguments& arguments);
@@ -113,7 +121,7 @@ int run_cache_sim(const CacheSimArguments& arguments);
 struct SweepArguments {
   std::string lab, seeds = "1..100", length, record, keep = "failed", shard = "1/1", metrics;
   std::vector<std::string> settings;
-  unsigned jobs = 0;  // 0: one per core.
+  MachineArguments machines;
   bool json = false;
 };
 int run_sweep_command(const SweepArguments& arguments);
@@ -171,7 +179,5 @@ int create_family(const NewFamilyArguments& arguments);
 
 // Prints `faultline: WHY` on one line and returns the code.
 int report_error(int code, const std::string& why);
-// Parses `1..200` or `7`; returns false otherwise.
-bool parse_seed_range(const std::string& text, std::uint64_t& first, std::uint64_t& last);
 
 }  // namespace cli

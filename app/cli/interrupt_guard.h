@@ -1,9 +1,8 @@
 // Ctrl-C handling for long commands: the first press stops and reports progress so far; the second
-// exits immediately.
+// exits immediately. So does a command that is still computing after 700 ms: run files and results
+// are made to survive that. One that only waits, for a disk or another program, may finish.
 #pragma once
 #include <atomic>
-#include <csignal>
-#include <initializer_list>
 
 namespace cli {
 
@@ -13,15 +12,8 @@ static_assert(std::atomic<bool>::is_always_lock_free, "a signal handler must not
 
 class InterruptGuard {
  public:
-  InterruptGuard() {
-    struct sigaction action {};
-    action.sa_handler = [](int) { interrupted = true; };
-    action.sa_flags = static_cast<int>(SA_RESETHAND);
-    for (const int signal : {SIGINT, SIGTERM}) ::sigaction(signal, &action, nullptr);
-  }
-  ~InterruptGuard() {
-    for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, SIG_DFL);
-  }
+  InterruptGuard();
+  ~InterruptGuard();
   InterruptGuard(const InterruptGuard&) = delete;
   InterruptGuard& operator=(const InterruptGuard&) = delete;
 };

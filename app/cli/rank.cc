@@ -64,7 +64,7 @@ std::vector<compare::FigureRank> selected_metric_ranks(const compare::RankResult
 
 int run_rank(const RankArguments& a) {
   std::uint64_t first = 0, last = 0;
-  if (!parse_seed_range(a.seeds, first, last) || last - first >= sweep::kMaxRuns)
+  if (!sweep::parse_seed_range(a.seeds, first, last) || last - first >= sweep::kMaxRuns)
     return report_error(kUsage, "--seeds takes A..B, at most " +
                                     strings::format_integer(sweep::kMaxRuns) + " seeds, not `" +
                                     a.seeds + "`");

@@ -27,6 +27,7 @@
 #include "labs/guide/challenge_attempt.h"
 #include "labs/guide/postmortem.h"
 #include "labs/text/format.h"
+#include "labs/text/shell_quote.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -52,8 +53,7 @@ class RunPacer {
       : speed_(speed), talk_(talk), store_(store) {}
   bool operator()(const guide::RunStats& facts) {
     const auto passed = std::chrono::duration<double>(facts.now().time_since_epoch()).count();
-    if (speed_ > 0)
-      std::this_thread::sleep_until(began_ + std::chrono::duration<double>(passed / speed_));
+    if (speed_ > 0) sleep_until(std::chrono::duration<double>(passed / speed_));
     if (WallClock::now() - last_printed_ > std::chrono::milliseconds(100)) {
       last_printed_ = WallClock::now();
       if (store_) report_file_errors();
@@ -67,6 +67,12 @@ class RunPacer {
   ~RunPacer() { clear_line(); }
 
  private:
+  void sleep_until(std::chrono::duration<double> since_start) const {
+    constexpr std::chrono::duration<double> kLongestNap = std::chrono::milliseconds(50);
+    const auto due = began_ + since_start;
+    while (!interrupted && WallClock::now() < due)
+      std::this_thread::sleep_until(std::min(due, WallClock::now() + kLongestNap));
+  }
   void clear_line() const {
     if (talk_) std::fprintf(stderr, "\r%90s\r", "");
   }
@@ -159,7 +165,7 @@ void print_verdict(const RunArguments& a, const guide::LabResult& result,
     return;
   }
   std::string line = rerun_command(a.lab, header);
-  if (!a.script.empty()) line += " --script " + shell_quote(a.script);
+  if (!a.script.empty()) line += " --script " + strings::shell_quote(a.script);
   if (!a.length.empty()) line += " --for " + a.length;
   if (a.watch_only) line += " --watch-only";
   std::cout << "\nnot passed: " << escape_line(result.failure_reason()) << "\n"
@@ -308,7 +314,7 @@ int execute_lab(const RunArguments& given) {
 
   const InterruptGuard interruptible;
   guide::RunStats facts(world.nodes());
-  if (!a.gateways.empty()) facts.limit_retention();
+  facts.limit_retention(guide::retention_for(lab, challenge));
   world.add_listener(&facts);
   requests::RequestHealth health;
   world.add_listener(&health);
@@ -318,7 +324,7 @@ int execute_lab(const RunArguments& given) {
   recording.wall_start(std::chrono::system_clock::now());
   std::unique_ptr<record::RunStore> store;
   if (!a.record.empty()) {
-    record::RunStore::Options how;
+    record::RunStore::Options how{.write_only = true};
     if (!a.record_limit.empty()) core::parse(a.record_limit, how.limit);
     store = std::make_unique<record::RunStore>(recording, a.record, how);
     world.add_listener(&recording);
@@ -333,6 +339,7 @@ int execute_lab(const RunArguments& given) {
   {
     RunPacer pace(a.speed, ::isatty(STDERR_FILENO) != 0, store.get());
     options.watch = [&](const guide::RunStats& now) { return pace(now); };
+    options.interrupted = [] { return interrupted.load(); };
     if (challenge != nullptr)
       attempt = guide::run_challenge(*challenge, seed, world, facts, options);
     else result = guide::run_lab(lab, world, facts, options);

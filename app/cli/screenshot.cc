@@ -97,7 +97,7 @@ bool parse_time_option(const char* option, const std::string& text, core::Durati
 }
 
 constexpr std::string_view kDialogs[] = {"palette", "help", "preferences", "export", "new",
-                                         "desk",    "edit", "what if",     "chance"};
+                                         "desk",    "edit", "what if",     "chance", "sweep"};
 
 // Sets up the view as a user would.
 void apply_view_options(const ScreenshotArguments& a, core::Duration from, core::Duration to,

@@ -12,6 +12,7 @@
 #include "labs/engine/catalog/open_run_with_kinds.h"
 #include "labs/guide/run_stats.h"
 #include "labs/text/format.h"
+#include "labs/text/shell_quote.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -40,7 +41,7 @@ std::string node_groups_text(const std::vector<record::NodeInfo>& nodes) {
 void print_rerun_command(const record::RunHeader& h, const std::string& path) {
   const bool in_catalog = is_catalog_lab(h);
   if (!in_catalog)
-    std::cout << "\nthe lab: faultline show " << escape_line(shell_quote(path))
+    std::cout << "\nthe lab: faultline show " << escape_line(strings::shell_quote(path))
               << " --lab > lab.md\n";
   std::cout << (in_catalog ? "\n" : "")
             << escape_line(rerun_command(in_catalog ? h.lab : "lab.md", h)) << "\n";
@@ -51,7 +52,7 @@ void print_run_summary(const record::Recording& recording, const std::string& pa
   guide::RunStats facts(h.nodes);
   std::map<std::string, std::uint64_t> kinds;
   std::vector<std::vector<std::string>> commands;
-  if (!recording.gaps().empty()) facts.allow_gaps();
+  facts.limit_retention();
   for (record::NameId id = 1; id < recording.names(); ++id) facts.on_name(id, recording.name(id));
   recording.visit(0, recording.size(), [&](const record::Event& e, core::BytesView body) {
     facts.on_event(e, body);

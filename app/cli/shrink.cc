@@ -14,6 +14,7 @@
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/replay/record_recipe.h"
 #include "labs/text/format.h"
+#include "labs/text/shell_quote.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -24,10 +25,11 @@ std::string rerun_command_line(const ShrinkArguments& a, const replay::Recipe& r
                                const std::string& script) {
   const bool in_catalog = is_catalog_lab(recipe.header);
   const std::string line = rerun_command(in_catalog ? recipe.header.lab : "lab.md", recipe.header) +
-                           " --script " + shell_quote(script) + " --for " +
+                           " --script " + strings::shell_quote(script) + " --for " +
                            core::text(recipe.end - core::kStart);
-  return (in_catalog ? ""
-                     : "the lab: faultline show " + shell_quote(a.path) + " --lab > lab.md\n") +
+  return (in_catalog
+              ? ""
+              : "the lab: faultline show " + strings::shell_quote(a.path) + " --lab > lab.md\n") +
          line;
 }
 

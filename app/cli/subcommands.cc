@@ -74,6 +74,16 @@ CLI::App* add_subcommand(CLI::App& app, const char* name, const char* help, cons
 // A repeatable option with one value each time, so `--set a.b=c LAB` does not consume the lab.
 CLI::Option* make_repeatable(CLI::Option* option) { return option->allow_extra_args(false); }
 
+void add_machine_options(CLI::App& command, MachineArguments& a) {
+  command.add_option("--on", a.on, "Where to run: local, slurm, or ssh:HOST,HOST")
+      ->type_name("WHERE");
+  command
+      .add_option("--jobs", a.jobs,
+                  "Parallel runs (default: one per core); with --on, the number of jobs")
+      ->type_name("N")
+      ->check(number_validator<std::uint32_t>("a positive integer", 1));
+}
+
 void add_run_subcommand(CLI::App& app, RunArguments& a) {
   auto* run = add_subcommand(
       app, "run", "Run a lab without a window. Exit 0: all conditions met, no invariant violated.",
@@ -102,7 +112,7 @@ void add_run_subcommand(CLI::App& app, RunArguments& a) {
                   "dropped last")
       ->type_name("SIZE")
       ->check(
-          number_validator<std::uint64_t>("a size of at least 16MiB", record::RunStore::kMinLimit));
+          number_validator<std::uint64_t>("a size of at least 4MiB", record::RunStore::kMinLimit));
   run->add_option(
          "--level", a.level,
          "What to record: bodies (all), events (no message bodies), outline (metrics and notes)")
@@ -263,6 +273,7 @@ void add_misc_commands(CLI::App& app, CommandLine& w) {
   fuzz->add_option("--save", w.fuzz.save,
                    "Save failures to this folder as lab files (default: `found`)")
       ->type_name("FOLDER");
+  add_machine_options(*fuzz, w.fuzz.machines);
   fuzz->add_flag("--list-flaws", w.fuzz.list_flaws, "List the known bugs");
 }
 
@@ -314,9 +325,7 @@ void add_sweep_subcommands(CLI::App& app, CommandLine& w) {
   sweep->add_option("--keep", a.keep, "Which run files to keep: failed, all or none")
       ->type_name("WHICH")
       ->check(choice_validator({"failed", "all", "none"}));
-  sweep->add_option("--jobs", a.jobs, "Number of parallel runs (default: one per core)")
-      ->type_name("N")
-      ->check(number_validator<std::uint32_t>("a positive integer", 1));
+  add_machine_options(*sweep, a.machines);
   sweep->add_option("--shard", a.shard, "Run only one shard, such as 2/4 for the second of four")
       ->type_name("I/N");
   sweep->add_option("--metric", a.metrics, metrics)->type_name("NAMES");
@@ -496,7 +505,7 @@ void add_window_options(CLI::App& app, CommandLine& w) {
                                 "inspector", "guide",    "settings",   "checks",   "bookmarks",
                                 "sql",       "scrubber", "palette",    "help",     "preferences",
                                 "export",    "new",      "desk",       "edit",     "what if",
-                                "chance",    "runs"}));
+                                "chance",    "sweep",    "runs"}));
   shot->add_option("--select", a.select, "A node to select, such as S1")->type_name("NODE");
   shot->add_option("--event", a.event, "An event to select, by its number in the event list")
       ->type_name("N")

@@ -6,6 +6,7 @@
 #include <asio/steady_timer.hpp>
 
 #include "mechanisms/core/codec.h"
+#include "mechanisms/serving/messages.h"
 
 namespace gateways {
 
@@ -36,6 +37,19 @@ ClusterClient::~ClusterClient() {
 bool ClusterClient::supports(core::Function function) const {
   const auto which = static_cast<std::size_t>(function);
   return which < can_.size() && can_[which];
+}
+
+bool ClusterClient::relays(std::string_view request_type) const {
+  return node_ != core::kNobody && std::ranges::count(world_.kind(node_).relayed, request_type,
+                                                      &world::Kind::Request::name) > 0;
+}
+
+bool ClusterClient::has_endpoint(std::string_view name) const {
+  if (node_ == core::kNobody) return false;
+  const world::Group& group = *world_.system().find(world_.nodes()[node_ - 1].group);
+  return std::ranges::any_of(group.connections, [&](const core::Connection& connection) {
+    return connection.offer.has_endpoint(name);
+  });
 }
 
 ClusterClient::Ticket ClusterClient::reserve_tickets(FairQueueSource& of, std::size_t operations) {
@@ -79,8 +93,9 @@ void ClusterClient::track_value_sizes(QueuedOperation& operation) {
 void ClusterClient::begin(QueuedOperation item) {
   ++request_count_;
   track_value_sizes(item);
-  const bool possible = supports(item.what.function);
   const auto function = item.what.function;
+  const bool possible = supports(function) || function == core::Function::call ||
+                        (function == core::Function::txn && relays(item.what.key));
   beginning_ = true;
   const std::uint64_t operation =
       possible ? world_.submit_operation(node_, std::move(item.what)) : 0;
@@ -102,14 +117,29 @@ void ClusterClient::begin(QueuedOperation item) {
     if (id == operation) end(id, std::move(answer));
 }
 
+static OperationResult to_operation_result(core::Completion done) {
+  using Denial = OperationResult::Denial;
+  serving::Status status{};
+  if (done.outcome != core::Outcome::ok && done.value && core::parse(*done.value, status) &&
+      is_denied(status))
+    return {.outcome = core::Outcome::failed,
+            .value = {},
+            .siblings = {},
+            .why = done.reason,
+            .refused = true,
+            .denial =
+                status == serving::Status::forbidden ? Denial::forbidden : Denial::unauthenticated};
+  OperationResult result{done.outcome, std::move(done.value), std::move(done.siblings),
+                         std::move(done.reason)};
+  result.refused = done.outcome == core::Outcome::failed && result.value;
+  if (result.refused) result.why = *std::exchange(result.value, {});
+  return result;
+}
+
 void ClusterClient::on_event(const record::Event& event, core::BytesView body) {
   if (event.node != node_) return;
   if (event.kind == record::EventKind::complete) {
-    auto done = core::decode<core::Completion>(body);
-    OperationResult answer{done.outcome, std::move(done.value), std::move(done.siblings),
-                           std::move(done.reason)};
-    answer.refused = done.outcome == core::Outcome::failed && answer.value;
-    if (answer.refused) answer.why = *std::exchange(answer.value, {});
+    OperationResult answer = to_operation_result(core::decode<core::Completion>(body));
     if (beginning_) early_.emplace_back(event.ref, std::move(answer));
     else end(event.ref, std::move(answer));
   } else if (event.kind == record::EventKind::crash) {

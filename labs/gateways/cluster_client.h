@@ -23,6 +23,7 @@ struct OperationResult {
   std::vector<std::string> siblings;
   std::string why;       // The reason, if it could not start or the store refused it.
   bool refused = false;  // It has failed, and would do so again.
+  enum class Denial { none, unauthenticated, forbidden } denial{};
 };
 using ResultCallback = std::function<void(const OperationResult&)>;
 
@@ -59,6 +60,10 @@ class ClusterClient final : public record::Listener {
   void after(core::Duration time, std::function<void()> then);
   // Whether the store has this operation.
   bool supports(core::Function function) const;
+  // Whether a client library in the node takes this type of request: interfaces/native_request.h.
+  bool relays(std::string_view request_type) const;
+  // Whether the node is connected to something that has this endpoint.
+  bool has_endpoint(std::string_view name) const;
   // How large a value a read of this key will probably return.
   std::size_t estimated_value_size(std::string_view key) const { return sizes_->lookup(key); }
   core::NodeId node() const { return node_; }

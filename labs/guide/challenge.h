@@ -13,7 +13,7 @@
 // A challenge with actions is an incident. Each of its `bugs` is a fault that happens by itself,
 // `until` says when the system has recovered, and there is no `do`.
 //
-//   ```alerts              conditions with words; the first one that holds pages the user
+//   ```alerts              alerts (playbook.h); the first one that holds pages the user
 //   ```actions             all that the user can do: a label, then an indented script
 //   ```harm                `TERM # WORDS`: what the incident has cost
 //   ```postmortem          shown afterwards, whatever the cause was

@@ -11,8 +11,8 @@ using Measure = Condition::Term;
 
 struct KnownNames {
   std::vector<std::string> metrics, timings, messages;
-  std::vector<std::string> reasons{"any",   "loss", "partition", "corrupt",
-                                   "reset", "down", "malformed", "withheld"};
+  std::vector<std::string> reasons{"any",  "loss",      "partition", "corrupt", "reset",
+                                   "down", "malformed", "withheld",  "forged"};
 };
 
 KnownNames collect_names(const world::System& system) {

@@ -6,6 +6,7 @@
 
 #include "labs/guide/condition_names.h"
 #include "labs/guide/markdown.h"
+#include "labs/guide/playbook.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -143,12 +144,13 @@ Question read_question(std::string_view text, int first_line) {
   return ask;
 }
 
-void read_conditions(std::string_view text, int first_line, std::vector<Condition>& until) {
+void read_conditions(std::string_view text, int first_line, std::vector<Condition>& until,
+                     Condition (*parse_line)(std::string_view, int) = parse_condition_line) {
   LineReader lines{text, first_line - 1};
   std::string_view line;
   while (lines.next(line))
     if (const auto trimmed = strings::trim(line); !trimmed.empty() && trimmed[0] != '#')
-      until.push_back(parse_condition_line(trimmed, lines.number));
+      until.push_back(parse_line(trimmed, lines.number));
 }
 
 void read_commands(std::string_view text, int first_line,
@@ -233,7 +235,7 @@ void read_challenge_block(const CodeBlock& block, Challenge& challenge) {
   if (block.info == "hint") return void(challenge.hint += block.text);
   if (block.info == "show") return read_direction(block.text, block.first_line, challenge.show);
   if (block.info == "alerts")
-    return read_conditions(block.text, block.first_line, challenge.alerts);
+    return read_conditions(block.text, block.first_line, challenge.alerts, parse_alert_line);
   if (block.info == "actions") return parse_actions_block(block.text, block.first_line, challenge);
   if (block.info == "harm") return parse_harm_block(block.text, block.first_line, challenge);
   if (block.info == "postmortem") return void(challenge.postmortem += block.text);
@@ -410,12 +412,25 @@ ParseState parse_lab(std::string name, std::string_view text, const KindResolver
 
 }  // namespace
 
-bool checks_promises(const Lab& lab) {
-  return std::any_of(lab.steps.begin(), lab.steps.end(), [](const LabStep& step) {
-    return std::any_of(step.until.begin(), step.until.end(), [](const Condition& condition) {
-      return condition.kind == Condition::Kind::promise;
-    });
-  });
+Retention retention_for(const Lab& lab, const Challenge* challenge) {
+  Retention needed;
+  const auto add = [&](const std::vector<Condition>& conditions) {
+    for (const Condition& condition : conditions) {
+      if (condition.kind == Condition::Kind::promise) needed.history = true;
+      if (condition.kind == Condition::Kind::heard) needed.phrases.insert(condition.what);
+    }
+  };
+  if (challenge == nullptr && lab.is_incident()) challenge = &lab.challenges.front();
+  if (challenge == nullptr) {
+    for (const LabStep& step : lab.steps) add(step.until);
+    return needed;
+  }
+  for (const auto* conditions :
+       {&challenge->until, &challenge->never, &challenge->alerts, &challenge->harm})
+    add(*conditions);
+  for (const Bug& bug : challenge->bugs)
+    if (bug.seen) add({*bug.seen});
+  return needed;
 }
 
 Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds) {

@@ -88,9 +88,8 @@ struct Lab {
   }
 };
 
-// Whether any step's condition checks a promise to clients, in which case all operations must be
-// kept.
-bool checks_promises(const Lab& lab);
+// What the conditions of this challenge need, or else those of the steps or of the incident.
+Retention retention_for(const Lab& lab, const Challenge* challenge = nullptr);
 
 // Throws BadLab, with the line.
 Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds);

@@ -6,6 +6,7 @@
 
 #include "labs/engine/catalog/metric_traits.h"
 #include "labs/engine/timeline/percentile.h"
+#include "labs/engine/timeline/quantile_index.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 
@@ -13,10 +14,27 @@ namespace guide {
 
 using record::EventKind;
 
+constexpr std::size_t kRecentSamples = 1000, kExactSamples = 10'000;
+
 double RunStats::Series::sum() const {
   double total = restarted;
   for (const auto& [node, value] : last) total += value;
   return total;
+}
+
+void RunStats::Series::forget_samples(std::size_t count) {
+  for (std::size_t i = 0; i < count; ++i) ++histogram[timeline::QuantileIndex::key_of(samples[i])];
+  samples.erase(samples.begin(), samples.begin() + static_cast<std::ptrdiff_t>(count));
+  forgotten += count;
+}
+
+double RunStats::Series::rounded_percentile(double part) const {
+  Series all = *this;
+  all.forget_samples(samples.size());
+  std::size_t rank = timeline::percentile_index(part, all.forgotten);
+  auto bucket = all.histogram.begin();
+  for (; rank >= bucket->second; ++bucket) rank -= bucket->second;
+  return timeline::QuantileIndex::value_of(bucket->first);
 }
 
 void RunStats::on_name(record::NameId id, std::string_view name) {
@@ -31,7 +49,7 @@ void RunStats::begin_step() {
   notes_.clear();
   last_read_.clear();
   for (auto& count : step_operations_) count = 0;
-  for (auto& [metric, series] : metrics_) {
+  for (Series& series : series_) {
     series.step_samples = series.total_sample_count();
     series.step_sum = series.sum();
   }
@@ -72,17 +90,17 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
       break;
     case EventKind::note:
     case EventKind::refuse:
-      notes_.emplace_back(body.begin(), body.end());
+      on_note({reinterpret_cast<const char*>(body.data()), body.size()});
       break;
     case EventKind::violation:
       if (violation_.empty()) violation_.assign(body.begin(), body.end());
       break;
     case EventKind::invoke:
-      if (!keeps_little_) history_.begin(core::decode<core::Invocation>(body));
+      if (keeps_history()) history_.begin(core::decode<core::Invocation>(body));
       break;
     case EventKind::complete: {
       const auto completion = core::decode<core::Completion>(body);
-      if (!keeps_little_) history_.end(completion);
+      if (keeps_history()) history_.end(completion);
       if (completion.value && completion.outcome == core::Outcome::ok)
         last_read_ = *completion.value;
       ++step_operations_[static_cast<std::size_t>(completion.outcome)];
@@ -93,6 +111,7 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::persist:
     case EventKind::fact:
     case EventKind::child:
+    case EventKind::capture:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:
@@ -104,11 +123,20 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
   }
 }
 
+void RunStats::on_note(std::string_view text) {
+  if (!retention_) {
+    notes_.emplace(text);
+    return;
+  }
+  for (const std::string& phrase : retention_->phrases)
+    if (text.find(phrase) != text.npos) notes_.insert(phrase);
+}
+
 // A restarted node counts from 0 again. Its earlier count must be set aside now, because the first
 // value after the restart may be equal to or higher than the last one before.
 void RunStats::on_restart(core::NodeId node) {
   roles_[node - 1].up = true;
-  for (auto& [metric, series] : metrics_) {
+  for (Series& series : series_) {
     if (!series.is_counter) continue;
     if (const auto last = series.last.find(node); last != series.last.end())
       series.restarted += std::exchange(last->second, 0);
@@ -117,12 +145,14 @@ void RunStats::on_restart(core::NodeId node) {
 
 // A counter that decreases has also been reset.
 void RunStats::on_metric(const record::Event& e) {
-  const std::string_view metric = name(e.type);
-  auto it = metrics_.find(metric);
-  if (it == metrics_.end())
-    it = metrics_.emplace(metric, Series{catalog::is_counter(metric), catalog::is_timing(metric)})
-             .first;
-  Series& series = it->second;
+  if (series_.size() <= e.type) series_.resize(e.type + 1);
+  Series& series = series_[e.type];
+  if (series.last.empty()) {
+    const std::string_view metric = name(e.type);
+    metrics_.emplace(metric, e.type);
+    series.is_counter = catalog::is_counter(metric);
+    series.is_timing = catalog::is_timing(metric);
+  }
   if (series.is_counter) {
     double& last = series.last[e.node];
     if (e.value < last) series.restarted += last;
@@ -132,11 +162,13 @@ void RunStats::on_metric(const record::Event& e) {
   }
   // NaN is unordered, and could make std::nth_element run past the end.
   if (series.is_timing && !std::isnan(e.value)) series.samples.push_back(e.value);
-  constexpr std::size_t kLittle = 100'000;
-  if (keeps_little_ && series.samples.size() >= 2 * kLittle) {
-    series.samples.erase(series.samples.begin(), series.samples.end() - kLittle);
-    series.forgotten += kLittle;
-  }
+  if (retention_ && series.samples.size() > kExactSamples)
+    series.forget_samples(series.samples.size() - kRecentSamples);
+}
+
+const RunStats::Series* RunStats::find_series(std::string_view metric) const {
+  const auto it = metrics_.find(metric);
+  return it == metrics_.end() ? nullptr : &series_[it->second];
 }
 
 const record::NodeInfo* RunStats::find(std::string_view word) const {
@@ -159,43 +191,43 @@ std::size_t RunStats::count_role(std::string_view role) const {
 }
 
 const std::map<core::NodeId, double>* RunStats::latest_values(std::string_view name) const {
-  const auto it = metrics_.find(name);
-  return it == metrics_.end() ? nullptr : &it->second.last;
+  const Series* const found = find_series(name);
+  return found == nullptr ? nullptr : &found->last;
 }
 
 double RunStats::counter_increase(std::string_view metric) const {
-  const auto it = metrics_.find(metric);
-  return it == metrics_.end() ? 0 : it->second.sum() - it->second.step_sum;
+  const Series* const found = find_series(metric);
+  return found == nullptr ? 0 : found->sum() - found->step_sum;
 }
 
 double RunStats::counter_total(std::string_view metric) const {
-  const auto it = metrics_.find(metric);
-  return it == metrics_.end() ? 0 : it->second.sum();
+  const Series* const found = find_series(metric);
+  return found == nullptr ? 0 : found->sum();
 }
 
 std::vector<std::string> RunStats::metric_names() const {
   std::vector<std::string> names;
-  for (const auto& [name, series] : metrics_)
+  for (const auto& [name, id] : metrics_)
     if (!core::is_part_name(name)) names.push_back(name);
   return names;
 }
 
 double RunStats::percentile(std::string_view metric, double part) const {
-  const auto it = metrics_.find(metric);
-  if (it == metrics_.end()) return 0;
+  const Series* const found = find_series(metric);
+  if (found == nullptr) return 0;
   // Ignore old samples: otherwise a user who reads for a minute before acting would wait another
   // minute to see the effect.
-  constexpr std::size_t kRecent = 1000;
-  const std::size_t total = it->second.total_sample_count();
+  const std::size_t total = found->total_sample_count();
   return percentile_skipping_first(
-      metric, part, std::max(it->second.step_samples, total - std::min(total, kRecent)));
+      metric, part, std::max(found->step_samples, total - std::min(total, kRecentSamples)));
 }
 
 double RunStats::percentile_skipping_first(std::string_view metric, double part,
                                            std::size_t samples) const {
-  const auto it = metrics_.find(metric);
-  if (it == metrics_.end() || samples >= it->second.total_sample_count()) return 0;
-  const Series& series = it->second;
+  const Series* const found = find_series(metric);
+  if (found == nullptr || samples >= found->total_sample_count()) return 0;
+  const Series& series = *found;
+  if (samples == 0 && series.forgotten > 0) return series.rounded_percentile(part);
   const std::size_t first = samples - std::min(samples, series.forgotten);
   std::vector<double> counted(series.samples.begin() + static_cast<std::ptrdiff_t>(first),
                               series.samples.end());
@@ -203,13 +235,13 @@ double RunStats::percentile_skipping_first(std::string_view metric, double part,
 }
 
 std::size_t RunStats::sample_count(std::string_view metric) const {
-  const auto it = metrics_.find(metric);
-  return it == metrics_.end() ? 0 : it->second.total_sample_count() - it->second.step_samples;
+  const Series* const found = find_series(metric);
+  return found == nullptr ? 0 : found->total_sample_count() - found->step_samples;
 }
 
 std::size_t RunStats::total_sample_count(std::string_view metric) const {
-  const auto it = metrics_.find(metric);
-  return it == metrics_.end() ? 0 : it->second.total_sample_count();
+  const Series* const found = find_series(metric);
+  return found == nullptr ? 0 : found->total_sample_count();
 }
 
 std::uint64_t RunStats::sent_count(std::string_view message) const {

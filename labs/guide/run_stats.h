@@ -2,6 +2,7 @@
 // and build summaries.
 #pragma once
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -12,6 +13,12 @@
 
 namespace guide {
 
+// What conditions will ask of a run's past.
+struct Retention {
+  bool history = false;             // Its operations, to check promises.
+  std::set<std::string> phrases{};  // For log_contains().
+};
+
 class RunStats : public record::Listener {
  public:
   explicit RunStats(std::vector<record::NodeInfo> nodes)
@@ -21,9 +28,12 @@ class RunStats : public record::Listener {
   void on_event(const record::Event& event, core::BytesView body) override;
   // Advances time, even if there are no events.
   void advance_time(core::Time now) { now_ = now > now_ ? now : now_; }
-  // For a run with real clients, which may last days: keeps no operations (so promises cannot be
-  // checked), and only the latest samples of each timing.
-  void limit_retention() { keeps_little_ = true; }
+  // Keeps only this, so that its memory does not grow with the run. Older samples of timings are
+  // rounded to 0.4 %, and count only in percentiles of the whole run.
+  void limit_retention(Retention retention = {}) { retention_ = std::move(retention); }
+  void on_last_check() {
+    if (retention_) limit_retention();
+  }
   // What is counted `since the step began` is counted from here.
   void begin_step();
 
@@ -76,29 +86,36 @@ class RunStats : public record::Listener {
   struct Series {
     bool is_counter = false, is_timing = false;
     std::map<core::NodeId, double> last{};
-    std::vector<double> samples{};  // For timings: all samples of the run,
-    std::size_t forgotten = 0;      // except this many from its start.
-    std::size_t step_samples = 0;   // How many there were when the step began.
-    double step_sum = 0;            // The sum of `last` when the step began.
-    double restarted = 0;           // What counters had reached before their nodes restarted.
+    std::vector<double> samples{};                     // For timings: all samples of the run,
+    std::size_t forgotten = 0;                         // except this many from its start,
+    std::map<std::uint16_t, std::size_t> histogram{};  // which are counted here.
+    std::size_t step_samples = 0;                      // How many there were when the step began.
+    double step_sum = 0;                               // The sum of `last` when the step began.
+    double restarted = 0;  // What counters had reached before their nodes restarted.
     double sum() const;
+    void forget_samples(std::size_t count);
+    double rounded_percentile(double part) const;
     std::size_t total_sample_count() const { return forgotten + samples.size(); }
   };
   std::string_view name(record::NameId id) const { return names_[id]; }
+  const Series* find_series(std::string_view metric) const;  // Null if no node has reported it.
   void on_metric(const record::Event& event);
+  void on_note(std::string_view text);
+  bool keeps_history() const { return !retention_ || retention_->history; }
   void on_restart(core::NodeId node);
 
   std::vector<record::NodeInfo> nodes_;
   std::vector<NodeRole> roles_;
   std::vector<std::string> names_{""};
   core::Time now_{}, step_began_{};
-  std::map<std::string, Series, std::less<>> metrics_;
+  std::map<std::string, record::NameId, std::less<>> metrics_;
+  std::vector<Series> series_;  // By name, whether or not that is a metric's.
   std::map<record::NameId, std::uint64_t> sent_, dropped_;  // Since the step began.
   std::uint64_t step_operations_[3] = {};
-  std::vector<std::string> notes_;  // Since the step began.
+  std::set<std::string> notes_;  // Since the step began.
   std::string last_read_, violation_;
   check::History history_;
-  bool keeps_little_ = false;
+  std::optional<Retention> retention_;  // Empty: everything.
 };
 
 }  // namespace guide

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/simulated.h"
 #include "labs/guide/challenge_attempt.h"
 
 namespace guide {
@@ -91,11 +92,20 @@ class ScriptPlayer {
       if (world_.now() >= end) return true;
       core::Time until = std::min(world_.now() + options_.slice, end);
       if (next < script.size()) until = std::min(until, due);
-      world_.run_until(std::max(until, world_.now() + core::Duration(1)));
+      run_slice(std::max(until, world_.now() + core::Duration(1)));
     }
   }
 
  private:
+  void run_slice(core::Time end) {
+    auto* const simulated = dynamic_cast<world::SimulatedWorld*>(&world_);
+    if (simulated == nullptr || !options_.interrupted) return world_.run_until(end);
+    constexpr unsigned kEventsPerLook = 32;
+    simulated->run_until(end, [this, events = 0u]() mutable {
+      return ++events % kEventsPerLook == 0 && options_.interrupted();
+    });
+  }
+
   void apply_line(const world::ScriptLine& line) {
     try {
       // After everything due at this time, so that the commands and their times alone reproduce the
@@ -159,6 +169,7 @@ LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const Ru
     // Later steps make no sense unless this one is done.
     if (!outcome.done) break;
   }
+  if (!lab.steps.empty()) facts.on_last_check();
   if (lab.steps.empty() && own_script)
     result.stopped = !walk.run(options.script, {}, [] { return true; });
   if (!result.stopped && world.now().time_since_epoch() < options.until)

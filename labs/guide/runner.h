@@ -63,6 +63,8 @@ struct RunOptions {
   std::optional<core::Duration> until;
   core::Duration slice = std::chrono::milliseconds(10);
   std::function<bool(const RunStats&)> watch;  // Called after each slice; false stops.
+  // Asked often within a simulated slice, which may take long. If true, `watch` is called early.
+  std::function<bool()> interrupted;
   // Why a command is not allowed; empty if it is.
   std::function<std::string(const world::Command&)> refuse;
   std::optional<std::uint64_t> seed;  // Chooses the cause of an incident. Empty: the lab's own.

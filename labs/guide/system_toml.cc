@@ -331,8 +331,8 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
     find_group(system, assignment.group)
         ->settings.emplace_back(assignment.setting, assignment.value);
   world::add_implied_parts(system, kinds.find);
-  if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
   world::connect_groups(system);
+  if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
   check_settings(system, assignments, *groups->as_array(), first_line);
   if (const std::string why = world::connection_error(system, available_kinds(kinds)); !why.empty())
     fail_at(*groups, first_line, why);
@@ -410,7 +410,8 @@ std::string format_group(const world::System& system, const world::Group& group)
     return other != nullptr && is_implied(*other);
   });
   if (!to.empty()) out += "to = " + format_list(to) + "\n";
-  out += format_settings(group.settings, 0, [](const std::string& name) {
+  out += format_settings(group.settings, 0, [&](const std::string& name) {
+    if (group.kind->descriptor.is_sidecar) return true;  // Its connections have no lines.
     return !name.starts_with(handlers::kSettingPrefix) &&
            !name.starts_with(world::kConnectionSettings);
   });

@@ -86,7 +86,7 @@ bool OutlierDetector::advance(core::Time now) {
   for (BackendStats& w : watched_)
     if (w.out && now >= w.until) {
       w.out = false;
-      w.in_a_row = 0;
+      w.in_a_row = settings_.probation ? settings_.consecutive_failures : 0;
       --ejected_;
       changed = true;
     }

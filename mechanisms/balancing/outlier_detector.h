@@ -45,9 +45,10 @@ class OutlierDetector {
     std::uint32_t rate_backends = 5;
     std::uint32_t rate_requests = 100;
     double stdev_factor = 1.9;
+    bool probation = false;
     Flaws flaws;
     FIELDS(Settings, consecutive_failures, interval, base_ejection, max_ejection, max_ejected,
-           rate_backends, rate_requests, stdev_factor, flaws)
+           rate_backends, rate_requests, stdev_factor, probation, flaws)
     static constexpr auto kDeclared = std::array{
         core::Setting{"consecutive_failures", "0", "100000", "requests",
                       "Consecutive failures that eject a backend; 0: disabled."},
@@ -63,7 +64,10 @@ class OutlierDetector {
                       "Minimum requests per interval for a backend's success rate to count."},
         core::Setting{"stdev_factor", "0", "100", "",
                       "Eject a backend whose success rate is this many standard deviations below "
-                      "the mean; 0: disabled."}};
+                      "the mean; 0: disabled."},
+        core::Setting{
+            "probation", "", "", "",
+            "A backend that returns is ejected again if its first request fails, as in nginx."}};
   };
 
   explicit OutlierDetector(const Settings& settings) : settings_(settings) {}

@@ -43,6 +43,7 @@ void Pool::join(core::Time now, Backend backend, AdminState state) {
   const auto at = std::find_if(members_.begin(), members_.end(),
                                [&](const Member& m) { return m.backend.id > backend.id; });
   Member& member = *members_.insert(at, Member{backend, HealthCheck(health_), state, now, false});
+  ++revision_;
   if (state == AdminState::maint) return;
   add_to_balancer(now, member);
   // The initial backends skip slow start, since something has to take the load.
@@ -97,16 +98,27 @@ void Pool::set_weight(core::Time now, core::NodeId id, double weight) {
   ramp_slow_start(now);
 }
 
+std::span<const Pool::Member> Pool::backups() const {
+  return std::span(members_).last(std::min<std::size_t>(settings_.backups, members_.size()));
+}
+
 core::NodeId Pool::pick(core::Time now, core::Rng& rng, std::uint64_t hash,
                         std::span<const core::NodeId> but) {
   advance(now);
-  const core::NodeId picked = balancer_.pick(rng, hash, but);
+  core::NodeId picked = core::kNobody;
+  if (settings_.backups > 0) {
+    std::vector<core::NodeId> excluded(but.begin(), but.end());
+    for (const Member& m : backups()) excluded.push_back(m.backend.id);
+    picked = balancer_.pick(rng, hash, excluded);
+  }
+  if (picked == core::kNobody) picked = balancer_.pick(rng, hash, but);
   if (picked != core::kNobody) balancer_.begin(picked);
   return picked;
 }
 
 void Pool::end(core::Time now, core::NodeId id, bool failed) {
   balancer_.end(id);
+  if (available_ < members_.size() && is_drained(id)) ++revision_;
   record(now, id, failed);
 }
 
@@ -161,12 +173,15 @@ void Pool::ramp_slow_start(core::Time now) {
 }
 
 void Pool::update_eligibility() {
-  double total = 0, fit_ones = 0;
+  ++revision_;
+  available_ = 0;
+  double total = 0;
   for (const Member& m : members_) {
     total += m.state != AdminState::maint;
-    fit_ones += is_available(m);
+    available_ += is_available(m);
   }
-  panicking_ = 100 * fit_ones < settings_.panic * total;
+  panicking_ = 100 * static_cast<double>(available_) < settings_.panic * total &&
+               std::ranges::none_of(backups(), [this](const Member& m) { return is_available(m); });
   for (const Member& m : members_)
     if (m.state != AdminState::maint)
       balancer_.set_eligible(m.backend.id,

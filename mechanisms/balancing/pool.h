@@ -15,6 +15,7 @@
 //      finish. is_drained() is true once the last one has.
 //   4. Changing settings keeps the state: down or ejected backends stay so for their time, and open
 //      requests stay counted. If checks are disabled, backends count as up.
+//   5. A backup gets a request only if no other backend can take it (nginx's `backup`). While one is available, there is no panic.
 #pragma once
 #include <span>
 #include <string>
@@ -43,7 +44,8 @@ class Pool {
     core::Duration slow_start{};
     double slow_start_min = 10;
     std::uint32_t spare = 0;
-    FIELDS(Settings, panic, slow_start, slow_start_min, spare)
+    std::uint32_t backups = 0;
+    FIELDS(Settings, panic, slow_start, slow_start_min, spare, backups)
     static constexpr auto kDeclared = std::array{
         core::Setting{"panic", "0", "100", "percent",
                       "If fewer backends than this are healthy, all get requests; 0: never."},
@@ -53,7 +55,10 @@ class Pool {
                       "Share of its full load that a backend gets at the start of the ramp."},
         core::Setting{"spare", "0", "1000", "backends",
                       "Number of backends, counted from the last, that stay out of the pool until "
-                      "a `ready` command."}};
+                      "a `ready` command."},
+        core::Setting{"backups", "0", "1000", "backends",
+                      "Number of backends, counted from the last, that get requests only when no "
+                      "other can take them."}};
   };
 
   Pool(const Settings&, const Balancer::Settings&, const HealthCheck::Settings&,
@@ -84,6 +89,9 @@ class Pool {
   bool is_available(core::NodeId) const;  // Ready, up and not ejected.
   bool is_up(core::NodeId) const;         // According to health checks.
   bool is_drained(core::NodeId) const;    // Not ready, with no open requests.
+  std::size_t available_count() const { return available_; }
+  // Grows whenever one of the above may have changed for any backend.
+  std::uint64_t revision() const { return revision_; }
   bool in_panic_mode() const { return panicking_; }
   const Balancer& balancer() const { return balancer_; }
   const OutlierDetector& outlier_detector() const { return outliers_; }
@@ -105,6 +113,7 @@ class Pool {
   bool is_available(const Member& m) const {
     return m.health.is_up() && !outliers_.is_ejected(m.backend.id) && m.state == AdminState::ready;
   }
+  std::span<const Member> backups() const;
   void add_to_balancer(core::Time now, Member&);  // Adds it to the balancer, with slow start.
   void ramp_slow_start(core::Time now);
   void update_eligibility();
@@ -114,6 +123,8 @@ class Pool {
   Balancer balancer_;
   OutlierDetector outliers_;
   std::vector<Member> members_;  // Sorted by ID.
+  std::size_t available_ = 0;
+  std::uint64_t revision_ = 0;
   bool panicking_ = false;
   core::Time next_update_{};  // When the next time-based change is due.
 };

@@ -19,6 +19,20 @@ inline constexpr Metric kEntries{"cache_entries", Metric::Kind::gauge, "entries"
                                  "Number of cached entries."};
 inline constexpr Metric kBytes{"cache_bytes", Metric::Kind::gauge, "bytes",
                                "Total size of all entries."};
+inline constexpr Metric kMemoryUsed{"cache_memory_utilization_percent", Metric::Kind::gauge,
+                                    "percent",
+                                    "How close the cache is to its limit of entries or of bytes."};
+inline constexpr Metric kGetLatency{"cache_get_latency_ms", Metric::Kind::timing, "ms",
+                                    "Time from the arrival of a read to its answer.",
+                                    core::BetterDirection::lower};
+inline constexpr Metric kSetLatency{"cache_set_latency_ms", Metric::Kind::timing, "ms",
+                                    "Time from the arrival of a write to its answer.",
+                                    core::BetterDirection::lower};
+inline constexpr Metric kCallers{"cache_connections_active", Metric::Kind::gauge, "connections",
+                                 "Nodes that the cache has answered in the last ten seconds."};
+inline constexpr Metric kTraffic{
+    "cache_network_bytes_total", Metric::Kind::counter, "bytes",
+    "Bytes of keys and values that it has exchanged with its callers."};
 inline constexpr Metric kEvictions{"cache_evictions_total", Metric::Kind::counter, "entries",
                                    "Entries evicted to make room."};
 inline constexpr Metric kExpired{"cache_expired_total", Metric::Kind::counter, "entries",

@@ -22,6 +22,17 @@ inline constexpr core::Metric kAppliedIndex{"consensus_applied_index", Kind::gau
 inline constexpr core::Metric kLogEntries{
     "consensus_log_entries", Kind::gauge, "entries",
     "Entries in the log, excluding those replaced by a snapshot."};
+inline constexpr core::Metric kLogBytes{
+    "consensus_log_size_bytes", Kind::gauge, "bytes",
+    "The size of the log since the last snapshot, in whole blocks of 4 KiB."};
+inline constexpr core::Metric kCommitLatency{
+    "consensus_commit_latency_ms", Kind::timing, "ms",
+    "From a proposal to its commit. The leader times one proposal at a time.",
+    core::BetterDirection::lower};
+inline constexpr core::Metric kFailedProposals{
+    "consensus_failed_proposals_total", Kind::counter, "",
+    "Commands that this server refused, or had not committed when it stepped down.",
+    core::BetterDirection::lower};
 inline constexpr core::Metric kLag{
     "consensus_replication_lag_entries", Kind::gauge, "entries",
     "How far this log is behind the leader's, as of the leader's last message.",

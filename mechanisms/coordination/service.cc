@@ -22,7 +22,7 @@ void Service::on_message(Step& step, core::NodeId from, const Propose& m) {
 
 void Service::accept_proposal(Step& step, Command command) {
   if (expiring_.count(command.session) > 0) return;
-  touch_session(command.session, step.now);
+  if (command.action <= CommandType::close) touch_session(command.session, step.now);
   if (command.action == CommandType::open)
     command.timeout = std::clamp(command.timeout, settings_.min_timeout, settings_.max_timeout);
   command.at = step.now;
@@ -48,13 +48,16 @@ void Service::apply(Step& step, Index index, const core::Packed& packed) {
   notify_watchers(step, applied.happened, command->action == CommandType::change ? session : 0);
   const auto it = connections_.find(session);
   if (command->action == CommandType::open) {
-    if (is_leader()) {
+    if (is_leader() && applied.result.status == Status::ok) {
       last_contact_[session] = step.now;
       schedule_expiry(step);
     }
     if (applied.result.status != Status::ok) disconnect_session(step, session);
     else if (it != connections_.end() && std::exchange(it->second.opening, false))
       reply(step, it->second, {{session, it->second.number, 0, 0, 0}, Status::ok});
+  } else if (command->action == CommandType::revoke) {
+    expiring_.erase(session);
+    if (is_leader()) schedule_expiry(step);
   } else if (command->action == CommandType::close || command->action == CommandType::expire) {
     last_contact_.erase(session);
     expiring_.erase(session);
@@ -131,6 +134,7 @@ void Service::on_message(Step& step, core::NodeId from, const Confirm& m) {
 void Service::on_read_ready(Step& step, std::uint64_t read) {
   const auto asked = reads_.extract(read);
   if (!asked) return;
+  std::erase_if(asked.mapped().sessions, [&](SessionId id) { return state_.is_revoked(id); });
   const Confirmed answer{
       .round = asked.mapped().round, .index = state_.index(), .sessions = asked.mapped().sessions};
   if (asked.mapped().by == id_) on_message(step, id_, answer);
@@ -173,6 +177,7 @@ void Service::on_leader_changed(Step& step, core::NodeId leader) {
 }
 
 void Service::touch_session(SessionId session, core::Time now) {
+  if (state_.is_revoked(session)) return;
   if (const auto it = last_contact_.find(session); it != last_contact_.end())
     it->second = std::max(it->second, now);
 }
@@ -186,13 +191,15 @@ void Service::schedule_expiry(Step& step) {
   if (next) step.set_timer(TimerKind::session, std::max(*next - step.now, core::Duration(1)));
 }
 
+// In two commands, because Paxos may choose a deposed leader's proposal long after another leader has
+// renewed the session. A late `revoke` still lets that lease run out.
 void Service::expire_silent_sessions(Step& step) {
   for (const auto& [session, contact_time] : last_contact_) {
     const Session* const entry = state_.find(session);
     if (entry == nullptr || step.now < contact_time + entry->timeout ||
         expiring_.count(session) > 0)
       continue;
-    accept_proposal(step, {CommandType::expire, session});
+    accept_proposal(step, {entry->is_revoked ? CommandType::expire : CommandType::revoke, session});
     expiring_.insert(session);
   }
   schedule_expiry(step);
@@ -200,8 +207,9 @@ void Service::expire_silent_sessions(Step& step) {
 
 // Otherwise the session could neither be used nor expire.
 void Service::on_proposal_rejected(Step& step, const Command& command) {
-  if (command.action == CommandType::expire && expiring_.erase(command.session) > 0)
-    schedule_expiry(step);
+  const bool ends_session =
+      command.action == CommandType::revoke || command.action == CommandType::expire;
+  if (ends_session && expiring_.erase(command.session) > 0) schedule_expiry(step);
 }
 
 void Service::on_timer(Step& step, core::Timer<TimerKind> timer) {

@@ -48,6 +48,9 @@ State::ApplyResult State::perform(const Command& command, bool repeats, bool kee
       return {open_session(command), {}};
     case CommandType::change:
       return apply_changes(command, repeats);
+    case CommandType::revoke:
+      if (sessions_.contains(command.session)) sessions_.at(command.session).is_revoked = true;
+      break;
     case CommandType::close:
     case CommandType::expire:
       return end(command.session, keeps_ephemerals);
@@ -62,7 +65,8 @@ State::ApplyResult State::perform(const Command& command, bool repeats, bool kee
 }
 
 Result State::open_session(const Command& command) {
-  if (sessions_.count(command.session) > 0) return {};  // A retry.
+  if (const Session* const known = find(command.session))  // A retry.
+    return {.status = known->is_revoked ? Status::expired : Status::ok};
   const auto ended = ended_.find(command.session >> kSessionBits);
   if (ended != ended_.end() && command.session <= ended->second) return {Status::expired, {}, 0};
   sessions_[command.session] = {command.timeout, command.secret, 0, {}};
@@ -71,7 +75,8 @@ Result State::open_session(const Command& command) {
 
 State::ApplyResult State::apply_changes(const Command& command, bool repeats) {
   const auto session = sessions_.find(command.session);
-  if (session == sessions_.end()) return {{Status::expired, {}, 0}, {}};
+  if (session == sessions_.end() || session->second.is_revoked)
+    return {{Status::expired, {}, 0}, {}};
   Session& entry = session->second;
   if (command.call == entry.call && !repeats) return {entry.result, {}};
   // The client is no longer waiting for it.

@@ -19,12 +19,14 @@ enum class CommandType : std::uint8_t {
   open,     // Open a session.
   change,   // Change the tree.
   close,    // The client closes its session.
-  expire,   // The leader has not heard from the client for too long.
+  revoke,   // The leader has not heard from the client for too long. Nobody may renew the session.
+  expire,   // A revoked session's last lease is over.
   compact,  // Discard the history up to now.
   disarm,   // Clear the out-of-space alarm.
 };
 constexpr auto names(CommandType) {
-  return std::array<std::string_view, 6>{"open", "change", "close", "expire", "compact", "disarm"};
+  return std::array<std::string_view, 7>{"open",   "change",  "close", "revoke",
+                                         "expire", "compact", "disarm"};
 }
 
 struct Command {
@@ -57,7 +59,8 @@ struct Session {
   std::uint64_t secret{};
   std::uint64_t call{};  // The last call applied,
   Result result{};       // and its result.
-  FIELDS(Session, timeout, secret, call, result)
+  bool is_revoked{};
+  FIELDS(Session, timeout, secret, call, result, is_revoked)
 };
 
 class State {
@@ -76,6 +79,7 @@ class State {
     const auto it = sessions_.find(session);
     return it == sessions_.end() ? nullptr : &it->second;
   }
+  bool is_revoked(SessionId session) const { return find(session) && find(session)->is_revoked; }
   bool has_space_alarm() const { return alarm_; }
   Index index() const { return index_; }            // The index of the last command.
   std::uint64_t digest() const { return digest_; }  // A fingerprint of the whole state.

@@ -1,10 +1,16 @@
 #include "mechanisms/core/codec.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace core {
 
 void throw_malformed(const char* why) { throw Malformed(why); }
+
+SharedBytes::SharedBytes(BytesView bytes)
+    : bytes_(std::make_shared_for_overwrite<std::uint8_t[]>(bytes.size())), size_(bytes.size()) {
+  std::copy_n(bytes.data(), size_, bytes_.get());
+}
 
 void Writer::put(double v) {
   const auto bits = std::bit_cast<std::uint64_t>(v);
@@ -21,6 +27,7 @@ void Writer::put(const SharedBytes& v) { put_bytes(v.view()); }
 
 void Writer::put_bytes(BytesView v) {
   put_varint(v.size());
+  if (v.empty()) return;
   if (v.size() > kBuffered - used_) {
     flush();
     out_.insert(out_.end(), v.data(), v.data() + v.size());
@@ -45,6 +52,7 @@ void Writer::put_varint(std::uint64_t v) {
 }
 
 std::uint64_t Reader::get_varint() {
+  if (!in_.empty() && in_[0] < 0x80) return std::exchange(in_, in_.subspan(1))[0];
   std::uint64_t value = 0;
   for (std::size_t i = 0; i < in_.size(); ++i) {
     const std::uint8_t byte = in_[i];
@@ -92,7 +100,8 @@ void Reader::get(Time& v) {
 
 void Reader::get(std::string& v) {
   const std::size_t n = get_count();
-  v.assign(reinterpret_cast<const char*>(in_.data()), n);
+  v.clear();
+  if (n > 0) v.append(reinterpret_cast<const char*>(in_.data()), n);
   in_ = in_.subspan(n);
 }
 
@@ -103,9 +112,9 @@ void Reader::get(Bytes& v) {
 }
 
 void Reader::get(SharedBytes& v) {
-  Bytes bytes;
-  get(bytes);
-  v = SharedBytes(std::move(bytes));
+  const std::size_t n = get_count();
+  v = SharedBytes(in_.first(n));
+  in_ = in_.subspan(n);
 }
 
 }  // namespace core

@@ -16,7 +16,8 @@ struct GroupContext {
   std::string name;
   std::size_t nodes = 1;  // In each shard.
   std::span<const Connection> connections{};
-  Offer declared{};  // By the kind's descriptor.
+  Offer declared{};                               // By the kind's descriptor.
+  std::vector<std::string> identity_providers{};  // Their lines are not among `connections`.
 };
 
 struct Contract {

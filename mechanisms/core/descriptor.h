@@ -18,11 +18,14 @@ enum class NodeCategory : std::uint8_t {
   messaging,
   streams,
   coordination,
-  time
+  time,
+  security,
+  observability
 };
 constexpr auto names(NodeCategory) {
-  return std::array<std::string_view, 7>{"traffic", "compute",      "data", "messaging",
-                                         "streams", "coordination", "time"};
+  return std::array<std::string_view, 9>{"traffic",   "compute",  "data",
+                                         "messaging", "streams",  "coordination",
+                                         "time",      "security", "observability"};
 }
 
 // The names of the settings through which the `load` command controls a client.
@@ -77,11 +80,21 @@ struct Descriptor {
   std::string_view connection_defaults{};
   // Likewise for its own connections to stores that have a client library.
   std::string_view library_defaults{};
+  std::string_view direct_defaults{};  // And for its other connections.
   Companion companion{};
   bool stands_alone = false;  // A protocol that is studied by itself, and joins no other kind.
-  std::string_view copies_setting{};  // The one that says how many zones hold each key.
+  std::string_view copies_setting{};     // The one that says how many zones hold each key.
+  std::string_view search_setting{};     // The query whose results it shows.
+  std::string_view transport_setting{};  // While it is `off`, its transport encrypts nothing.
   bool routes_to_cells = false;
+  // Each node stands beside one of the group that its line leads to, and handles that node's calls.
+  bool is_sidecar = false;
+  bool sees_all_writes = false;  // To the store behind it, so nobody may go around it.
 
+  // A line to it carries none of the caller's requests.
+  constexpr bool is_auxiliary() const {
+    return provides.contains(Interface::telemetry) || provides.contains(Interface::identity);
+  }
   constexpr bool generates_load() const { return !load.rate.empty(); }
 };
 

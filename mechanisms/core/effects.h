@@ -44,6 +44,7 @@ struct Effects {
     NodeId to;
     EncodedMessage message;
     TrafficClass traffic = TrafficClass::ordinary;
+    bool is_encrypted = false;  // By a transport: interfaces/transport.h.
   };
   struct TimerChange {
     std::uint32_t part = 0;
@@ -57,6 +58,7 @@ struct Effects {
     std::uint32_t part = 0;
     std::string text;
     bool refusal = false;  // Explains why something was refused; shown on the node.
+    bool alert = false;    // Calls for a person; marked on the timeline.
   };
   struct Sample {
     std::uint32_t part = 0;
@@ -77,6 +79,10 @@ struct Effects {
   struct ChildOperation {
     std::uint64_t parent = 0, child = 0;
   };
+  struct Secret {
+    std::string what, value;
+    enum class Fate : std::uint8_t { kept, stolen, served, rejected } fate{};
+  };
 
   Bytes bytes;
   std::vector<Send> sends;
@@ -86,11 +92,12 @@ struct Effects {
   std::vector<Sample> samples;
   std::vector<KeyFactRecord> facts;
   std::vector<ChildOperation> children;
+  std::vector<Secret> secrets;
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
-  Duration
-      disk_wait{};  // For its reads. The effects, and the node's next step, come that much later.
+  // For disk reads or heavy computation. The effects, and the node's next step, come that much later.
+  Duration busy_for{};
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
@@ -119,7 +126,7 @@ struct Effects {
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
            operations.empty() && facts.empty() && children.empty() && parts.empty() &&
-           disk_wait == Duration{};
+           secrets.empty() && busy_for == Duration{};
   }
   // Keeps the allocated memory.
   void clear() {
@@ -131,9 +138,10 @@ struct Effects {
     samples.clear();
     facts.clear();
     children.clear();
+    secrets.clear();
     operations.clear();
     parts.clear();
-    disk_wait = {};
+    busy_for = {};
   }
 };
 

@@ -39,15 +39,16 @@ using BytesView = std::span<const std::uint8_t>;
 class SharedBytes {
  public:
   SharedBytes() = default;
-  explicit SharedBytes(Bytes bytes) : bytes_(std::make_shared<const Bytes>(std::move(bytes))) {}
-  BytesView view() const { return bytes_ ? BytesView(*bytes_) : BytesView(); }
+  explicit SharedBytes(BytesView bytes);
+  BytesView view() const { return bytes_ ? BytesView(bytes_.get(), size_) : BytesView(); }
   friend bool operator==(const SharedBytes& a, const SharedBytes& b) {
     return a.bytes_ == b.bytes_ ||
            std::equal(a.view().begin(), a.view().end(), b.view().begin(), b.view().end());
   }
 
  private:
-  std::shared_ptr<const Bytes> bytes_;
+  std::shared_ptr<std::uint8_t[]> bytes_;  // One allocation, together with its count.
+  std::size_t size_ = 0;
 };
 
 // The display names of a world's nodes, such as "S1". All nodes share one immutable list, so a

@@ -29,6 +29,8 @@ struct Metric {
   std::string_view trouble{};
   // For a gauge that is 0 or 1: what holds when it is 1, as a clause.
   std::string_view flag{};
+  // If set, exports have a series for each part that samples it, with the part's name as this label.
+  std::string_view part_label{};
 };
 
 // Joins the metrics of a node and its parts into one list.

@@ -14,10 +14,19 @@
 namespace core {
 
 // Anything that requires one of these works with anything that provides it.
-enum class Interface : std::uint8_t { store, endpoint, topic, lock, membership, clock, traces };
+enum class Interface : std::uint8_t {
+  store,
+  endpoint,
+  topic,
+  lock,
+  membership,
+  clock,
+  telemetry,
+  identity
+};
 constexpr auto names(Interface) {
-  return std::array<std::string_view, 7>{"store",      "endpoint", "topic", "lock",
-                                         "membership", "clock",    "traces"};
+  return std::array<std::string_view, 8>{"store",      "endpoint", "topic",     "lock",
+                                         "membership", "clock",    "telemetry", "identity"};
 }
 using Interfaces = EnumSet<Interface>;
 

@@ -6,7 +6,11 @@ namespace core {
 
 std::string part_name(std::string_view word, std::uint64_t number) {
   std::string name(word);
-  if (number != 0) name += ' ' + std::to_string(number);
+  if (number == 0) return name;
+  std::array<char, 21> suffix{' '};
+  const char* const end =
+      std::to_chars(suffix.data() + 1, suffix.data() + suffix.size(), number).ptr;
+  name.append(suffix.data(), static_cast<std::size_t>(end - suffix.data()));
   return name;
 }
 

@@ -20,10 +20,13 @@
 // does not handle. A service wrapping a single raft::Server therefore looks like one to other
 // nodes.
 //
+// A part's invariants see it in each node of the group, and null where it is missing. If each part is on only a few of many nodes, the owner declares `static constexpr bool kHasSparseParts = true`: they then see only the nodes that have ever had it, in the order in which they got it.
+//
 // The functions after the classes treat a node and its parts uniformly. Hosts and tests use them;
 // nodes do not need to.
 #pragma once
 #include <algorithm>
+#include <array>
 #include <map>
 #include <string>
 #include <string_view>
@@ -78,12 +81,14 @@ class Parts {
   void remove(Step& step, std::uint64_t number) {
     step.as(part_name(kWord, number), [&] { step.persist(DeletePart{}); });
     parts_.erase(number);
+    note_change(number);
   }
   // Effects produced within `doing` are attributed to the part.
   template <class Action>
   void with_part(Step& step, std::uint64_t number, const Action& doing) {
     Part& part = parts_.at(number);
     ++part.steps;
+    note_change(number);
     if constexpr (kWord.empty()) doing(part.node);
     else step.as(part_name(kWord, number), [&] { doing(part.node); });
   }
@@ -104,12 +109,22 @@ class Parts {
   void for_each(const Visit& visit) const {
     for (const auto& [number, part] : parts_) visit(number, part.steps);
   }
+  // Counts the steps and the removals of all parts.
+  std::uint64_t change_count() const { return changes_; }
+  // Calls visit(number) for each change after the first `count`. False: those are forgotten.
+  template <class Visit>
+  bool for_each_change_since(std::uint64_t count, const Visit& visit) const {
+    if (count > changes_ || changes_ - count > changed_.size()) return false;
+    for (; count < changes_; ++count) visit(changed_[count % changed_.size()]);
+    return true;
+  }
   std::vector<std::uint64_t> numbers() const {
     std::vector<std::uint64_t> result;
+    result.reserve(parts_.size());
     for (const auto& [number, part] : parts_) result.push_back(number);
     return result;
   }
-  friend bool operator==(const Parts&, const Parts&) = default;
+  friend bool operator==(const Parts& a, const Parts& b) { return a.parts_ == b.parts_; }
 
  private:
   struct Part {
@@ -118,7 +133,11 @@ class Parts {
     std::uint64_t steps = 0;
     friend bool operator==(const Part&, const Part&) = default;
   };
+  void note_change(std::uint64_t number) { changed_[changes_++ % changed_.size()] = number; }
+
   std::map<std::uint64_t, Part> parts_;
+  std::uint64_t changes_ = 0;
+  std::array<std::uint64_t, 4> changed_{};  // The parts of the latest changes, as a ring.
 };
 
 // The durable state of each part.

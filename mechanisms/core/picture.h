@@ -15,6 +15,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/production_views.h"
 #include "mechanisms/core/time.h"
 
 namespace core {
@@ -272,6 +273,13 @@ struct Picture {
   std::optional<Document> document{};
   std::vector<CommitState> commits{};  // The open ones, and the latest that have ended.
   ShardCopies placement{};
+  std::optional<SearchResult> search{};
+  std::vector<RequestView> trace{};  // Each span is followed by its children.
+  std::vector<ObjectiveView> objectives{};
+  std::vector<AlertingRule> rules{};
+  std::optional<SoftwareVersion> version{};
+  std::vector<Comparison> comparisons{};
+  std::vector<RouteCounts> routes{};
 };
 
 }  // namespace core

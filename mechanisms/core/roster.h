@@ -21,15 +21,19 @@ struct Connection {
   bool forwards = false;
   Offer offer{};
   // A line to a topic publishes, and a line from it subscribes. There may be both. A line to the
-  // node's own companion, or to a collector of traces, does neither.
+  // node's own companion, to a collector or to an identity provider does neither.
   bool calls = true;
   bool subscribes = false;
-  bool reports_traces = false;
+  bool reports_telemetry = false;
+  bool authenticates = false;
   // If the group has a client library (interfaces/call.h): its address within this node, for each
   // shard. The shards have equal shares of `nodes`, in order.
   std::vector<NodeId> libraries{};
   SettingValues settings{};  // The callee's defaults, then the connection's own.
   std::size_t cells = 1;  // For a router: the cells have equal shares of `nodes` and `libraries`.
+  std::size_t port = 0;   // For a sidecar: which of its service's connections this one carries.
+  // Only its client library uses it, so the node's own code does not see it.
+  bool is_auxiliary() const { return reports_telemetry || authenticates; }
   friend bool operator==(const Connection&, const Connection&) = default;
 };
 
@@ -48,6 +52,9 @@ struct Roster {
   std::string group{};               // The name of its group.
   // Where the nodes were when the run began. Copies are placed by this, so that all nodes agree.
   Locations locations{};
+  // The client libraries that want its spans. Lines to collectors are not among `upstream`.
+  std::vector<NodeId> collectors{};
+  NodeId identity = kNobody;  // Likewise, that of its identity provider: interfaces/identity.h.
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {

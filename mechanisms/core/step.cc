@@ -15,6 +15,10 @@ std::string tail_of(std::string_view value) {
 
 }  // namespace
 
+void Step::log(std::string text) { notes.push_back({part_, std::move(text), false}); }
+void Step::refuse(std::string why) { notes.push_back({part_, std::move(why), true}); }
+void Step::alert(std::string text) { notes.push_back({part_, std::move(text), false, true}); }
+
 void Step::record_key_fact(bool proposed, std::string_view key, std::string_view value,
                            std::uint64_t index) {
   const std::size_t begin = bytes.size();
@@ -26,7 +30,7 @@ void Step::record_key_fact(bool proposed, std::string_view key, std::string_view
     *out++ = proposed;
     for (const std::string_view field : {key, value}) {
       *out++ = static_cast<std::uint8_t>(field.size());
-      for (const char c : field) *out++ = static_cast<std::uint8_t>(c);
+      out = std::copy_n(reinterpret_cast<const std::uint8_t*>(field.data()), field.size(), out);
     }
   } else {
     encode(KeyFact{.proposed = proposed, .key = std::string(key), .value = tail_of(value)}, bytes);
@@ -37,15 +41,22 @@ void Step::record_key_fact(bool proposed, std::string_view key, std::string_view
                    .end = static_cast<std::uint32_t>(bytes.size())});
 }
 
+void Step::send_encoded(Send earlier, BytesView message) {
+  earlier.message.part = part_;
+  earlier.message.begin = static_cast<std::uint32_t>(bytes.size());
+  bytes.insert(bytes.end(), message.begin(), message.end());
+  earlier.message.end = static_cast<std::uint32_t>(bytes.size());
+  sends.push_back(earlier);
+}
+
 std::uint32_t Step::enter_part(std::string_view part) {
   if (part.empty()) return part_;
-  std::string path(part_name(part_));
-  if (!path.empty()) path += kInside;
-  path += part;
+  std::string nested;
+  if (part_ != 0) part = nested.append(part_name(part_)).append(kInside).append(part);
   const std::uint32_t before = part_;
-  const auto existing = std::find(parts.begin(), parts.end(), path);
+  const auto existing = std::find(parts.begin(), parts.end(), part);
   part_ = static_cast<std::uint32_t>(existing - parts.begin()) + 1;
-  if (existing == parts.end()) parts.push_back(std::move(path));
+  if (existing == parts.end()) parts.emplace_back(part);
   return before;
 }
 

@@ -21,7 +21,7 @@
 //   void on_message(Step&, core::NodeId from, const M&);
 //   void on_timer(Step&, core::Timer<TimerKind>);
 //   void on_settings(Step&, const Settings&);
-//   Insides insides() const;
+//   Insides insides() const;   after every step; a reference is faster if they seldom change
 //   core::RoleInfo role_info() const;
 //
 // It may also have:
@@ -31,6 +31,8 @@
 //       The text commands that it accepts. Returns an error, if any.
 //   std::uint64_t on_operation(Step&, clients::KvOperation);
 //       For clients: an external request. Returns the operation's ID, or 0 if it is not supported.
+//   std::uint64_t insides_version() const;
+//       For large insides: they are only looked at when this number or the role has changed.
 //   using Requests = core::Types<..>;
 //       What it sends upstream. Only kinds that handle all of these can be its upstreams.
 //   using OtherRequests = core::Types<..>;
@@ -110,10 +112,13 @@ class UniqueNumbers {
   std::uint64_t next_ = 1;
 };
 
+class Crypto;  // crypto.h
+
 struct Step : Effects {
   Time now;  // By this node's own clock, which may be skewed, drift, and jump.
   Rng* rng = nullptr;
   UniqueNumbers* numbers = nullptr;
+  const Crypto* crypto = nullptr;
   Location here{};        // Where this node is now,
   Locations locations{};  // and all others.
 
@@ -122,6 +127,8 @@ struct Step : Effects {
     sends.push_back({to, encode_message(message)});
     if constexpr (requires { message.traffic(); }) sends.back().traffic = message.traffic();
   }
+  // A message that was taken out of an earlier step, with its bytes.
+  void send_encoded(Send earlier, BytesView message);
   template <NamedEnum TimerKind>
   void set_timer(TimerKind timer_kind, std::uint64_t key, Duration after) {
     timers.push_back({part_, timer_id(timer_kind), name_of(timer_kind), key, true, after});
@@ -139,8 +146,9 @@ struct Step : Effects {
   void persist(const W& write) {
     writes.push_back(encode_message(write));
   }
-  void log(std::string text) { notes.push_back({part_, std::move(text), false}); }
-  void refuse(std::string why) { notes.push_back({part_, std::move(why), true}); }
+  void log(std::string text);
+  void refuse(std::string why);
+  void alert(std::string text);
   void count(const Metric& metric, double more = 1) { samples.push_back({part_, &metric, more}); }
   void gauge(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
   void timing(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
@@ -157,6 +165,21 @@ struct Step : Effects {
   // The messages of the operation `child` belong to the trace of `parent`.
   void report_child_operation(std::uint64_t parent, std::uint64_t child) {
     children.push_back({.parent = parent, .child = child});
+  }
+  // An attacker must not find these bytes, eight or more, on a link or a disk. `what`: `access token`.
+  void report_secret(std::string_view what, std::string_view value) {
+    secrets.push_back({.what = std::string(what), .value = std::string(value)});
+  }
+  // The attacker has taken it from this node.
+  void report_stolen(std::string_view what, std::string_view value) {
+    secrets.push_back(
+        {.what = std::string(what), .value = std::string(value), .fate = Secret::Fate::stolen});
+  }
+  // The attacker has made a request with `what`, and got this answer.
+  void report_attack(std::string_view what, std::string_view answer, bool is_served) {
+    secrets.push_back({.what = std::string(what),
+                       .value = std::string(answer),
+                       .fate = is_served ? Secret::Fate::served : Secret::Fate::rejected});
   }
   void invoke(const Invocation& operation) {
     record_operation(false, operation.id, name_of(operation.function), operation);

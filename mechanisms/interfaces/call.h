@@ -95,10 +95,4 @@ struct Acknowledge {
   FIELDS(Acknowledge, id, processed)
 };
 
-// To a collector of traces: the node has served a request.
-struct Span {
-  core::Duration latency{};
-  FIELDS(Span, latency)
-};
-
 }  // namespace interfaces

@@ -54,8 +54,8 @@ std::string check_replicas_distinct(const Table& table) {
 
 std::string check_table_monotonic(const Table& before, const Table& after) {
   for (const Shard& was : before.shards)
-    for (const Shard& is : after.shards)
-      if (is.epoch < was.epoch && !intersection(was.range, is.range).empty())
+    for (const Shard& is : after.overlapping(was.range))
+      if (is.epoch < was.epoch)
         return format_shard(is) + " is older than " + format_shard(was) +
                ", which was already known";
   return "";

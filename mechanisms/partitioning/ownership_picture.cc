@@ -18,7 +18,7 @@ std::uint32_t ring_fraction(Position at) {
 std::uint32_t ring_fraction(KeyOrder order, const std::string& point) {
   std::uint64_t number = 0;
   std::size_t letters = 0;
-  for (const char letter : point.substr(0, 8)) {
+  for (const char letter : std::string_view(point).substr(0, 8)) {
     const std::size_t digit = std::string_view("0123456789abcdef").find(letter);
     if (digit == std::string_view::npos) break;
     number = number << 4 | digit;

@@ -7,8 +7,9 @@ namespace {
 
 constexpr std::size_t kSlotLetters = 4, kPositionLetters = 16;
 
-std::string encode_prefix(std::uint64_t number, std::size_t letters) {
-  std::string text(letters, '0');
+std::string encode_prefix(std::uint64_t number, std::size_t letters, std::string_view key = {}) {
+  std::string text(letters + key.size(), '0');
+  key.copy(text.data() + letters, key.size());
   for (std::size_t i = letters; i > 0; --i, number >>= 4)
     text[i - 1] = "0123456789abcdef"[number & 15];
   return text;
@@ -36,9 +37,9 @@ std::string point_of(KeyOrder order, std::string_view key) {
     case KeyOrder::key:
       break;
     case KeyOrder::slot:
-      return first_point(slot_of(key)).append(key);
+      return encode_prefix(slot_of(key), kSlotLetters, key);
     case KeyOrder::hash:
-      return first_point(position_of(key)).append(key);
+      return encode_prefix(position_of(key), kPositionLetters, key);
   }
   return std::string(key);
 }

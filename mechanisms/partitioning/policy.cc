@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <vector>
 
 namespace partitioning {
 
@@ -24,13 +25,17 @@ std::optional<Move> best_move(
   std::pair<double, double> best_score;  // How much it narrows the gap, and the gap.
   for (const auto& [from, heavy] : nodes) {
     if (heavy <= mean * (1 + tolerance)) continue;
+    std::vector<MovableCopy> held;
+    for (const MovableCopy& copy : candidates)
+      if (copy.node == from && copy.weight > 0) held.push_back(copy);
+    if (held.empty()) continue;
+    const double heaviest = std::ranges::max(held, {}, &MovableCopy::weight).weight;
     for (const auto& [to, light] : nodes) {
       if (light >= mean * (1 - tolerance) || !is_allowed(from, to)) continue;
       const double gap = heavy - light;
-      for (const MovableCopy& copy : candidates) {
-        if (copy.node != from || copy.weight <= 0 || copy.weight >= gap ||
-            std::ranges::count(copy.copies, to) > 0)
-          continue;
+      if (std::pair(2 * heaviest, gap) <= best_score) continue;  // No copy can do better.
+      for (const MovableCopy& copy : held) {
+        if (copy.weight >= gap || std::ranges::count(copy.copies, to) > 0) continue;
         const std::pair score{gap - std::abs(gap - 2 * copy.weight), gap};
         if (score <= best_score) continue;
         best = Move{.piece = copy.piece, .from = from, .to = to};

@@ -17,7 +17,7 @@ void append_coalescing(std::vector<Shard>& shards, Shard piece) {
   if (piece.range.empty()) return;
   if (!shards.empty()) {
     Shard& last = shards.back();
-    if (last.range.until == piece.range.from && !piece.range.from.empty() &&
+    if (last.id == piece.id && last.range.until == piece.range.from && !piece.range.from.empty() &&
         clip_to_range(last, piece.range) == piece) {
       last.range.until = piece.range.until;
       return;
@@ -71,24 +71,46 @@ const Shard* Table::find(std::string_view point) const {
   return found.range.contains(point) ? &found : nullptr;
 }
 
+std::span<const Shard> Table::overlapping(const Range& range) const {
+  if (range.empty()) return {};
+  const auto first = std::ranges::partition_point(shards, [&](const Shard& shard) {
+    return !shard.range.until.empty() && shard.range.until <= range.from;
+  });
+  const auto end = std::find_if(first, shards.end(), [&](const Shard& shard) {
+    return !range.until.empty() && range.until <= shard.range.from;
+  });
+  return {first, end};
+}
+
+bool Table::is_behind(const Shard& piece) const {
+  return std::ranges::any_of(overlapping(piece.range),
+                             [&](const Shard& shard) { return shard.epoch < piece.epoch; });
+}
+
 bool Table::merge_newer(const Shard& piece) {
+  if (!is_behind(piece)) return false;
+  const std::span<const Shard> old = overlapping(piece.range);
+  auto first = shards.begin() + (old.data() - shards.data());
+  auto end = first + std::ssize(old);
+  // A neighbor may be another piece of the same shard.
+  if (first != shards.begin() && (first - 1)->id == piece.id) --first;
+  if (end != shards.end() && end->id == piece.id) ++end;
   std::vector<Shard> next;
-  bool newer = false;
-  for (const Shard& existing : shards) {
+  for (const Shard& existing : std::span(first, end)) {
     const Range both = intersection(existing.range, piece.range);
     if (both.empty() || existing.epoch >= piece.epoch) {
       append_coalescing(next, existing);
       continue;
     }
-    newer = true;
     if (existing.range.from < both.from)
       append_coalescing(next, clip_to_range(existing, {existing.range.from, both.from}));
     append_coalescing(next, clip_to_range(piece, both));
     if (both.until != existing.range.until)
       append_coalescing(next, clip_to_range(existing, {both.until, existing.range.until}));
   }
-  if (newer) shards = std::move(next);
-  return newer;
+  if (std::ssize(next) == end - first) std::ranges::move(next, first);
+  else shards.insert(shards.erase(first, end), next.begin(), next.end());
+  return true;
 }
 
 bool Table::merge_newer(const Table& other) {

@@ -16,6 +16,7 @@
 #pragma once
 #include <compare>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,6 +70,10 @@ struct Table {
 
   // The piece that contains a point; null if the table is empty.
   const Shard* find(std::string_view point) const;
+  // The pieces that have a point of the range.
+  std::span<const Shard> overlapping(const Range& range) const;
+  // Whether merging this piece would change anything.
+  bool is_behind(const Shard& piece) const;
   // Merges in whatever is newer in a piece or a whole table. Returns false if nothing was newer. An
   // empty table must start with a whole table, because a single piece would leave points uncovered.
   bool merge_newer(const Shard& piece);

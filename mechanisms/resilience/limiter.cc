@@ -112,10 +112,15 @@ Verdict Limiter::decide(SlidingCounter& state) {
   const std::int64_t into = time_in_window().count();
   // before * (1 - into / period) + calls + 1 <= limit, in integers. A million calls per hour just
   // fits.
-  const std::int64_t room = limit - state.calls - 1;
+  std::int64_t room = limit - state.calls - 1;
   if (room >= 0 && state.before * (period - into) <= room * period) {
     ++state.calls;
     return allow();
+  }
+  constexpr std::int64_t kMaxCounted = 2'000'000;  // More could overflow the product above.
+  if (settings_.count_rejected && state.calls < kMaxCounted) {
+    ++state.calls;
+    --room;
   }
   // Retry in this period once enough of the previous one has slid out or, if this period is already
   // full, in the next one.

@@ -109,14 +109,18 @@ class Limiter {
     std::uint32_t limit = 100;
     core::Duration period = std::chrono::seconds(1);
     std::uint32_t burst = 10;
-    FIELDS(Settings, by, limit, period, burst)
+    bool count_rejected = false;
+    FIELDS(Settings, by, limit, period, burst, count_rejected)
     static constexpr auto kDeclared = std::array{
         core::Setting{"by", "", "", "",
                       "Rate limiting algorithm: how calls are counted and bursts are handled."},
         core::Setting{"limit", "1", "1000000", "calls", "Calls allowed per period."},
         core::Setting{"period", "1ms", "1h", "", "Length of a period."},
         core::Setting{"burst", "1", "1000000", "calls",
-                      "Maximum burst (buckets, gcra) or queue length (leaky_queue)."}};
+                      "Maximum burst (buckets, gcra) or queue length (leaky_queue)."},
+        core::Setting{"count_rejected", "", "", "",
+                      "With sliding_counter: rejected calls count too, as in HAProxy, so a caller "
+                      "is shut out until it slows down."}};
     std::string conflict() const;
     core::Duration emission_interval() const;  // The interval between calls at the rate.
   };

@@ -14,22 +14,23 @@ inline constexpr core::Descriptor kUsers{
     .common = true,
     .load = {.active = "active", .rate = "rate"},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
-             core::Interface::membership},
+             core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
     .library_defaults = "timeout=1h",  // The library retries until their deadline.
 };
 
 inline constexpr core::Descriptor kProxy{
     .name = "proxy",
     .title = "Load balancer",
-    .summary = "A proxy that forwards requests, or whole connections, to one of its backends.",
+    .summary =
+        "A proxy or API gateway that routes requests, or whole connections, to its backends.",
     .products = "nginx, HAProxy, Envoy",
     .purpose = core::NodeCategory::traffic,
     .common = true,
-    .guarantees = {"Every request is answered exactly once"},
+    .guarantees = {"Every request is answered exactly once", "A cached answer never crosses users"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
-             core::Interface::membership},
+             core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
 };
 
 inline constexpr core::Descriptor kService{
@@ -44,7 +45,8 @@ inline constexpr core::Descriptor kService{
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store, core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
-             core::Interface::lock, core::Interface::membership, core::Interface::traces},
+             core::Interface::lock, core::Interface::membership, core::Interface::telemetry,
+             core::Interface::identity},
 };
 
 }  // namespace descriptors

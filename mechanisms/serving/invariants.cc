@@ -43,7 +43,7 @@ std::string QueueInvariants::after(const RequestQueue& requests) {
   if (limited != is.counted)
     return format_violation("the adaptive limit's count is wrong", limited,
                             "the in-flight count is", is.counted);
-  return "";
+  return {};
 }
 
 std::string UpstreamInvariants::check_bounds(const UpstreamClient& upstream) {
@@ -83,7 +83,7 @@ std::string UpstreamInvariants::check_totals(const UpstreamClient& upstream,
       return format_violation("the pool's count of open requests for a backend is wrong", counted,
                               "the actual count is", open);
   }
-  return "";
+  return {};
 }
 
 std::string UpstreamInvariants::check_breakers(const UpstreamClient& upstream) {
@@ -99,7 +99,7 @@ std::string UpstreamInvariants::check_breakers(const UpstreamClient& upstream) {
                               breaker.finished_probes(), "it admitted", probes);
     before = probes;
   }
-  return "";
+  return {};
 }
 
 }  // namespace serving

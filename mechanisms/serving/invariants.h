@@ -15,8 +15,8 @@
 //      admitted.
 //   8. The bulkhead counts exactly the calls it admitted, and never exceeds its capacity.
 //   9. No call is retried unless the budget allowed it.
-// A lowered bound applies only to later arrivals. When many calls are open, checks that sum over
-// all of them run only periodically.
+// A lowered bound applies only to later arrivals. Checks that sum over all open calls run only
+// periodically: a count that is wrong stays wrong.
 #pragma once
 #include <array>
 #include <map>
@@ -32,9 +32,11 @@ namespace serving {
 // Open connections to each target of an upstream.
 using OpenConnections = std::map<core::NodeId, std::uint32_t>;
 
-// Whether to run the checks that sum over everything open after this step.
-inline bool should_check_totals(std::size_t open, std::size_t& steps) {
-  return open <= 16 || ++steps % 32 == 0;
+// Whether to sum over that many items after this step. The cost per step does not grow with them.
+inline bool should_check_totals(std::size_t items, std::size_t& steps) {
+  if (++steps < 4 * items) return false;
+  steps = 0;
+  return true;
 }
 
 class QueueInvariants {
@@ -52,7 +54,8 @@ class UpstreamInvariants {
   template <class Node>
   std::string after(const UpstreamClient& upstream, const Node& node) {
     if (std::string why = check_bounds(upstream);
-        !why.empty() || !should_check_totals(upstream.open_count(), steps_))
+        !why.empty() ||
+        !should_check_totals(upstream.open_count() + upstream.targets().size(), steps_))
       return why;
     return check_totals(upstream, node.connections());
   }
@@ -78,7 +81,7 @@ class PathInvariants {
     const Node* const node = all[stepped];
     if (node == nullptr) {
       before = {};
-      return "";
+      return {};
     }
     std::string why;
     if (node->request_queue() != nullptr) why = before.requests.after(*node->request_queue());

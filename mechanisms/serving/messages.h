@@ -2,6 +2,7 @@
 // so they can be chained in any order.
 #pragma once
 #include <array>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,8 +47,15 @@ struct Request {
   std::string endpoint{};        // For a call; for a `send`, the topic.
   // The user's operation, if a handler made this request on its behalf and `operation` is its own.
   std::uint64_t trace{};
+  std::map<std::string, std::string> headers{};  // As in HTTP, with names in lower case.
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
-         attempt, version, epoch, lease, within, expected, endpoint, trace)
+         attempt, version, epoch, lease, within, expected, endpoint, trace, headers)
+  // Empty if it has none.
+  std::string_view header(std::string_view name) const {
+    for (const auto& [header_name, text] : headers)
+      if (header_name == name) return text;
+    return {};
+  }
   std::uint64_t tenant() const { return user >> 32; }  // The load generator of its user.
   std::uint64_t trace_id() const { return trace != 0 ? trace : operation; }
   core::TrafficClass traffic() const {
@@ -71,14 +79,20 @@ enum class Status : std::uint8_t {
   conflict,     // Not done: another request has used this operation's number.
   // No effect: a cas or a txn found another value, a create found one, or an add found no number.
   mismatch,
-  unsupported,  // Not done, and a retry will not help. `value` says why.
-  aborted,      // Not done: it conflicted with another transaction. A retry may succeed.
-  standby,      // Not done: this node is not in service. Ask another.
+  unsupported,      // Not done, and a retry will not help. `value` says why.
+  aborted,          // Not done: it conflicted with another transaction. A retry may succeed.
+  standby,          // Not done: this node is not in service. Ask another.
+  unauthenticated,  // Not done: it has no valid token.
+  forbidden,        // Not done: its token does not allow this.
 };
 constexpr auto names(Status) {
-  return std::array<std::string_view, 14>{
-      "ok",        "absent", "overloaded", "limited",  "late",        "unavailable", "failed",
-      "timed_out", "moved",  "conflict",   "mismatch", "unsupported", "aborted",     "standby"};
+  return std::array<std::string_view, 16>{
+      "ok",      "absent",    "overloaded",      "limited",  "late",     "unavailable",
+      "failed",  "timed_out", "moved",           "conflict", "mismatch", "unsupported",
+      "aborted", "standby",   "unauthenticated", "forbidden"};
+}
+constexpr bool is_denied(Status s) {
+  return s == Status::unauthenticated || s == Status::forbidden;
 }
 constexpr bool is_answered(Status s) {
   return s == Status::ok || s == Status::absent || s == Status::mismatch;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/offer.h"
+#include "mechanisms/interfaces/identity.h"
 #include "mechanisms/interfaces/store/perform.h"
 
 namespace serving {
@@ -47,9 +48,15 @@ Request to_request(const clients::KvOperation& operation) {
   request.key = operation.key;
   request.value = operation.value;
   request.expected = operation.expected;
+  request.headers = operation.headers;
   if (request.function == Function::txn)
     request.key = clients::parse_accesses(request.value).at(0).key;
   return request;
+}
+
+void add_token(Request& request, const std::string& authorization) {
+  if (!authorization.empty())
+    request.headers.try_emplace(interfaces::kAuthorization, authorization);
 }
 
 core::Outcome to_outcome(Status status) {
@@ -75,6 +82,7 @@ core::Completion to_completion(Function function, const Reply& reply) {
     return {.outcome = refused ? Outcome::failed : Outcome::ok};
   }
   core::Completion failure{.outcome = Outcome::failed, .reason = reply.reason};
+  if (is_denied(reply.status)) failure.value = core::name_of(reply.status);
   if (reply.status == Status::timed_out || function == Function::del)
     failure.outcome = Outcome::unknown;
   else if (reply.status == Status::unsupported) failure.value = reply.value;

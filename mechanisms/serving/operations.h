@@ -19,6 +19,8 @@ namespace serving {
 // Whether a request can express it.
 bool is_valid_request(const clients::KvOperation& operation);
 Request to_request(const clients::KvOperation& operation);
+// Unless it has one, or `authorization` is empty.
+void add_token(Request& request, const std::string& authorization);
 // Whether the request was answered, definitely not done, or neither.
 core::Outcome to_outcome(Status status);
 // What the history says about it.

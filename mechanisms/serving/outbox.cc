@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "mechanisms/interfaces/identity.h"
+#include "mechanisms/serving/operations.h"
+
 namespace serving {
 
 void Outbox::start(Step& step) {
@@ -15,6 +18,8 @@ void Outbox::start(Step& step) {
 
 std::uint64_t Outbox::add(Step& step, OutboxEntry entry) {
   entry.id = step.numbers->take();
+  if (auto token = entry.request.headers.extract(interfaces::kAuthorization))
+    caller_tokens_[entry.id] = std::move(token.mapped());
   step.persist(entry);
   durable_.apply(entry);
   if (entry.row.empty()) lane_of(entry).due.push_back(entry.id);
@@ -36,6 +41,7 @@ void Outbox::confirm(OutboxEntry& entry) {
 void Outbox::remove(Step& step, std::uint64_t id) {
   step.persist(RemoveOutboxEntry{id});
   durable_.entries.erase(id);
+  caller_tokens_.erase(id);
   step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
 }
 
@@ -45,7 +51,7 @@ void Outbox::on_timer(core::Timer<OutboxTimer> timer) {
   for (auto& [group, lane] : lanes_) lane.paused = false;
 }
 
-bool Outbox::send_due(Step& step, Upstreams& upstreams) {
+bool Outbox::send_due(Step& step, Upstreams& upstreams, const std::string& authorization) {
   bool has_sent = false;
   for (auto& [group, lane] : lanes_) {
     const auto connection =
@@ -58,6 +64,8 @@ bool Outbox::send_due(Step& step, Upstreams& upstreams) {
         request.function = Function::get;
         request.key = entry.row;
       }
+      add_token(request, authorization);
+      if (caller_tokens_.contains(entry.id)) add_token(request, caller_tokens_.at(entry.id));
       ++lane.open;
       has_sent = true;
       upstreams[static_cast<std::size_t>(connection - upstreams.connections().begin())].call(

@@ -67,7 +67,7 @@ class Outbox {
   void on_result(Step& step, const UpstreamClient::Result& result);
   void on_timer(core::Timer<OutboxTimer> timer);
   // Starts the calls that are due. Returns whether there were any.
-  bool send_due(Step& step, Upstreams& upstreams);
+  bool send_due(Step& step, Upstreams& upstreams, const std::string& authorization = "");
   friend bool operator==(const Outbox&, const Outbox&) = default;
 
  private:
@@ -91,6 +91,8 @@ class Outbox {
   // A confirmed entry loses its row here but not on the disk: after a crash it is checked again.
   DurableOutbox durable_;
   std::map<std::string, Lane> lanes_;
+  // By entry, and never on disk. They may expire, so the node's own token comes first.
+  std::map<std::uint64_t, std::string> caller_tokens_;
 };
 
 }  // namespace serving

@@ -2,6 +2,7 @@
 
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/access.h"
+#include "mechanisms/serving/gateway/body.h"
 #include "mechanisms/serving/operations.h"
 
 namespace serving {
@@ -14,6 +15,12 @@ core::Function function_of(workload::OperationType action) {
     return core::Function::put;
   if (action == OperationType::append) return core::Function::append;
   return action == OperationType::remove ? core::Function::del : core::Function::get;
+}
+
+std::string card_number(core::Rng& rng) {
+  std::string number = std::to_string(4000 + rng.below(1000));
+  for (int i = 0; i < 3; ++i) number += "-" + std::to_string(1000 + rng.below(9000));
+  return number;
 }
 
 std::string parse_put_many(const std::vector<std::string>& words, clients::KvOperation& into) {
@@ -58,6 +65,7 @@ void RequestMix::set(const UsersSettings& before, const UsersSettings& settings)
 // --- Drawing.
 
 std::string RequestMix::new_value(Step& step, const UsersSettings& settings) {
+  if (settings.secret_values) return card_number(*step.rng);
   return source_.value(step.numbers->next(), settings.value_bytes);
 }
 
@@ -116,6 +124,7 @@ RequestMix::Draw RequestMix::draw_store_operation(Step& step, const UsersSetting
   operation = source_.make_operation(rng, function, std::move(key), life, settings.value_bytes);
   if (action == OperationType::scan)
     operation = {Function::scan, operation.key, operation.key + "~", ""};
+  if (function == Function::put && settings.secret_values) operation.value = card_number(rng);
   if (function == Function::put && settings.values > 0)
     operation.value = "v" + std::to_string(1 + rng.below(settings.values));
   return drawn;
@@ -124,6 +133,7 @@ RequestMix::Draw RequestMix::draw_store_operation(Step& step, const UsersSetting
 // --- Commands.
 
 bool RequestMix::supports(const clients::KvOperation& operation) const {
+  if (operation.function == Function::call) return offer_.has_endpoint(operation.endpoint);
   return is_valid_request(operation) && offer_.operations.contains(operation.function);
 }
 
@@ -136,6 +146,7 @@ std::string RequestMix::parse_call(const std::vector<std::string>& words,
           .value = words.size() > 3 ? words[3] : "1",
           .expected = "",
           .endpoint = words[1]};
+  if (words.size() > 3) declare_body(into.headers);
   return "";
 }
 

@@ -16,7 +16,7 @@ void RequestQueue::set(Step& step, const Settings& settings) {
     limiter_ = resilience::KeyedLimiter(settings.limits, settings.limit);
   if (settings.adapt != settings_.adapt || settings.adaptive_limit != settings_.adaptive_limit) {
     adaptive_ = resilience::ConcurrencyLimit(settings.adapt);
-    for (auto& [ticket, one] : open_) one.counted = false;
+    for (const Ticket ticket : open_.ids()) open_.at(ticket).counted = false;
   }
   settings_ = settings;
   workers_.set(settings.work);
@@ -29,7 +29,7 @@ void RequestQueue::set(Step& step, const Settings& settings) {
 
 const RequestQueue::OpenRequest* RequestQueue::find(Ticket ticket) const {
   const auto it = open_.find(ticket);
-  return it == open_.end() ? nullptr : &it->second;
+  return it == nullptr ? nullptr : &it->second;
 }
 
 void RequestQueue::on_request(Step& step, core::NodeId from, const Request& request) {
@@ -39,7 +39,8 @@ void RequestQueue::on_request(Step& step, core::NodeId from, const Request& requ
   const Ticket ticket = ++last_;
   std::optional<core::Time> until;
   if (request.patience > core::Duration{}) until = step.now + request.patience;
-  open_[ticket] = {from, request, step.now, until, false, false, false};
+  OpenRequest& open_request = open_.insert(ticket, {from, request, step.now, until})->second;
+  spans_.begin(step, ticket, open_request.request, from == core::kNobody);
   if (settings_.rate_limit) {
     const std::uint64_t evicted = limiter_.evicted_count();
     const auto verdict = limiter_.try_acquire(step.now, {request.user, request.connection});
@@ -65,7 +66,7 @@ void RequestQueue::turn_away(Step& step, core::NodeId from, const Request& reque
   step.send(from, reply);
 }
 
-void RequestQueue::send_reply(Step& step, core::NodeId to, Reply reply) {
+void RequestQueue::send_reply(Step& step, core::NodeId to, Reply&& reply) {
   if (to == core::kNobody) own_replies_.push_back(std::move(reply));
   else step.send(to, reply);
 }
@@ -102,16 +103,16 @@ void RequestQueue::on_probe(Step& step, core::NodeId from, const Probe& probe, b
   const Ticket ticket = ++last_;
   Request request;
   request.id = probe.id;
-  open_[ticket] = {from, request, step.now, std::nullopt, false, false, true};
+  open_.insert(ticket, {from, request, step.now, std::nullopt, false, false, true});
   enqueue(step, ticket);
 }
 
 bool RequestQueue::try_answer_probe(Step& step, Ticket ticket) {
   const auto it = open_.find(ticket);
-  CHECK(it != open_.end());
+  CHECK(it != nullptr);
   if (!it->second.probe) return false;
   send_probe_reply(step, it->second.from, it->second.request.id, true);
-  open_.erase(it);
+  open_.remove(ticket);
   dispatch_next(step, workers_.release(step.now));
   return true;
 }
@@ -148,17 +149,19 @@ void RequestQueue::refuse(Step& step, Ticket ticket, Status why, core::Duration 
   const OpenRequest& open_request = open_.at(ticket);
   if (open_request.probe) {
     send_probe_reply(step, open_request.from, open_request.request.id, false);
-    open_.erase(ticket);
+    open_.remove(ticket);
     return;
   }
+  ++refused_;
   if (why != Status::late) step.count(kRejected);
   release_limit(step, open_request, true);
   Reply reply;
   reply.id = open_request.request.id;
   reply.status = why;
   reply.retry_after = retry_after;
+  spans_.end(step, ticket, reply);
   send_reply(step, open_request.from, std::move(reply));
-  open_.erase(ticket);
+  open_.remove(ticket);
 }
 
 void RequestQueue::release_limit(Step& step, const OpenRequest& open_request, bool dropped) {
@@ -168,10 +171,10 @@ void RequestQueue::release_limit(Step& step, const OpenRequest& open_request, bo
 
 RequestQueue::RequestCounts RequestQueue::count_requests() const {
   RequestCounts all;
-  for (const auto& [ticket, one] : open_) {
+  open_.for_each([&](Ticket, const OpenRequest& one) {
     all.working += one.working;
     all.counted += one.counted;
-  }
+  });
   return all;
 }
 
@@ -184,7 +187,7 @@ void RequestQueue::release_worker(Step& step, Ticket ticket) {
 
 void RequestQueue::answer(Step& step, Ticket ticket, Reply reply) {
   const auto it = open_.find(ticket);
-  CHECK(it != open_.end());
+  CHECK(it != nullptr);
   const OpenRequest& open_request = it->second;
   reply.id = open_request.request.id;
   if (open_request.until && step.now >= *open_request.until) step.count(kInVain);
@@ -196,8 +199,9 @@ void RequestQueue::answer(Step& step, Ticket ticket, Reply reply) {
   }
   const bool working = open_request.working;
   release_limit(step, open_request, false);
+  spans_.end(step, ticket, reply);
   send_reply(step, open_request.from, std::move(reply));
-  open_.erase(it);
+  open_.remove(ticket);
   if (working) dispatch_next(step, workers_.release(step.now));
 }
 

@@ -14,13 +14,13 @@
 //   4. A rejected request is not executed: network duplicates are not mistaken for new requests
 //      (duplicate_filter.h).
 #pragma once
-#include <map>
-
+#include "mechanisms/core/containers/id_map.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/resilience/concurrency_limit.h"
 #include "mechanisms/resilience/keyed_limiter.h"
 #include "mechanisms/serving/duplicate_filter.h"
 #include "mechanisms/serving/messages.h"
+#include "mechanisms/serving/telemetry/span_reporter.h"
 #include "mechanisms/serving/worker_pool.h"
 
 namespace serving {
@@ -135,11 +135,12 @@ class RequestQueue {
     friend bool operator==(const OpenRequest&, const OpenRequest&) = default;
   };
 
-  explicit RequestQueue(const Settings& settings)
+  explicit RequestQueue(const Settings& settings, SpanReporter spans = {})
       : settings_(settings),
         workers_(settings.work),
         limiter_(settings.limits, settings.limit),
-        adaptive_(settings.adapt) {}
+        adaptive_(settings.adapt),
+        spans_(std::move(spans)) {}
 
   void start(Step& step);
   void set(Step& step, const Settings& settings);
@@ -163,6 +164,8 @@ class RequestQueue {
   // Answers the request and frees its worker. Fills in the ID of `reply`.
   void answer(Step& step, Ticket ticket, Reply reply);
   std::vector<Reply> take_own_replies() { return std::exchange(own_replies_, {}); }
+  // How many requests it has shed, limited or found too late since the last call.
+  std::uint64_t take_refused_count() { return std::exchange(refused_, 0); }
   // QueueTimer::measure.
   void report_metrics(Step& step);
 
@@ -183,7 +186,7 @@ class RequestQueue {
  private:
   static constexpr core::Duration kMeasured = std::chrono::milliseconds(100);
 
-  void send_reply(Step& step, core::NodeId to, Reply reply);
+  void send_reply(Step& step, core::NodeId to, Reply&& reply);
   void admit(Step& step, Ticket ticket);
   void enqueue(Step& step, Ticket ticket);
   void send_probe_reply(Step& step, core::NodeId to, std::uint64_t probe, bool healthy) const;
@@ -196,10 +199,12 @@ class RequestQueue {
   WorkerPool workers_;
   resilience::KeyedLimiter limiter_;
   resilience::ConcurrencyLimit adaptive_;
-  std::map<Ticket, OpenRequest> open_;
+  SpanReporter spans_;
+  core::IdMap<OpenRequest> open_;
   DuplicateFilter copies_;
   std::vector<Reply> own_replies_;
   Ticket last_ = 0;
+  std::uint64_t refused_ = 0;
   core::Duration worked_{};  // Total worker busy time at the last measurement.
   core::Time measured_{};    // The time of that measurement.
   core::WorkerStats shown_;

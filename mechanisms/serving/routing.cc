@@ -2,17 +2,14 @@
 
 #include <algorithm>
 
+#include "mechanisms/interfaces/endpoint/route.h"
+
 namespace serving {
 namespace {
 
 // Services with sagas take transactions, and no get or put.
 bool serves_store_requests(const core::Offer& offer) {
   return offer.is_store() || offer.operations.contains(Function::statements);
-}
-
-bool serves(const core::Offer& offer, std::string_view name) {
-  if (name == core::kStoreRequests) return serves_store_requests(offer);
-  return name == kPublishRequests ? offer.is_topic() : offer.has_endpoint(name);
 }
 
 void add_requests(core::Offer& offer, const core::Offer& callee, const std::string& name) {
@@ -46,13 +43,14 @@ std::string pool_error(std::span<const core::Connection> connections) {
 }
 
 std::string route_error(const RoutingSettings& routing,
-                        std::span<const core::Connection> connections) {
+                        std::span<const core::Connection> connections,
+                        const std::set<std::string>& used_otherwise) {
   for (const auto& [name, group] : routing.route)
     if (!group.empty() && !routing.connection_for(name, connections))
       return "route." + name + " names `" + group +
              "`, which is not connected or does not serve `" + name + "`";
   for (std::size_t i = 0; i < connections.size(); ++i) {
-    bool is_used = false;
+    bool is_used = used_otherwise.contains(connections[i].group);
     for (const std::string& name : request_names(connections[i].offer)) {
       const std::size_t chosen = *routing.connection_for(name, connections);
       is_used = is_used || chosen == i;
@@ -72,10 +70,17 @@ std::string route_error(const RoutingSettings& routing,
 
 }  // namespace
 
+bool serves(const core::Offer& offer, std::string_view name) {
+  if (name == core::kStoreRequests) return serves_store_requests(offer);
+  return name == kPublishRequests ? offer.is_topic() : offer.has_endpoint(name);
+}
+
 std::string_view request_name(const Request& request) {
   if (request.function == Function::call) return request.endpoint;
   return request.function == Function::send ? kPublishRequests : core::kStoreRequests;
 }
+
+bool is_shadow(const Request& request) { return !request.header(routes::kShadowHeader).empty(); }
 
 std::vector<std::string> request_names(const core::Offer& offer) {
   std::vector<std::string> names = offer.endpoints;
@@ -94,11 +99,12 @@ std::optional<std::size_t> RoutingSettings::connection_for(
   return std::nullopt;
 }
 
-core::Contract RoutingSettings::forwarding_contract(const core::GroupContext& group) const {
+core::Contract RoutingSettings::forwarding_contract(
+    const core::GroupContext& group, const std::set<std::string>& used_otherwise) const {
   core::Contract contract{.error = check_connection_count(group)};
   if (contract.error.empty())
-    contract.error =
-        one_pool ? pool_error(group.connections) : route_error(*this, group.connections);
+    contract.error = one_pool ? pool_error(group.connections)
+                              : route_error(*this, group.connections, used_otherwise);
   for (const core::Connection& connection : group.connections)
     for (const std::string& name : request_names(connection.offer))
       if (const auto chosen = connection_for(name, group.connections))

@@ -2,6 +2,7 @@
 // told apart by name: that of an endpoint, `store` for a store's operations, or `publish`.
 #pragma once
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -17,7 +18,10 @@ inline constexpr std::size_t kMaxConnections = 256;
 inline constexpr std::string_view kPublishRequests = "publish";
 inline constexpr std::string_view kDefaultTopic = "events";
 
+bool serves(const core::Offer& offer, std::string_view name);
 std::string_view request_name(const Request& request);
+// Whether it is a mirrored copy, or was made for one: see gateway/mirror.h.
+bool is_shadow(const Request& request);
 std::vector<std::string> request_names(const core::Offer& offer);
 
 struct RoutingSettings {
@@ -26,19 +30,21 @@ struct RoutingSettings {
   bool one_pool = false;
   ConnectionFlaws flaws;
   FIELDS(RoutingSettings, route, one_pool, flaws)
-  static constexpr auto kDeclared =
-      std::array{core::Setting{"route", "", "", "",
-                               "The group that gets these requests, if several serve them."},
-                 core::Setting{"one_pool", "", "", "",
-                               "Balance over the nodes of all connected groups as one pool, with "
-                               "the settings of the first connection. Read when the node starts."}};
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"route", "", "", "",
+                    "The group that gets these requests, if several serve them. In a proxy, "
+                    "conditions and policies may follow, such as `path /api cache 5s`."},
+      core::Setting{"one_pool", "", "", "",
+                    "Balance over the nodes of all connected groups as one pool, with "
+                    "the settings of the first connection. Read when the node starts."}};
 
   // Nullopt if no connection serves it.
   std::optional<std::size_t> connection_for(std::string_view name,
                                             std::span<const core::Connection> connections) const;
   // Offers what the connections offer. Refuses a request that has two ways to go, and a connection
   // that would get none.
-  core::Contract forwarding_contract(const core::GroupContext& group) const;
+  core::Contract forwarding_contract(const core::GroupContext& group,
+                                     const std::set<std::string>& used_otherwise = {}) const;
 };
 
 // An error if it has too many, or an empty string.

@@ -5,6 +5,7 @@
 
 #include "mechanisms/balancing/shuffle_shard.h"
 #include "mechanisms/core/check.h"
+#include "mechanisms/interfaces/identity.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
 
@@ -31,13 +32,16 @@ bool is_failure(Status status) {
     case Status::unsupported:
     case Status::aborted:
     case Status::standby:
+    case Status::unauthenticated:
+    case Status::forbidden:
       return false;
   }
   return false;
 }
 
 bool is_final(Status status) {
-  return is_answered(status) || status == Status::conflict || status == Status::unsupported;
+  return is_answered(status) || status == Status::conflict || status == Status::unsupported ||
+         is_denied(status);
 }
 
 // What a reply says about its sender, if it gives no reason.
@@ -131,13 +135,14 @@ void UpstreamClient::set(Step& step, const Settings& settings) {
     const resilience::Bulkhead old =
         std::exchange(bulkhead_, resilience::Bulkhead(settings.bulkhead));
     std::vector<std::uint64_t> waiting;
-    for (auto& [id, call] : calls_) {
+    for (const std::uint64_t id : calls_.ids()) {
+      Call& call = calls_.at(id);
       if (!call.inside && call.made == 0 && call.attempts.empty()) waiting.push_back(id);
       call.inside = false;
     }
     for (const auto id : waiting) {
       step.cancel_timer(UpstreamTimer::room, id);
-      if (const auto call = calls_.find(id); call != calls_.end()) start_attempt(step, call);
+      if (const auto call = calls_.find(id); call != nullptr) start_attempt(step, call);
     }
   }
   if (settings.breakers != before.breakers) breakers_.clear();
@@ -163,6 +168,7 @@ std::string UpstreamClient::reason_for(const Reply& reply) const {
 
 void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<core::Time> until,
                           core::NodeId over) {
+  if (!settings_.pass_token) request.headers.erase(interfaces::kAuthorization);
   const auto is_elsewhere = [&](const std::string& key) {
     return library_of(key) != library_of(request.key);
   };
@@ -179,13 +185,12 @@ void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<co
         Call{tag, std::move(request), until, over, resilience::Backoff(settings_.retry), step.now});
 }
 
-void UpstreamClient::begin(Step& step, Call call) {
+void UpstreamClient::begin(Step& step, Call&& call) {
   sample(step, metrics_->calls);
   budget_.on_request(step.now);
   audit_call(step, call);
   const std::optional<core::Time> until = call.until;
-  const auto [it, fresh] = calls_.emplace(next_id(), std::move(call));
-  CHECK(fresh);
+  Calls::Entry* const it = calls_.insert(next_id(), std::move(call));
   if (!settings_.use_bulkhead) return start_attempt(step, it);
   switch (bulkhead_.enter(step.now, it->first, compartment_of(it->second.request))) {
     case resilience::Bulkhead::Admission::entered:
@@ -217,7 +222,7 @@ void UpstreamClient::leave_bulkhead(Step& step, const Request& request) {
   if (!next) return;
   step.cancel_timer(UpstreamTimer::room, *next);
   const auto call = calls_.find(*next);
-  CHECK(call != calls_.end());
+  CHECK(call != nullptr);
   call->second.inside = true;
   start_attempt(step, call);
 }
@@ -231,10 +236,14 @@ core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
   if (uses_library()) return library_of(call.request.key);
   if (settings_.route == RoutingMode::balance) {
-    // A hedged attempt goes to a different target, and so does a retry within a shuffle shard.
+    // A hedged attempt goes to a different target, and so does a retry within a shuffle shard, or under passive health checks (nginx's proxy_next_upstream).
     std::vector<core::NodeId> but;
     for (const auto id : call.attempts) but.push_back(attempts_.at(id).target);
-    if (settings_.shuffle_shard > 1 && targets_.size() > 1) but.push_back(call.last_target);
+    const bool moves_on =
+        settings_.shuffle_shard > 0
+            ? settings_.shuffle_shard > 1 && targets_.size() > 1
+            : settings_.outlier_detection && call.made > 0 && pool_.balancer().eligible_count() > 1;
+    if (moves_on) but.push_back(call.last_target);
     return choose_from_pool(step, call.request, std::move(but));
   }
   const bool part = call.request.function == Function::scan;
@@ -301,7 +310,7 @@ core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
   return pool_.pick(step.now, *step.rng, hash, but);
 }
 
-void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
+void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
   Call& call = it->second;
   if (call.until && step.now >= *call.until)
     return end(step, it, failure(Status::late, "is not called: the deadline has passed"),
@@ -339,11 +348,11 @@ void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
   call.request.attempt = call.made++;
   call.request.patience = settings_.pass_deadline ? patience : core::Duration{};
   call.attempts.push_back(id);
-  attempts_.emplace(id, one);
-  ++open_attempts_[target];
+  attempts_.insert(id, Attempt(one));
+  if (!one.picked) ++open_attempts_[target];
   step.set_timer(UpstreamTimer::attempt, id, patience);
   if (uses_library()) step.send(target, to_library_call(call.request, patience));
-  else step.send(target, call.request);
+  else send_attempt(step, id, call.request, target);
   // Hedge only requests that are safe to run twice.
   if (call.made == 1 && call.over == core::kNobody && !is_write(call.request.function))
     if (const auto after = hedging_.on_request(step.now))
@@ -352,10 +361,8 @@ void UpstreamClient::start_attempt(Step& step, Calls::iterator it) {
 
 UpstreamClient::Attempt UpstreamClient::close_attempt(Step& step, std::uint64_t id,
                                                       std::optional<bool> failed) {
-  const auto it = attempts_.find(id);
-  const Attempt one = it->second;
-  attempts_.erase(it);
-  --open_attempts_[one.target];
+  Attempt one = std::move(attempts_.remove(id)->second);
+  if (!one.picked) --open_attempts_[one.target];
   step.cancel_timer(UpstreamTimer::attempt, id);
   Call& call = calls_.at(one.call);
   std::erase(call.attempts, id);
@@ -388,13 +395,14 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
     return;
   }
   const auto it = attempts_.find(reply.id);
-  if (it == attempts_.end() && is_failure(reply.status) && !uses_library()) {
+  if (it == nullptr && is_failure(reply.status) && !uses_library()) {
     late_reason_ = reason_for(reply);
     late_reply_at_ = step.now;
   }
   // Too late, or from the wrong node.
-  if (it == attempts_.end() || it->second.target != from) return;
+  if (it == nullptr || it->second.target != from) return;
   const auto call = calls_.find(it->second.call);
+  if (settings_.connect.is_on()) keepalive_.release(settings_.connect, step.now, from);
   // A connection-level proxy sees only that a reply arrived, not its content.
   const bool bad = is_failure(reply.status) && call->second.over == core::kNobody;
   const Attempt one = close_attempt(step, reply.id, bad);
@@ -418,7 +426,7 @@ void UpstreamClient::on_library_result(Step& step, core::NodeId from,
     ended_.back().position = result.position;
 }
 
-void UpstreamClient::on_redirect(Step& step, Calls::iterator call, const Reply& reply,
+void UpstreamClient::on_redirect(Step& step, Calls::Entry* call, const Reply& reply,
                                  core::NodeId from) {
   if (is_registry(from) && call->second.over == core::kNobody) return start_attempt(step, call);
   bool learned = false;
@@ -434,7 +442,7 @@ void UpstreamClient::on_redirect(Step& step, Calls::iterator call, const Reply& 
   start_attempt(step, call);
 }
 
-void UpstreamClient::on_attempt_failed(Step& step, Calls::iterator it, const Reply& reply,
+void UpstreamClient::on_attempt_failed(Step& step, Calls::Entry* it, const Reply& reply,
                                        core::NodeId from) {
   Call& call = it->second;
   if (!call.attempts.empty()) return;  // Another attempt is still open.
@@ -453,11 +461,11 @@ void UpstreamClient::on_attempt_failed(Step& step, Calls::iterator it, const Rep
   step.set_timer(UpstreamTimer::retry, it->first, *wait);
 }
 
-void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::NodeId from) {
+void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId from) {
   Call& call = it->second;
   while (!call.attempts.empty()) abandon_attempt(step, call.attempts.back());
-  step.cancel_timer(UpstreamTimer::retry, it->first);
-  step.cancel_timer(UpstreamTimer::hedge, it->first);
+  if (!is_answered(reply.status)) step.cancel_timer(UpstreamTimer::retry, it->first);
+  if (settings_.hedge.on) step.cancel_timer(UpstreamTimer::hedge, it->first);
   // An earlier attempt went unanswered. A later rejection does not undo what it may have done.
   if (call.uncertain && !is_answered(reply.status)) reply.status = Status::timed_out;
   // One part's shard sequence number is not comparable with the others'.
@@ -473,8 +481,8 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
   } else {
     reply.reason = reason_for(reply);
   }
-  const Call done = std::move(call);
-  calls_.erase(it);
+  const auto entry = calls_.remove(it->first);
+  const Call& done = entry->second;
   audit_result(step, done, reply);
   if (done.gathering != 0) on_part_ended(step, done, is_answered(reply.status));
   else if (done.is_awaited) ended_.push_back({done.tag, std::move(reply), from, done.made});
@@ -483,7 +491,7 @@ void UpstreamClient::end(Step& step, Calls::iterator it, Reply reply, core::Node
 
 std::optional<UpstreamClient::Result> UpstreamClient::take_result() {
   if (ended_.empty()) return std::nullopt;
-  Result first = std::move(ended_.front());
+  std::optional<Result> first = std::move(ended_.front());
   ended_.pop_front();
   return first;
 }
@@ -491,6 +499,8 @@ std::optional<UpstreamClient::Result> UpstreamClient::take_result() {
 void UpstreamClient::on_timer(Step& step, Timer timer) {
   const auto call = calls_.find(timer.key);
   switch (timer.kind) {
+    case UpstreamTimer::connect:
+      return on_connected(step, timer.key);
     case UpstreamTimer::lookup:
       return query_registry(step);
     case UpstreamTimer::attempt: {
@@ -500,7 +510,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
         return;
       }
       const auto it = attempts_.find(timer.key);
-      if (it == attempts_.end()) return;
+      if (it == nullptr) return;
       const core::NodeId target = it->second.target;
       const auto of = calls_.find(it->second.call);
       const Attempt one = close_attempt(step, timer.key, true);
@@ -515,15 +525,14 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
           step, of, make_reply(Status::timed_out, is_explained ? late_reason_ : ""), target);
     }
     case UpstreamTimer::room:
-      if (call == calls_.end() || !bulkhead_.abandon(timer.key)) return;
+      if (call == nullptr || !bulkhead_.abandon(timer.key)) return;
       sample(step, metrics_->kept_back);
       return end(step, call, failure(Status::unavailable, kBulkheadFull), core::kNobody);
     case UpstreamTimer::retry:
-      if (call != calls_.end()) start_attempt(step, call);
+      if (call != nullptr) start_attempt(step, call);
       return;
     case UpstreamTimer::hedge:
-      if (call == calls_.end() || call->second.attempts.size() != 1 ||
-          !hedging_.try_hedge(step.now))
+      if (call == nullptr || call->second.attempts.size() != 1 || !hedging_.try_hedge(step.now))
         return;
       sample(step, metrics_->hedges);
       return start_attempt(step, call);
@@ -548,18 +557,18 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
 
 UpstreamClient::ExpectedCounts UpstreamClient::recount_in_flight() const {
   ExpectedCounts all;
-  for (const auto& [id, call] : calls_) {
+  calls_.for_each([&](std::uint64_t, const Call& call) {
     all.inside += call.inside;
     all.astray += static_cast<std::size_t>(
         std::count_if(call.attempts.begin(), call.attempts.end(),
-                      [this](auto attempt) { return attempts_.count(attempt) == 0; }));
-  }
-  for (const auto& [id, one] : attempts_) {
+                      [this](auto attempt) { return attempts_.find(attempt) == nullptr; }));
+  });
+  attempts_.for_each([&](std::uint64_t id, const Attempt& one) {
     const auto call = calls_.find(one.call);
-    all.astray += call == calls_.end() ||
+    all.astray += call == nullptr ||
                   std::count(call->second.attempts.begin(), call->second.attempts.end(), id) != 1;
     if (one.picked) ++all.picked[one.target];
-  }
+  });
   return all;
 }
 

@@ -3,7 +3,7 @@
 //
 // A call makes one or more attempts at one or more targets, until one is answered or there is
 // nothing left to try:
-//   bulkhead -> [ target -> breaker -> send -> answer or timeout ] -> budget -> backoff -> retry
+//   bulkhead -> [ target -> breaker -> connect -> send -> answer ] -> budget -> backoff -> retry
 // The order follows resilience4j's documentation: each retry passes the breaker again, and the
 // bulkhead covers the whole call. An unusually slow read is hedged with a second, parallel attempt.
 //
@@ -29,6 +29,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/containers/id_map.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/serving/messages.h"
 #include "mechanisms/serving/upstream_insides.h"
@@ -107,7 +108,8 @@ class UpstreamClient {
   const std::vector<core::NodeId>& targets() const { return targets_; }
 
   // Whether a reply's ID or a timer's key belongs to this upstream.
-  bool owns_id(std::uint64_t id) const { return id >> kNumberShift == number_; }
+  bool owns_id(std::uint64_t id) const { return number_in(id) == number_; }
+  static std::size_t number_in(std::uint64_t id) { return id >> kNumberShift; }
   std::size_t open_count() const { return calls_.size(); }
   resilience::BreakerState breaker_state() const;
   // Adds this upstream's display state, including the breakers that are not closed.
@@ -127,6 +129,7 @@ class UpstreamClient {
   const std::map<core::NodeId, resilience::Breaker>& breakers() const { return breakers_; }
   const partitioning::Table& table() const { return table_; }
   const balancing::Pool& pool() const { return pool_; }
+  const balancing::KeepalivePool& keepalive_pool() const { return keepalive_; }
   friend bool operator==(const UpstreamClient&, const UpstreamClient&) = default;
 
  private:
@@ -167,7 +170,7 @@ class UpstreamClient {
     partitioning::Range within{};  // For part of a scan: the requested points.
     friend bool operator==(const Attempt&, const Attempt&) = default;
   };
-  using Calls = std::map<std::uint64_t, Call>;
+  using Calls = core::IdMap<Call>;
   // A multi-shard scan, or a read of all parts of a salted key.
   struct ScatterCall {
     Tag tag{};
@@ -182,19 +185,21 @@ class UpstreamClient {
     return static_cast<std::uint64_t>(number_) << kNumberShift |
            (number & ((1ull << kNumberShift) - 1));
   }
-  void begin(Step& step, Call call);
+  void begin(Step& step, Call&& call);
   void scatter(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void call_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void read_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
-  void on_part_reply(Step& step, Calls::iterator call, const Reply& reply,
+  void on_part_reply(Step& step, Calls::Entry* call, const Reply& reply,
                      const partitioning::Range& within, core::NodeId from);
   void on_part_ended(Step& step, const Call& call, bool answered);
   void finish_scatter(Step& step, std::uint64_t id);
-  void start_attempt(Step& step, Calls::iterator call);
-  void on_attempt_failed(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
-  void on_redirect(Step& step, Calls::iterator call, const Reply& reply, core::NodeId from);
-  void on_standby(Step& step, Calls::iterator call, core::NodeId from);
-  void end(Step& step, Calls::iterator call, Reply reply, core::NodeId from);
+  void start_attempt(Step& step, Calls::Entry* call);
+  void send_attempt(Step& step, std::uint64_t id, const Request& request, core::NodeId target);
+  void on_connected(Step& step, std::uint64_t id);
+  void on_attempt_failed(Step& step, Calls::Entry* call, const Reply& reply, core::NodeId from);
+  void on_redirect(Step& step, Calls::Entry* call, const Reply& reply, core::NodeId from);
+  void on_standby(Step& step, Calls::Entry* call, core::NodeId from);
+  void end(Step& step, Calls::Entry* call, Reply reply, core::NodeId from);
   // Ends an attempt and updates its target and breaker. An empty `failed` says nothing about the
   // target's health.
   Attempt close_attempt(Step& step, std::uint64_t id, std::optional<bool> failed);
@@ -237,6 +242,7 @@ class UpstreamClient {
   Settings settings_;
   ConnectionFlaws flaws_;
   balancing::Pool pool_;
+  balancing::KeepalivePool keepalive_;
   resilience::RetryBudget budget_;
   std::uint64_t retried_ = 0;
   resilience::Bulkhead bulkhead_;
@@ -248,7 +254,7 @@ class UpstreamClient {
   core::Time cached_until_ = core::Time::min();
   Calls calls_;
   std::map<std::uint64_t, ScatterCall> gatherings_;
-  std::map<std::uint64_t, Attempt> attempts_;
+  core::IdMap<Attempt> attempts_;
   // Attempts that outlived their call. Their latencies are still measured; otherwise hedging would
   // cut off the tail, lower its own threshold and hedge more and more.
   std::map<std::uint64_t, core::Time> orphans_;
@@ -262,7 +268,8 @@ class UpstreamClient {
   std::deque<Result> ended_;
   std::uint64_t last_ = 0;
   std::uint64_t turn_ = 0;  // Round-robin counter for reads over owner and replicas.
-  std::map<core::NodeId, std::uint32_t> open_attempts_;  // Open attempts per target.
+  // By target, except for those that the pool counts.
+  std::map<core::NodeId, std::uint32_t> open_attempts_;
   std::uint64_t stamp_ = 0;  // The timestamp of the last write to a salted key.
 };
 

@@ -59,9 +59,7 @@ void UpstreamClient::report_metrics(Step& step) const {
   if (settings_.breakers != BreakerScope::off)
     sample(step, metrics_->breaker, static_cast<double>(breaker_state()));
   if (!settings_.health_checks && !settings_.outlier_detection) return;
-  const auto fit = std::count_if(targets_.begin(), targets_.end(),
-                                 [&](core::NodeId id) { return pool_.is_available(id); });
-  sample(step, metrics_->healthy, static_cast<double>(fit));
+  sample(step, metrics_->healthy, static_cast<double>(pool_.available_count()));
 }
 
 }  // namespace serving

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "mechanisms/balancing/keepalive_pool.h"
 #include "mechanisms/balancing/pool.h"
 #include "mechanisms/interfaces/audit.h"
 #include "mechanisms/partitioning/salt.h"
@@ -69,6 +70,7 @@ struct Callee {
 struct ConnectionSettings {
   core::Duration timeout = std::chrono::seconds(1);
   bool pass_deadline = true;
+  bool pass_token = true;
   core::Duration min_ttl{};
   RoutingMode route = RoutingMode::balance;
   ReadFrom read_from = ReadFrom::owner;
@@ -82,6 +84,7 @@ struct ConnectionSettings {
   balancing::Pool::Settings pool;
   balancing::HealthCheck::Settings health;
   balancing::OutlierDetector::Settings outliers;
+  balancing::KeepalivePool::Settings connect;
   resilience::Backoff::Settings retry = no_retries();
   resilience::RetryBudget::Settings budget = unlimited_budget();
   resilience::Breaker::Settings breaker;
@@ -90,18 +93,21 @@ struct ConnectionSettings {
   partitioning::ScatterSettings scatter;
   partitioning::SaltSettings salt;
   interfaces::Audit audit = interfaces::Audit::off;
-  FIELDS(ConnectionSettings, timeout, pass_deadline, min_ttl, route, read_from, hash_by,
+  FIELDS(ConnectionSettings, timeout, pass_deadline, pass_token, min_ttl, route, read_from, hash_by,
          shuffle_shard, health_checks, outlier_detection, breakers, use_bulkhead, balance, pool,
-         health, outliers, retry, budget, breaker, bulkhead, hedge, scatter, salt, audit)
+         health, outliers, connect, retry, budget, breaker, bulkhead, hedge, scatter, salt, audit)
   // Those that choose among the callee's nodes, which a client library does itself.
-  static constexpr std::array<std::string_view, 14> kRouting{
-      "pass_deadline", "min_ttl",           "route",   "read_from",    "hash_by",
-      "health_checks", "outlier_detection", "balance", "pool",         "health",
-      "outliers",      "scatter",           "salt",    "shuffle_shard"};
+  static constexpr std::array<std::string_view, 16> kRouting{
+      "pass_deadline", "min_ttl",           "route",   "read_from",     "hash_by",
+      "health_checks", "outlier_detection", "balance", "pool",          "health",
+      "outliers",      "scatter",           "salt",    "shuffle_shard", "connect",
+      "pass_token"};
   static constexpr auto kDeclared = std::array{
       core::Setting{"timeout", "1ms", "1h", "", "Timeout for each attempt.", "5s"},
       core::Setting{"pass_deadline", "", "", "",
                     "Propagate the remaining deadline so that upstreams can skip expired work."},
+      core::Setting{"pass_token", "", "", "",
+                    "Send a request's access token along. Off for stores, which do not check it."},
       core::Setting{"min_ttl", "0", "24h", "",
                     "Addresses from a registry are cached at least this long, whatever their TTL."},
       core::Setting{"route", "", "", "",
@@ -147,10 +153,11 @@ enum class UpstreamTimer : std::uint8_t {
   silence,  // A health check timed out.
   gather,   // A multi-shard scan has reached its deadline.
   lookup,   // The list of instances has expired, or the registry has not answered.
+  connect,  // An attempt's new connection is set up.
 };
 constexpr auto names(UpstreamTimer) {
-  return std::array<std::string_view, 8>{"attempt", "room",    "retry",  "hedge",
-                                         "probe",   "silence", "gather", "lookup"};
+  return std::array<std::string_view, 9>{"attempt", "room",   "retry",  "hedge",  "probe",
+                                         "silence", "gather", "lookup", "connect"};
 }
 constexpr UpstreamTimer retry_timer(UpstreamTimer) { return UpstreamTimer::retry; }
 constexpr UpstreamTimer hedge_timer(UpstreamTimer) { return UpstreamTimer::hedge; }

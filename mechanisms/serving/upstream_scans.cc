@@ -113,7 +113,7 @@ void UpstreamClient::read_salted(Step& step, Tag tag, const Request& request,
 }
 
 // A shard has answered for the requested points. If it was split, more points remain.
-void UpstreamClient::on_part_reply(Step& step, Calls::iterator it, const Reply& reply,
+void UpstreamClient::on_part_reply(Step& step, Calls::Entry* it, const Reply& reply,
                                    const partitioning::Range& within, core::NodeId from) {
   Call& call = it->second;
   if (call.request.function == Function::get) {

@@ -1,4 +1,4 @@
-// How an UpstreamClient learns which targets there are, and which of them are fit.
+// How an UpstreamClient learns which targets there are and which of them are fit, and connects to them.
 #include <algorithm>
 
 #include "mechanisms/core/fingerprint.h"
@@ -82,6 +82,7 @@ void UpstreamClient::probe(Step& step, core::NodeId target) {
 }
 
 void UpstreamClient::on_probe_reply(Step& step, core::NodeId from, const ProbeReply& reply) {
+  if (!reply.standby) set_standby(step, from, false);  // It may announce its return unasked.
   const auto it = probes_.find(reply.id);
   if (it == probes_.end() || it->second != from) return;
   probes_.erase(it);
@@ -101,7 +102,8 @@ void UpstreamClient::set_standby(Step& step, core::NodeId target, bool standby) 
 }
 
 // The request was not looked at, so asking another node is no retry.
-void UpstreamClient::on_standby(Step& step, Calls::iterator call, core::NodeId from) {
+void UpstreamClient::on_standby(Step& step, Calls::Entry* call, core::NodeId from) {
+  if (!standby_.contains(from)) query_registry(step);  // Another may have taken its place.
   set_standby(step, from, true);
   if (call->second.over == core::kNobody && ++call->second.moves <= targets_.size())
     return start_attempt(step, call);
@@ -146,6 +148,27 @@ core::NodeId UpstreamClient::library_of(std::string_view key) const {
   // Not the hash by which a store places keys, or all keys of a shard would be on one of its nodes.
   constexpr std::uint64_t kSeed = 0x5348415244;
   return callee_.libraries[core::fingerprint(kSeed, key) % callee_.libraries.size()];
+}
+
+// --- Connections.
+
+void UpstreamClient::send_attempt(Step& step, std::uint64_t id, const Request& request,
+                                  core::NodeId target) {
+  if (!settings_.connect.is_on() || keepalive_.acquire(settings_.connect, step.now, target))
+    return step.send(target, request);
+  step.set_timer(UpstreamTimer::connect, id,
+                 settings_.connect.time + core::round_trip(step.here, step.locations.of(target)));
+}
+
+void UpstreamClient::on_connected(Step& step, std::uint64_t id) {
+  const auto it = attempts_.find(id);
+  if (it == nullptr) return;
+  const Attempt& attempt = it->second;
+  Request request = calls_.at(attempt.call).request;
+  request.id = id;
+  if (request.patience > core::Duration{})
+    request.patience = std::max(request.patience - (step.now - attempt.began), core::Duration(1));
+  step.send(attempt.target, request);
 }
 
 // --- Discovery. A registry answers its caller's first request with the list of instances. From

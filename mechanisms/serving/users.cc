@@ -5,6 +5,7 @@
 
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/access.h"
+#include "mechanisms/serving/gateway/body.h"
 #include "mechanisms/serving/unused_lease.h"
 
 namespace serving {
@@ -35,9 +36,11 @@ core::Invocation to_invocation(std::uint64_t id, std::uint64_t process,
 
 Users::Users(const core::Roster& roster, const Settings& settings, Durable)
     : id_(roster.self),
+      identity_(roster.identity),
       names_(roster.names),
       settings_(settings),
       upstreams_(roster, {.one_pool = settings.routing.one_pool, .flaws = settings.routing.flaws}),
+      spans_(roster),
       mix_(roster, settings),
       local_cache_(settings.own.read, settings.own.keep) {}
 
@@ -116,6 +119,7 @@ void Users::continue_session(Step& step, std::size_t slot) {
   if (slot >= settings_.sessions) {
     spare_.insert(slot);
     std::string().swap(session.wants.value);  // It may be from outside, and large.
+    session.wants.headers.clear();
   } else if (session.looks_back) {
     rest(step, slot, settings_.read_back_after);
   } else if (is_closed_loop()) {
@@ -169,6 +173,7 @@ std::string Users::on_admin_command(Step& step, std::string_view line) {
 
 std::uint64_t Users::on_operation(Step& step, clients::KvOperation operation) {
   if (!mix_.supports(operation) || !has_room(step)) return 0;
+  if (operation.function == Function::call) declare_body(operation.headers);
   const std::size_t slot = allocate_extra_session();
   begin(step, slot, std::move(operation));
   const std::uint64_t id = sessions_[slot].operation;
@@ -188,7 +193,9 @@ void Users::begin(Step& step, std::size_t slot, clients::KvOperation wants) {
   session.open = true;
   session.resting = false;
   session.began = step.now;
-  step.count(kAsked);
+  if (!session.intent.theft) step.count(kAsked);
+  if (settings_.secret_values && is_write(session.wants.function))
+    step.report_secret("card number", session.wants.value);
   if (session.process == 0) session.process = new_number(step);
   session.operation = new_number(step);
   const auto known = newest_versions_.find(session.wants.key);
@@ -197,7 +204,14 @@ void Users::begin(Step& step, std::size_t slot, clients::KvOperation wants) {
   ++counts_.open;
   if (!is_search(session.wants.function))
     step.invoke(to_invocation(session.operation, session.process, session.wants));
-  send(step, slot);
+  if (identity_ == core::kNobody) return send(step, slot);
+  session.brings_token = session.wants.headers.contains(interfaces::kAuthorization);
+  if (session.brings_token) send(step, slot);
+  else step.send(identity_, interfaces::GetToken{.id = slot, .user = user_of(session, slot)});
+}
+
+std::uint64_t Users::user_of(const Session& session, std::size_t slot) const {
+  return session.intent.user != 0 ? session.intent.user : slot + 1;
 }
 
 Request Users::request_of(const Session& session, std::size_t slot) const {
@@ -207,11 +221,14 @@ Request Users::request_of(const Session& session, std::size_t slot) const {
     request.function = Function::send;
     request.endpoint = kDefaultTopic;
   }
+  for (const auto& [name, value] : settings_.header)
+    if (!value.empty()) request.headers.emplace(name, value);
+  std::erase_if(request.headers, [](const auto& header) { return header.second.empty(); });
   request.operation = session.operation;
   request.criticality = session.intent.criticality;
   // Different user groups are different people and share no connections.
   const std::uint64_t group = static_cast<std::uint64_t>(id_) << 32;
-  const std::uint64_t user = session.intent.user != 0 ? session.intent.user : slot + 1;
+  const std::uint64_t user = user_of(session, slot);
   request.user = group | user;
   request.connection = group | user % settings_.connections;
   return request;
@@ -219,7 +236,8 @@ Request Users::request_of(const Session& session, std::size_t slot) const {
 
 void Users::send(Step& step, std::size_t slot) {
   Request request = request_of(sessions_[slot], slot);
-  if (settings_.own.on && request.function == Function::get) {
+  if (!sessions_[slot].intent.theft) spans_.begin(step, slot, request, /*is_own=*/false);
+  if (settings_.own.on && request.function == Function::get && !sessions_[slot].brings_token) {
     const auto found = local_cache_.lookup(request.key, step.now, *step.rng);
     sessions_[slot].lease = found.lease;
     // A value that is expired or nearly so is requested as if it were not cached.
@@ -235,7 +253,8 @@ void Users::send(Step& step, std::size_t slot) {
   const auto connection =
       settings_.routing.connection_for(request_name(request), upstreams_.connections());
   if (connection)
-    upstreams_[*connection].call(step, slot, std::move(request), step.now + settings_.deadline);
+    upstreams_[*connection].call(step, slot, std::move(request),
+                                 sessions_[slot].began + settings_.deadline);
   else local_answer_.emplace(slot, unsupported_reply("no connection serves this request"));
 }
 
@@ -257,9 +276,11 @@ void Users::drain_results(Step& step) {
 void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string position) {
   Session& session = sessions_[slot];
   const Function function = session.wants.function;
+  spans_.end(step, slot, reply);
   core::Completion completion = to_completion(function, reply);
   completion.id = session.operation;
   completion.version = std::move(position);
+  if (reply.status == Status::unauthenticated) on_token_refused(step, slot, completion);
   // The request may still take effect at any time, so its process must not make another.
   if (completion.outcome == core::Outcome::unknown) session.process = 0;
   if (!is_search(function)) step.complete(std::move(completion));
@@ -267,7 +288,12 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
     step.log("found " + std::to_string(core::split_words(reply.value).size()) + " rows with " +
              session.wants.value);
   session.open = false;
-  count_outcome(step, session, to_outcome(reply.status));
+  --counts_.open;
+  if (const auto theft = session.intent.theft)
+    step.send(identity_,
+              interfaces::ThiefResult{
+                  .theft = *theft, .is_served = is_answered(reply.status), .reason = reply.reason});
+  else count_outcome(step, session, to_outcome(reply.status));
   if (is_answered(reply.status)) record_staleness(step, session, reply);
   const auto then = std::exchange(session.intent.then, std::nullopt);
   if (!then || !is_answered(reply.status)) {
@@ -285,7 +311,6 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
 
 void Users::count_outcome(Step& step, const Session& session, core::Outcome outcome) {
   const bool ok = outcome == core::Outcome::ok;
-  --counts_.open;
   ++(ok ? counts_.answered : outcome == core::Outcome::failed ? counts_.failed : counts_.unknown);
   recent_successes_ = recent_successes_ << 1 | (ok ? 1 : 0);
   recent_count_ = std::min<std::uint64_t>(recent_count_ + 1, 64);
@@ -336,6 +361,35 @@ void Users::record_staleness(Step& step, const Session& session, const Reply& re
   if (newest_versions_.size() >= kMaxVersions) newest_versions_.clear();
   std::uint64_t& newest = newest_versions_[session.wants.key];
   newest = std::max(newest, reply.version);
+}
+
+// --- Tokens.
+
+// Even without a token: the request may be public.
+void Users::on_message(Step& step, core::NodeId from, const interfaces::UserToken& m) {
+  if (from != identity_ || m.id >= sessions_.size()) return;
+  sessions_[m.id].wants.headers[interfaces::kAuthorization] = m.authorization;
+  sessions_[m.id].sign_in_error = m.error;
+  send(step, m.id);
+  drain_results(step);
+}
+
+void Users::on_token_refused(Step& step, std::size_t slot, core::Completion& completion) const {
+  const Session& session = sessions_[slot];
+  if (identity_ == core::kNobody || session.brings_token) return;
+  if (session.sign_in_error.empty())
+    step.send(identity_, interfaces::DiscardToken{.user = user_of(session, slot)});
+  else completion.reason = session.sign_in_error + ", so users cannot sign in";
+}
+
+void Users::on_message(Step& step, core::NodeId from, const interfaces::ThiefRequest& m) {
+  if (from != identity_ || !has_room(step)) return;
+  const std::size_t slot = allocate_extra_session();
+  clients::KvOperation wants = draw(step, sessions_[slot]);
+  wants.headers[interfaces::kAuthorization] = m.authorization;
+  sessions_[slot].intent = {.theft = m.theft};
+  begin(step, slot, std::move(wants));
+  drain_results(step);
 }
 
 // --- A surge.

@@ -5,6 +5,8 @@
 //
 // They call through an UpstreamClient, so they have retry policies, breakers, hedging and a cache of
 // their own, and reach any store through its client library. request_mix.h says what they ask for.
+// If they are connected to an identity provider, each request carries its user's token. A
+// collector gets what they experience, so anything that they call can have an objective.
 //
 // Their responses go into the history, so a checker can verify the path's guarantees. It reveals
 // stale reads from a cache and writes that were applied twice.
@@ -17,6 +19,7 @@
 #include <vector>
 
 #include "mechanisms/caching/metrics.h"
+#include "mechanisms/interfaces/identity.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/request_mix.h"
@@ -82,7 +85,8 @@ class Users {
       return clients::outcomes_picture(shown.answered, shown.failed + shown.unknown);
     }
   };
-  using Messages = WithUpstreamMessages<Invalidate>;
+  using Messages =
+      WithUpstreamMessages<Invalidate, interfaces::UserToken, interfaces::ThiefRequest>;
   using Requests = core::Types<Request>;
   using Timers = core::Types<TimerKind, UpstreamTimer>;
   using Durable = core::NoDurableState;
@@ -103,6 +107,8 @@ class Users {
   void on_message(Step& step, core::NodeId, const Invalidate& m) {
     local_cache_.invalidate(m.key, m.version, step.now);
   }
+  void on_message(Step& step, core::NodeId from, const interfaces::UserToken& m);
+  void on_message(Step& step, core::NodeId from, const interfaces::ThiefRequest& m);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
@@ -128,7 +134,8 @@ class Users {
   struct Intent {
     std::uint64_t user = 0;  // 0: the session is its own user, as in a closed loop.
     resilience::Criticality criticality = resilience::Criticality::critical;
-    std::optional<Function> then{};  // As in RequestMix::Draw.
+    std::optional<Function> then{};            // As in RequestMix::Draw.
+    std::optional<interfaces::Theft> theft{};  // It is a thief's, and not in the users' metrics.
     friend bool operator==(const Intent&, const Intent&) = default;
   };
   // It has at most one open request. The first `sessions` make up the closed loop.
@@ -138,8 +145,10 @@ class Users {
     clients::KvOperation wants{};  // and what that asked for.
     Intent intent{};
     bool open = false;
-    bool resting = false;     // Its think timer is running.
-    bool looks_back = false;  // Its next request looks for what it has just written.
+    bool resting = false;       // Its think timer is running.
+    bool looks_back = false;    // Its next request looks for what it has just written.
+    bool brings_token = false;  // It is a real client's or a thief's, so its user is not signed in.
+    std::string sign_in_error{};
     core::Time began{};
     std::uint64_t known_version = 0;  // The newest that these users had seen when it began.
     caching::Lease lease = 0;         // For filling the local cache.
@@ -174,7 +183,10 @@ class Users {
   void update_local_cache(Step& step, std::size_t slot, const Reply& reply);
   void record_staleness(Step& step, const Session& session, const Reply& reply);
   Request request_of(const Session& session, std::size_t slot) const;
+  std::uint64_t user_of(const Session& session, std::size_t slot) const;
   std::uint64_t new_number(Step& step) const;
+
+  void on_token_refused(Step& step, std::size_t slot, core::Completion& completion) const;
 
   void begin_surge_request(Step& step);
   std::string set_surge(Step& step, const std::vector<std::string>& words);
@@ -182,9 +194,11 @@ class Users {
   std::string set_flood(Step& step, const std::vector<std::string>& words);
 
   core::NodeId id_;
+  core::NodeId identity_;  // As in core::Roster.
   core::NodeNames names_;
   Settings settings_;
   Upstreams upstreams_;  // A call's tag is its session's slot.
+  SpanReporter spans_;   // Likewise, a span's ticket.
   RequestMix mix_;
   std::vector<Session> sessions_;
   std::set<std::size_t> spare_;  // The free sessions beyond those of the closed loop.

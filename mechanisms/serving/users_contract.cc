@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/serving/access/policy.h"
 #include "mechanisms/serving/users_settings.h"
 
 namespace serving {
@@ -51,12 +52,16 @@ std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
 core::Contract UsersSettings::contract(const core::GroupContext& group) const {
   core::Contract result = routing.forwarding_contract(group);
   if (result.error.empty()) result.error = mix_error(*this, result.offer);
+  for (const auto& [name, value] : header)
+    if (std::ranges::any_of(name, [](char c) { return c >= 'A' && c <= 'Z'; }))
+      result.error = "write the name of the header `" + name + "` in lower case";
   if (const auto served = request_names(result.offer); served.size() > 1)
     for (const std::string& name : served)
       result.default_entries.emplace_back("request." + name, "1");
   for (const core::Connection& connection : group.connections)
     if (connection.offer.is_topic() && !connection.offer.has_one_topic)
       result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
+  depend_on_identity_provider(result, group);
   if (own.on)
     revoke_guarantee(result.offer, core::Property::linearizable,
                      "`" + group.name + "` cache what they read");

@@ -40,6 +40,7 @@ struct UsersSettings {
   double sheddable = 0;
   std::uint32_t value_bytes = 0;
   std::uint32_t values = 0;
+  bool secret_values = false;
   bool read_back = false;
   bool find_back = false;
   core::Duration read_back_after{};
@@ -49,11 +50,12 @@ struct UsersSettings {
   workload::MixSettings mix;
   clients::TransactionSettings txn;
   core::SettingTable<double> request;
+  core::SettingTable<std::string> header;
   RoutingSettings routing;
   LocalCacheSettings own;
   FIELDS(UsersSettings, active, rate, sessions, think, deadline, users, connections, critical_share,
-         sheddable, value_bytes, values, read_back, find_back, read_back_after, arrive, keys,
-         regional_keys, mix, txn, request, routing, own)
+         sheddable, value_bytes, values, secret_values, read_back, find_back, read_back_after,
+         arrive, keys, regional_keys, mix, txn, request, header, routing, own)
   static constexpr auto kDeclared = std::array{
       core::Setting{"active", "", "", "", "Whether the client issues operations automatically."},
       core::Setting{"rate", "0", "1000000", "/s",
@@ -75,12 +77,16 @@ struct UsersSettings {
                     "Share of requests that are shed first; the rest are critical."},
       core::Setting{"request", "0", "1000000", "",
                     "How often users send this request, relative to the others."},
+      core::Setting{"header", "", "", "",
+                    "A header of every request, such as host, path or version."},
       core::Setting{"regional_keys", "", "", "",
                     "Keys begin with the users' region, as in eu-west-1/k7, and may not be stored "
                     "elsewhere."},
       clients::kValueBytes,
       core::Setting{"values", "0", "100000", "values",
                     "Puts write one of v1, v2, .. up to this one. 0: every value is different."},
+      core::Setting{"secret_values", "", "", "",
+                    "Puts and calls carry card numbers, which no attacker may read."},
       core::Setting{"read_back", "", "", "",
                     "Closed loop: after a write, the user reads that key."},
       core::Setting{"find_back", "", "", "",

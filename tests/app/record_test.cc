@@ -1,7 +1,6 @@
 // Run files: recorded, shown, exported, killed, damaged.
 #include <gtest/gtest.h>
 #include <signal.h>
-#include <sqlite3.h>
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -10,6 +9,7 @@
 #include <random>
 #include <regex>
 
+#include "tests/labs/engine/record/event_table.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
 
@@ -32,15 +32,6 @@ std::size_t shown(const std::string& text, const std::string& kind) {
   std::string digits = found(text, ("\n" + kind + " +([0-9,]+)\n").c_str());
   std::erase(digits, ',');
   return digits.empty() ? 0 : std::stoul(digits);
-}
-
-void sql(const std::string& path, const char* words) {
-  sqlite3* db = nullptr;
-  ASSERT_EQ(sqlite3_open(path.c_str(), &db), SQLITE_OK);
-  char* why = nullptr;
-  EXPECT_EQ(sqlite3_exec(db, words, nullptr, nullptr, &why), SQLITE_OK)
-      << (why != nullptr ? why : "");
-  sqlite3_close(db);
 }
 
 void expect_one_line(const Ran& ran, int code, const std::string& part) {
@@ -301,7 +292,7 @@ TEST(Record, UndecodableEventsGiveAOneLineErrorOrShowAsMalformed) {
     const std::string path = folder / "a.run";
     std::filesystem::remove(path);
     ASSERT_EQ(faultline({"run", kLab, "--record", path}).code, 0);
-    sql(path, change);
+    record::change_events(path, change);
     for (const Ran& ran :
          {faultline({"show", path}),
           faultline({"export", path, "--format", "json", "--out", folder / "out", "--force"}),

@@ -132,10 +132,10 @@ TEST_F(AskARun, AReplayShowsTheFirstDivergingEvent) {
   const Folder folder;
   const std::string changed = folder / "changed.run";
   program::run({"cp", path(), changed});
-  const auto first = record::Database(changed, record::Database::Mode::read)
-                         .query_integer("SELECT row FROM metrics LIMIT 1 OFFSET 50");
+  const auto first =
+      record::query_events(changed, "SELECT row FROM events WHERE kind = 8 LIMIT 1 OFFSET 50");
   const std::string row = std::to_string(first);
-  ASSERT_EQ(record::change(changed, "UPDATE events SET value = 41 WHERE row = " + row), "");
+  record::change_events(changed, "UPDATE events SET value = 41 WHERE row = " + row);
   const Ran ran = faultline({"replay", changed});
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
   EXPECT_TRUE(has(ran.out, "the runs diverge at row " + row + ", after ")) << ran.out;

@@ -43,7 +43,7 @@ TEST(Terminal, ProgressIsShownOnATerminalButNotInAPipe) {
 TEST(Terminal, SearchProgressIsShownOnATerminalButNotInAPipe) {
   How terminal;
   terminal.terminal = true;
-  EXPECT_TRUE(has(faultline({"fuzz", "raft", "--seeds", "1..3"}, terminal).out, "\rseed 1 of 3"));
+  EXPECT_TRUE(has(faultline({"fuzz", "raft", "--seeds", "1..3"}, terminal).out, "\r1 of 3 runs"));
   EXPECT_EQ(faultline({"fuzz", "raft", "--seeds", "1..2"}).err, "");
 }
 

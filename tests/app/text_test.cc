@@ -4,6 +4,7 @@
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
+#include "labs/text/shell_quote.h"
 
 namespace {
 
@@ -29,10 +30,10 @@ TEST(Text, TerminalControlCharactersAreEscaped) {
 }
 
 TEST(Text, ShellArgumentsAreQuotedWhenNeeded) {
-  EXPECT_EQ(cli::shell_quote("raft.pre_vote=off"), "raft.pre_vote=off");
-  EXPECT_EQ(cli::shell_quote("two words"), "'two words'");
-  EXPECT_EQ(cli::shell_quote("it's"), "'it'\\''s'");
-  EXPECT_EQ(cli::shell_quote(""), "''");
+  EXPECT_EQ(strings::shell_quote("raft.pre_vote=off"), "raft.pre_vote=off");
+  EXPECT_EQ(strings::shell_quote("two words"), "'two words'");
+  EXPECT_EQ(strings::shell_quote("it's"), "'it'\\''s'");
+  EXPECT_EQ(strings::shell_quote(""), "''");
 }
 
 }  // namespace

@@ -7,11 +7,8 @@
 namespace bench {
 namespace {
 
-std::vector<Figure> window_bench() {
-  std::vector<Figure> all;
-  for (const auto part : {topology_bench, space_time_bench, plots_bench, shell_bench})
-    for (auto& figure : part()) all.push_back(std::move(figure));
-  return all;
+void window_bench(Report& report) {
+  for (const auto part : {topology_bench, space_time_bench, plots_bench, shell_bench}) part(report);
 }
 
 }  // namespace
@@ -20,7 +17,8 @@ double median(std::vector<double> of) { return timeline::percentile(of, 0.5); }
 
 const std::vector<Bench>& all() {
   static const std::vector<Bench> list = {
-      {"world", world_bench},           {"checker", checker_bench},
+      {"world", world_bench},           {"requests", requests_bench},
+      {"ranges", ranges_bench},         {"checker", checker_bench},
       {"record", record_bench},         {"fuzz", fuzz_bench},
       {"loopback", loopback_bench},     {"gateways", gateways_bench},
       {"leaderless", leaderless_bench}, {"editing", editing_bench},

@@ -1,53 +1,57 @@
 // The benchmarks: see tests/bench/run. Each figure has a baseline from the same run, so machine
 // noise affects both.
 #pragma once
+#include <cstdint>
+#include <ctime>
 #include <string>
 #include <vector>
 
+#include "tests/bench/report.h"
+
 namespace bench {
 
-struct Figure {
-  std::string measure;
-  double value = 0;
-  std::string unit;
-  std::string goal;  // "" or such as ">= 0.2"
-};
 struct Bench {
   std::string name;
-  std::vector<Figure> (*run)();
+  void (*run)(Report&);
 };
 const std::vector<Bench>& all();
 
 double median(std::vector<double> of);
+// Of all threads of this process.
+inline double cpu_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
+// Messages per second of CPU time between nodes that do nothing else: flood_node.h.
+double flood_rate(std::uint32_t nodes, bool recorded = false);
 // Round trips per second of 64 bytes between two bare Asio sockets.
 double ping_pong_rate();
 
-std::vector<Figure> world_bench();
-std::vector<Figure> checker_bench();
-std::vector<Figure> record_bench();
-std::vector<Figure> fuzz_bench();
-std::vector<Figure> loopback_bench();
-std::vector<Figure> agreement_bench();
-std::vector<Figure> gossip_bench();
-std::vector<Figure> gateways_bench();
-std::vector<Figure> leaderless_bench();
-std::vector<Figure> editing_bench();
-std::vector<Figure> locks_bench();
-std::vector<Figure> messaging_bench();
-std::vector<Figure> transactions_bench();
-std::vector<Figure> calls_bench();
-std::vector<Figure> timeline_bench();
-std::vector<Figure> caches_bench();
-std::vector<Figure> serving_bench();
-std::vector<Figure> storage_bench();
-std::vector<Figure> streams_bench();
-std::vector<Figure> sweep_bench();
-std::vector<Figure> exports_bench();
-std::vector<Figure> traffic_bench();
+void world_bench(Report& report);
+void requests_bench(Report& report);
+void ranges_bench(Report& report);
+void checker_bench(Report& report);
+void record_bench(Report& report);
+void fuzz_bench(Report& report);
+void loopback_bench(Report& report);
+void agreement_bench(Report& report);
+void gossip_bench(Report& report);
+void gateways_bench(Report& report);
+void leaderless_bench(Report& report);
+void editing_bench(Report& report);
+void locks_bench(Report& report);
+void messaging_bench(Report& report);
+void transactions_bench(Report& report);
+void calls_bench(Report& report);
+void timeline_bench(Report& report);
+void caches_bench(Report& report);
+void serving_bench(Report& report);
+void storage_bench(Report& report);
+void streams_bench(Report& report);
+void sweep_bench(Report& report);
+void exports_bench(Report& report);
+void traffic_bench(Report& report);
 // UI benchmarks.
-std::vector<Figure> topology_bench();
-std::vector<Figure> plots_bench();
-std::vector<Figure> space_time_bench();
-std::vector<Figure> shell_bench();
+void topology_bench(Report& report);
+void plots_bench(Report& report);
+void space_time_bench(Report& report);
+void shell_bench(Report& report);
 
 }  // namespace bench

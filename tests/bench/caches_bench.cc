@@ -95,7 +95,7 @@ void round(const std::vector<std::uint64_t>& trace, Rounds& into, Under make) {
 
 }  // namespace
 
-std::vector<Figure> caches_bench() {
+void caches_bench(Report& report) {
   using caching::Policy;
   constexpr std::size_t kPolicies = names(Policy{}).size();
   const auto trace = zipf_trace();
@@ -105,21 +105,19 @@ std::vector<Figure> caches_bench() {
     for (std::size_t p = 0; p < kPolicies; ++p)
       round(trace, ours[p], [p] { return Ours(static_cast<Policy>(p)); });
   }
-  std::vector<Figure> figures;
   const auto say = [&](const std::string& who, const Rounds& rounds) {
-    figures.push_back({who, median(rounds.rates), "requests/s", ""});
-    figures.push_back({who + ", memory", rounds.bytes, "bytes/object", ""});
-    figures.push_back({who + ", hits", rounds.hit_rate, "%", ""});
+    report.add({who, median(rounds.rates), "requests/s", ""});
+    report.add({who + ", memory", rounds.bytes, "bytes/object", ""});
+    report.add({who + ", hits", rounds.hit_rate, "%", ""});
   };
   say("unordered_map + list LRU", plain);
   for (std::size_t p = 0; p < kPolicies; ++p) {
     const auto policy = static_cast<Policy>(p);
     say(core::text(policy), ours[p]);
     const bool promised = policy == Policy::s3_fifo || policy == Policy::sieve;
-    figures.push_back({core::text(policy) + " / unordered_map + list LRU",
-                       median(ours[p].rates) / median(plain.rates), "", promised ? ">= 1.5" : ""});
+    report.add({core::text(policy) + " / unordered_map + list LRU",
+                median(ours[p].rates) / median(plain.rates), "", promised ? ">= 1.5" : ""});
   }
-  return figures;
 }
 
 }  // namespace bench

@@ -41,24 +41,24 @@ struct Calls {
 
 constexpr std::uint32_t kBackends = 1000;
 
-void breaker_figures(std::vector<Figure>& figures) {
+void breaker_figures(Report& report) {
   for (const auto window : {resilience::BreakerWindow::calls, resilience::BreakerWindow::time}) {
     resilience::Breaker::Settings settings;
     settings.window = window;
     resilience::Breaker breaker(settings);
     Calls calls;
-    figures.push_back({"breaker, window by " + core::text(window) + ": permit and record",
-                       nanoseconds([&](int i) {
-                         const core::Time now = calls.next();
-                         const auto pass = breaker.try_acquire(now);
-                         if (pass) breaker.record(now, *pass, i % 5 == 0, core::Duration(1000));
-                         return std::uint64_t{pass.has_value()};
-                       }),
-                       "ns", ""});
+    report.add({"breaker, window by " + core::text(window) + ": permit and record",
+                nanoseconds([&](int i) {
+                  const core::Time now = calls.next();
+                  const auto pass = breaker.try_acquire(now);
+                  if (pass) breaker.record(now, *pass, i % 5 == 0, core::Duration(1000));
+                  return std::uint64_t{pass.has_value()};
+                }),
+                "ns", ""});
   }
 }
 
-void limiter_figures(std::vector<Figure>& figures) {
+void limiter_figures(Report& report) {
   for (std::size_t by = 0; by < names(resilience::RateLimitAlgorithm{}).size(); ++by) {
     resilience::Limiter::Settings settings;
     settings.by = static_cast<resilience::RateLimitAlgorithm>(by);
@@ -66,27 +66,27 @@ void limiter_figures(std::vector<Figure>& figures) {
     settings.burst = 100;  // Half of the calls are refused.
     resilience::Limiter limiter(settings);
     Calls calls;
-    figures.push_back({"limiter, " + core::text(settings.by), nanoseconds([&](int) {
-                         return std::uint64_t{limiter.try_acquire(calls.next()).allowed};
-                       }),
-                       "ns", ""});
+    report.add({"limiter, " + core::text(settings.by), nanoseconds([&](int) {
+                  return std::uint64_t{limiter.try_acquire(calls.next()).allowed};
+                }),
+                "ns", ""});
   }
   resilience::KeyedLimiter::Settings keys;
   keys.per = resilience::LimitScope::user;
   resilience::KeyedLimiter keyed(keys, {});
   core::Rng rng(1);
   Calls calls;
-  figures.push_back(
+  report.add(
       {"per-user limiter, 10,000 users, token_bucket", nanoseconds([&](int) {
          return std::uint64_t{keyed.try_acquire(calls.next(), {rng.below(10'000), 0}).allowed};
        }),
        "ns", ""});
 }
 
-void balancer_figures(std::vector<Figure>& figures) {
+void balancer_figures(Report& report) {
   std::mt19937 twister(1);
   const double bare = nanoseconds([&](int) { return std::uint64_t{twister() % kBackends}; });
-  figures.push_back({"bare: std::mt19937 modulo 1,000", 1e9 / bare, "picks/s", ""});
+  report.add({"bare: std::mt19937 modulo 1,000", 1e9 / bare, "picks/s", ""});
   for (std::size_t policy = 0; policy < names(balancing::Policy{}).size(); ++policy) {
     balancing::Balancer::Settings settings;
     settings.policy = static_cast<balancing::Policy>(policy);
@@ -103,21 +103,19 @@ void balancer_figures(std::vector<Figure>& figures) {
       balancer.begin(slot);
       return std::uint64_t{slot};
     });
-    figures.push_back({"1,000 backends, " + core::text(settings.policy) + ": pick, begin, end",
-                       1e9 / each, "picks/s", ""});
+    report.add({"1,000 backends, " + core::text(settings.policy) + ": pick, begin, end", 1e9 / each,
+                "picks/s", ""});
   }
 }
 
 }  // namespace
 
-std::vector<Figure> calls_bench() {
-  std::vector<Figure> figures;
-  figures.push_back({"bare: an increment in the same loop",
-                     nanoseconds([](int) { return std::uint64_t{1}; }), "ns", ""});
-  breaker_figures(figures);
-  limiter_figures(figures);
-  balancer_figures(figures);
-  return figures;
+void calls_bench(Report& report) {
+  report.add({"bare: an increment in the same loop",
+              nanoseconds([](int) { return std::uint64_t{1}; }), "ns", ""});
+  breaker_figures(report);
+  limiter_figures(report);
+  balancer_figures(report);
 }
 
 }  // namespace bench

@@ -65,8 +65,7 @@ check::History transactions(std::size_t count) {
 
 }  // namespace
 
-std::vector<Figure> checker_bench() {
-  std::vector<Figure> figures;
+void checker_bench(Report& report) {
   const std::pair<const char*, check::WorkloadShape> shapes[] = {
       {"kv, 10 clients x 10,000, 20 keys", {10, 10'000, 20, 0}},
       {"kv, 10 clients x 10,000, 20 keys, 0.1 % unknown", {10, 10'000, 20, 0.001}},
@@ -76,7 +75,7 @@ std::vector<Figure> checker_bench() {
     const check::History good = check::generate_history(check::Model::kv, shape, rng),
                          bad = check::corrupt_one_read(good, rng);
     for (const auto* history : {&good, &bad})
-      figures.push_back(judged(name, *history, check::Promise::linearizable));
+      report.add(judged(name, *history, check::Promise::linearizable));
   }
   // Use stores that are no stronger than their names, so that no promise holds merely because the
   // history is linearizable.
@@ -86,14 +85,12 @@ std::vector<Figure> checker_bench() {
     core::Rng rng(1);
     const check::History history = check::generate_history(store, {10, 1'000, 20, 0}, rng);
     for (const check::Promise promise : check::promises_kept_by("all"))
-      figures.push_back(
+      report.add(
           judged(core::text(store) + " store, 10 clients x 1,000, 20 keys", history, promise));
   }
   const check::History history = transactions(100'000);
-  figures.push_back(judged("100,000 transactions", history, check::Promise::strict_serializable));
-  figures.back().unit = "transactions/s";
-  figures.back().goal = ">= 10000";
-  return figures;
+  const Figure rate = judged("100,000 transactions", history, check::Promise::strict_serializable);
+  report.add({rate.measure, rate.value, "transactions/s", ">= 10000"});
 }
 
 }  // namespace bench

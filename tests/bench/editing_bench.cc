@@ -7,8 +7,7 @@
 
 namespace bench {
 
-std::vector<Figure> editing_bench() {
-  std::vector<Figure> figures;
+void editing_bench(Report& report) {
   for (const std::string name : editing::kTraceNames) {
     const std::optional<editing::Trace> trace = editing::read_trace(name);
     if (!trace) continue;
@@ -22,16 +21,15 @@ std::vector<Figure> editing_bench() {
               .count());
       bytes = static_cast<double>(replica.save().size());
     }
-    figures.push_back({name + ": replay", median(times), "ms", ""});
-    figures.push_back({name + ": saved", bytes, "bytes", ""});
+    report.add({name + ": replay", median(times), "ms", ""});
+    report.add({name + ": saved", bytes, "bytes", ""});
     const nlohmann::json yjs =
         editing::json_printed_by("node '" + source_path("tests/bench/yjs_replay.js") + "' '" +
                                  editing::trace_path(name) + "' 2>/dev/null");
     if (!yjs.is_object()) continue;
-    figures.push_back({name + ": speed / Yjs", yjs.value("ms", 0.0) / median(times), "", ">= 5"});
-    figures.push_back({name + ": size / Yjs", bytes / yjs.value("bytes", 1.0), "", "<= 1"});
+    report.add({name + ": speed / Yjs", yjs.value("ms", 0.0) / median(times), "", ">= 5"});
+    report.add({name + ": size / Yjs", bytes / yjs.value("bytes", 1.0), "", "<= 1"});
   }
-  return figures;
 }
 
 }  // namespace bench

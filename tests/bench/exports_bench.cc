@@ -66,7 +66,7 @@ std::unique_ptr<record::Recording> long_run(const std::string& file) {
   return recording;
 }
 
-void write_as(const record::Recording& run, const char* format, std::vector<Figure>& figures) {
+void write_as(const record::Recording& run, const char* format, Report& report) {
   const Scratch folder;
   exports::ExportRequest request;
   request.format = exports::find_format(format);
@@ -81,13 +81,13 @@ void write_as(const record::Recording& run, const char* format, std::vector<Figu
     out.finish();
   });
   const std::string name = format;
-  figures.push_back({name + ", 10 M events", static_cast<double>(bytes) / ours / 1e6, "MB/s", ""});
-  figures.push_back(
+  report.add({name + ", 10 M events", static_cast<double>(bytes) / ours / 1e6, "MB/s", ""});
+  report.add(
       {name + ", fwrite of the same size", static_cast<double>(bytes) / bare / 1e6, "MB/s", ""});
-  figures.push_back({name + " / fwrite", bare / ours, "", ">= 0.5"});
+  report.add({name + " / fwrite", bare / ours, "", ">= 0.5"});
 }
 
-void open_it(const std::string& file, std::vector<Figure>& figures) {
+void open_it(const std::string& file, Report& report) {
   std::shared_ptr<const record::Recording> run;
   const double opened = took([&] { run = record::open_run(file); });
   const double index = took([&] {
@@ -103,26 +103,24 @@ void open_it(const std::string& file, std::vector<Figure>& figures) {
   const double whole = took([&] {
     while (screen.shell().player()->busy()) screen.frame();
   });
-  figures.push_back({"10 M events: checking the file", opened, "s", ""});
-  figures.push_back({"reading its index", index, "s", ""});
-  figures.push_back({"in the window: until first shown", shown, "s", ""});
-  figures.push_back({"in the window: until fully loaded", shown + whole, "s", ""});
-  figures.push_back({"in the window / checking and reading the index",
-                     (shown + whole) / (opened + index), "", "<= 1.2"});
+  report.add({"10 M events: checking the file", opened, "s", ""});
+  report.add({"reading its index", index, "s", ""});
+  report.add({"in the window: until first shown", shown, "s", ""});
+  report.add({"in the window: until fully loaded", shown + whole, "s", ""});
+  report.add({"in the window / checking and reading the index", (shown + whole) / (opened + index),
+              "", "<= 1.2"});
 }
 
 }  // namespace
 
-std::vector<Figure> exports_bench() {
-  std::vector<Figure> figures;
+void exports_bench(Report& report) {
   const Scratch folder;
   const std::string file = folder.path + "/long.run";
   {
     const auto run = long_run(file);
-    for (const char* format : {"csv", "perfetto"}) write_as(*run, format, figures);
+    for (const char* format : {"csv", "perfetto"}) write_as(*run, format, report);
   }
-  open_it(file, figures);
-  return figures;
+  open_it(file, report);
 }
 
 }  // namespace bench

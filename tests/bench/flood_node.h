@@ -44,7 +44,10 @@ class Node {
   using Step = core::Step;
 
   Node(const core::Roster& roster, const Settings& settings, Durable)
-      : roster_(roster), settings_(settings) {}
+      : self_(roster.self),
+        first_peer_(roster.peers.front()),
+        peer_count_(roster.peers.size()),
+        settings_(settings) {}
 
   void start(Step& step) {
     for (std::uint32_t i = 0; i < settings_.tokens; ++i)
@@ -63,15 +66,15 @@ class Node {
   static constexpr std::uint64_t kShownEvery = 1000;
 
   void forward_token(Step& step, std::uint64_t hops, std::string payload) {
-    if (roster_.peers.size() < 2) return;
+    if (peer_count_ < 2) return;
     // Pick a random peer, skipping this node.
-    core::NodeId to = roster_.peers[step.rng->below(roster_.peers.size() - 1)];
-    if (to >= roster_.self)
-      to = roster_.peers[static_cast<std::size_t>(to - roster_.peers.front()) + 1];
+    core::NodeId to(first_peer_ + step.rng->below(peer_count_ - 1));
+    if (to >= self_) ++to;
     step.send(to, Token{.hops = hops, .payload = std::move(payload)});
   }
 
-  core::Roster roster_;
+  core::NodeId self_, first_peer_;  // The nodes of a group have consecutive IDs.
+  std::size_t peer_count_;
   Settings settings_;
   std::uint64_t received_ = 0;
 };

@@ -19,7 +19,7 @@ check::Scenario five_for_ten_seconds(core::Rng& rng, const std::vector<std::stri
   return draw;
 }
 
-void add(const std::string& of, const check::FuzzTarget& target, std::vector<Figure>& figures) {
+void add(const std::string& of, const check::FuzzTarget& target, Report& report) {
   const auto began = std::chrono::steady_clock::now();
   std::uint64_t failed = 0, events = 0;
   core::Duration simulated{};
@@ -31,24 +31,21 @@ void add(const std::string& of, const check::FuzzTarget& target, std::vector<Fig
   }
   const double seconds =
       std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-  figures.push_back({"1,000 seeds" + of, seconds, "s", ""});
-  figures.push_back(
+  report.add({"1,000 seeds" + of, seconds, "s", ""});
+  report.add(
       {"seeds per second" + of, static_cast<double>(kSeeds) / seconds, "seeds/core-second", ""});
-  figures.push_back(
-      {"simulated time" + of, std::chrono::duration<double>(simulated).count(), "s", ""});
-  figures.push_back({"events" + of, static_cast<double>(events) / seconds, "events/s", ""});
-  figures.push_back({"failing seeds" + of, static_cast<double>(failed), "", "0"});
+  report.add({"simulated time" + of, std::chrono::duration<double>(simulated).count(), "s", ""});
+  report.add({"events" + of, static_cast<double>(events) / seconds, "events/s", ""});
+  report.add({"failing seeds" + of, static_cast<double>(failed), "", "0"});
 }
 
 }  // namespace
 
-std::vector<Figure> fuzz_bench() {
-  std::vector<Figure> figures;
+void fuzz_bench(Report& report) {
   check::FuzzTarget target = *catalog::find_fuzz_target("raft");
-  add(", random plans", target, figures);
+  add(", random plans", target, report);
   target.draw = five_for_ten_seconds;
-  add(", 5 servers for 10 s", target, figures);
-  return figures;
+  add(", 5 servers for 10 s", target, report);
 }
 
 }  // namespace bench

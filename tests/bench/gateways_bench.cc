@@ -89,39 +89,35 @@ std::string answered(world::LoopbackWorld& world, std::uint16_t port, const std:
 
 // The bare server is measured before and after.
 void measure(Opened& opened, const std::string& what, const std::string& request,
-             std::size_t answer, const char* goal, std::vector<Figure>& figures) {
+             std::size_t answer, const char* goal, Report& report) {
   const double before = crowd_beside(request, answer).rate;
   const Crowded served = crowd_at_gateway(opened.world, opened.port, request, answer);
   const double bare = (before + crowd_beside(request, answer).rate) / 2;
-  figures.push_back({"bare Asio, same bytes, 50 clients", bare, "round trips/s", ""});
-  figures.push_back({what + ", 50 clients", served.rate, "requests/s", ""});
-  figures.push_back({"p50", served.p50, "ms", ""});
-  figures.push_back({"p99", served.p99, "ms", ""});
-  figures.push_back({what + " / bare", served.rate / bare, "", goal});
+  report.add({"bare Asio, same bytes, 50 clients", bare, "round trips/s", ""});
+  report.add({what + ", 50 clients", served.rate, "requests/s", ""});
+  report.add({"p50", served.p50, "ms", ""});
+  report.add({"p99", served.p99, "ms", ""});
+  report.add({what + " / bare", served.rate / bare, "", goal});
 }
 
-void measure_http(const world::System& system, const std::string& behind,
-                  std::vector<Figure>& figures) {
+void measure_http(const world::System& system, const std::string& behind, Report& report) {
   Opened opened(system, "http");
   answered(opened.world, opened.port, kHttpPut);
   measure(opened, "HTTP GET through " + behind, kHttpGet,
-          answered(opened.world, opened.port, kHttpGet).size(), "", figures);
+          answered(opened.world, opened.port, kHttpGet).size(), "", report);
 }
 
 }  // namespace
 
-std::vector<Figure> gateways_bench() {
-  std::vector<Figure> figures;
+void gateways_bench(Report& report) {
   for (const bool files : {false, true}) {
     Opened opened(raft_behind_a_gateway(files), "resp");
     const std::string disks = files ? ", synced files" : ", disks in memory";
-    measure(opened, "RESP SET to Raft of 3" + disks, kSet, kSaid, files ? "" : ">= 0.1", figures);
-    measure(opened, "RESP GET from Raft of 3" + disks, kGet, kFound, files ? "" : ">= 0.1",
-            figures);
+    measure(opened, "RESP SET to Raft of 3" + disks, kSet, kSaid, files ? "" : ">= 0.1", report);
+    measure(opened, "RESP GET from Raft of 3" + disks, kGet, kFound, files ? "" : ">= 0.1", report);
   }
-  measure_http(raft_behind_a_gateway(false), "Raft of 3", figures);
-  measure_http(one_service(), "users and a service", figures);
-  return figures;
+  measure_http(raft_behind_a_gateway(false), "Raft of 3", report);
+  measure_http(one_service(), "users and a service", report);
 }
 
 }  // namespace bench

@@ -23,11 +23,11 @@ double times_real_time(const char* kind, world::SettingValues settings, const ch
 
 }  // namespace
 
-std::vector<Figure> gossip_bench() {
-  return {{"500 nodes, a rumor every second: simulated / real time",
-           times_real_time("gossip", {}, "send $ say news"), "", ">= 1"},
-          {"500 SWIM members, a crash every second: simulated / real time",
-           times_real_time("member", {{"detector", "swim"}}, "crash $"), "", ">= 1"}};
+void gossip_bench(Report& report) {
+  report.add({"500 nodes, a rumor every second: simulated / real time",
+              times_real_time("gossip", {}, "send $ say news"), "", ">= 1"});
+  report.add({"500 SWIM members, a crash every second: simulated / real time",
+              times_real_time("member", {{"detector", "swim"}}, "crash $"), "", ">= 1"});
 }
 
 }  // namespace bench

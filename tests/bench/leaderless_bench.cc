@@ -32,7 +32,7 @@ double per_second(const Look& look) {
   return (sum == 0 ? 0 : kLookups) / seconds;
 }
 
-void ring_figures(std::vector<Figure>& figures) {
+void ring_figures(Report& report) {
   constexpr std::uint32_t kNodes = 100;
   constexpr std::uint32_t kPoints = 256;
   Ring ring(kPoints);
@@ -46,10 +46,10 @@ void ring_figures(std::vector<Figure>& figures) {
   const double owners = per_second([&](Position at) { return std::uint64_t{ring.owner(at)}; });
   const double lists =
       per_second([&](Position at) { return std::uint64_t{ring.preference_list(at, 3).back()}; });
-  figures.push_back({"ring of 100 x 256 points: owner", owners, "look-ups/s", ""});
-  figures.push_back({"ring of 100 x 256 points: preference list of 3", lists, "look-ups/s", ""});
-  figures.push_back({"the same positions in a sorted array", searched, "look-ups/s", ""});
-  figures.push_back({"owner / sorted array", owners / searched, "x", ">= 0.5"});
+  report.add({"ring of 100 x 256 points: owner", owners, "look-ups/s", ""});
+  report.add({"ring of 100 x 256 points: preference list of 3", lists, "look-ups/s", ""});
+  report.add({"the same positions in a sorted array", searched, "look-ups/s", ""});
+  report.add({"owner / sorted array", owners / searched, "x", ">= 0.5"});
   std::map<core::NodeId, double> share;
   for (std::size_t i = 0; i < ring.arc_count(); ++i) {
     const Arc arc = ring.arc(i);
@@ -57,9 +57,9 @@ void ring_figures(std::vector<Figure>& figures) {
   }
   double largest = 0;
   for (const auto& [node, s] : share) largest = std::max(largest, s);
-  figures.push_back({"largest share / mean", largest, "x", ""});
-  figures.push_back({"theoretical: 1 + sqrt(2 ln n / V)",
-                     1 + std::sqrt(2 * std::log(kNodes) / kPoints), "x", ""});
+  report.add({"largest share / mean", largest, "x", ""});
+  report.add({"theoretical: 1 + sqrt(2 ln n / V)", 1 + std::sqrt(2 * std::log(kNodes) / kPoints),
+              "x", ""});
 }
 
 using Table = std::map<leaderless::RingKey, Digest>;
@@ -95,7 +95,7 @@ std::size_t bytes_to_find(const Table& a, const MerkleTree& tree_a, const Merkle
   }
 }
 
-void entropy_figures(std::vector<Figure>& figures) {
+void entropy_figures(Report& report) {
   constexpr int kKeys = 1'000'000, kDiffer = 100;
   core::Rng rng(1);
   Table a;
@@ -112,18 +112,16 @@ void entropy_figures(std::vector<Figure>& figures) {
   }
   const auto moved = static_cast<double>(bytes_to_find(a, tree_a, tree_b));
   const auto all = static_cast<double>(core::encode(copy).size());
-  figures.push_back({"anti-entropy, 100 of 1,000,000 keys differ", moved, "bytes", ""});
-  figures.push_back({"a full copy of their keys and digests", all, "bytes", ""});
-  figures.push_back({"anti-entropy / full copy", 100 * moved / all, "%", "<= 2"});
+  report.add({"anti-entropy, 100 of 1,000,000 keys differ", moved, "bytes", ""});
+  report.add({"a full copy of their keys and digests", all, "bytes", ""});
+  report.add({"anti-entropy / full copy", 100 * moved / all, "%", "<= 2"});
 }
 
 }  // namespace
 
-std::vector<Figure> leaderless_bench() {
-  std::vector<Figure> figures;
-  ring_figures(figures);
-  entropy_figures(figures);
-  return figures;
+void leaderless_bench(Report& report) {
+  ring_figures(report);
+  entropy_figures(report);
 }
 
 }  // namespace bench

@@ -74,27 +74,25 @@ double takeover(const char* timeout, std::uint64_t seed) {
 
 }  // namespace
 
-std::vector<Figure> locks_bench() {
-  std::vector<Figure> figures;
+void locks_bench(Report& report) {
   const double writes = rate_of(
       "user_answers_total",
       locking("users", kLockClients, {{"rate", "0"}, {"sessions", "1"}, {"mix.reads", "0"}}));
   const std::string clients = ", " + std::to_string(kLockClients) + " clients, memory disk";
-  figures.push_back({"writes to a coordination service of 3" + clients, writes, "writes/s", ""});
+  report.add({"writes to a coordination service of 3" + clients, writes, "writes/s", ""});
   for (const char* locks : {"1", "100"}) {
     const double rate = rate_of("lock_acquired_total", taking_locks(locks));
     const std::string of = std::string(locks) + (locks[1] == 0 ? " lock" : " locks");
-    figures.push_back({of + " contended" + clients, rate, "locks/s", ""});
-    figures.push_back({of + ": two writes each / writes", 2 * rate / writes, "", ""});
+    report.add({of + " contended" + clients, rate, "locks/s", ""});
+    report.add({of + ": two writes each / writes", 2 * rate / writes, "", ""});
   }
   for (const char* timeout : {"500ms", "2s"}) {
     std::vector<double> all;
     for (std::uint64_t seed = 1; seed <= 21; ++seed) all.push_back(takeover(timeout, seed));
     const std::string of = std::string(", sessions of ") + timeout;
-    figures.push_back({"until a dead holder is replaced, median" + of, median(all), "ms", ""});
-    figures.push_back({"maximum" + of, *std::max_element(all.begin(), all.end()), "ms", ""});
+    report.add({"until a dead holder is replaced, median" + of, median(all), "ms", ""});
+    report.add({"maximum" + of, *std::max_element(all.begin(), all.end()), "ms", ""});
   }
-  return figures;
 }
 
 }  // namespace bench

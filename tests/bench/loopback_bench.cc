@@ -101,23 +101,19 @@ double ping_pong_rate() {
          std::chrono::duration<double>(Clock::now() - began).count();
 }
 
-std::vector<Figure> agreement_bench() {
-  std::vector<Figure> figures;
+void agreement_bench(Report& report) {
   for (const std::uint32_t clients : {1u, 64u}) {
     const std::string of = clients == 1 ? ", 1 client" : ", 64 clients";
     const double raft = agreed("raft", clients, false).rate;
-    figures.push_back({"Raft of 3" + of, raft, "writes/s", ""});
-    figures.push_back({"Multi-Paxos of 3 / Raft" + of, agreed("paxos", clients, false).rate / raft,
-                       "", ">= 0.9"});
-    figures.push_back({"PBFT of 4 / Raft" + of,
-                       serve("pbft", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "",
-                       ""});
+    report.add({"Raft of 3" + of, raft, "writes/s", ""});
+    report.add({"Multi-Paxos of 3 / Raft" + of, agreed("paxos", clients, false).rate / raft, "",
+                ">= 0.9"});
+    report.add({"PBFT of 4 / Raft" + of,
+                serve("pbft", {{"max_in_flight", "1"}}, clients, false, 4).rate / raft, "", ""});
   }
-  return figures;
 }
 
-std::vector<Figure> loopback_bench() {
-  std::vector<Figure> figures;
+void loopback_bench(Report& report) {
   double before = ping_pong_rate();
   for (const bool files : {false, true})
     for (const std::uint32_t clients : {64u, 8u, 1u}) {
@@ -127,22 +123,22 @@ std::vector<Figure> loopback_bench() {
       const Served measured = agreed("raft", clients, files);
       const double after = ping_pong_rate(), bare = (before + after) / 2;
       before = after;
-      figures.push_back({"bare ping-pong" + of, bare, "round trips/s", ""});
-      figures.push_back({"Raft of 3, max_in_flight=1" + of, measured.rate, "operations/s", ""});
-      figures.push_back({"p50" + of, measured.p50, "ms", ""});
-      figures.push_back({"p99" + of, measured.p99, "ms", ""});
-      figures.push_back({"Raft / bare" + of, measured.rate / bare, "",
-                         files || clients == 8 ? ""
-                         : clients == 64       ? ">= 1.8"
-                                               : ">= 0.2"});
+      report.add({"bare ping-pong" + of, bare, "round trips/s", ""});
+      report.add({"Raft of 3, max_in_flight=1" + of, measured.rate, "operations/s", ""});
+      report.add({"p50" + of, measured.p50, "ms", ""});
+      report.add({"p99" + of, measured.p99, "ms", ""});
+      report.add({"Raft / bare" + of, measured.rate / bare, "",
+                  files           ? ""
+                  : clients == 64 ? ">= 2"
+                  : clients == 8  ? ">= 0.75"
+                                  : ">= 0.2"});
       if (clients != 64) continue;
       const Served single = single_leader(clients, files);
-      figures.push_back({"single-leader, asynchronous, 3 nodes" + of, single.rate, "writes/s", ""});
-      figures.push_back({"p50" + of, single.p50, "ms", ""});
-      figures.push_back({"p99" + of, single.p99, "ms", ""});
-      figures.push_back({"single-leader / Raft" + of, single.rate / measured.rate, "", ""});
+      report.add({"single-leader, asynchronous, 3 nodes" + of, single.rate, "writes/s", ""});
+      report.add({"p50" + of, single.p50, "ms", ""});
+      report.add({"p99" + of, single.p99, "ms", ""});
+      report.add({"single-leader / Raft" + of, single.rate / measured.rate, "", ""});
     }
-  return figures;
 }
 
 }  // namespace bench

@@ -1,14 +1,11 @@
-// `bench [NAME] [--json]`: runs the benchmarks in this folder, each with its baseline.
-// tests/bench/run builds and starts it.
+// Runs the benchmarks in this folder, each with its baseline. tests/bench/run builds and starts it.
 #include <algorithm>
+#include <condition_variable>
 #include <csignal>
 #include <iostream>
-#include <nlohmann/json.hpp>
+#include <thread>
 
 #include "app/cli/cli.h"
-#include "app/cli/text/table.h"
-#include "app/version.h"
-#include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "tests/bench/bench.h"
 
@@ -18,43 +15,51 @@ int refuse_argument(const std::string& argument) {
   std::vector<std::string> names;
   for (const bench::Bench& benchmark : bench::all()) names.push_back(benchmark.name);
   std::cerr << "bench: unexpected argument `" << argument << "`\n"
-            << "Usage: bench [NAME] [--json], where NAME is " << strings::join_list(names, "or")
-            << "\n";
+            << "Usage: tests/bench/run [GROUP ..] [--save FILE] [--compare FILE]\n"
+            << "The groups are " << strings::join_list(names, "and") << ".\n";
   return cli::kUsage;
 }
 
-// An empty name selects all benchmarks.
-void run_benchmarks(const std::string& name, bool as_json) {
-  nlohmann::json json;
-  json["program"] = app::program_version();
-  std::vector<std::vector<std::string>> rows{{"bench", "measure", "value", "unit", "goal"}};
-  for (const bench::Bench& benchmark : bench::all()) {
-    if (!name.empty() && benchmark.name != name) continue;
-    for (const bench::Figure& figure : benchmark.run()) {
-      json["figures"].push_back({{"bench", benchmark.name},
-                                 {"measure", figure.measure},
-                                 {"value", figure.value},
-                                 {"unit", figure.unit},
-                                 {"goal", figure.goal}});
-      rows.push_back({benchmark.name, figure.measure, strings::format_number(figure.value),
-                      figure.unit, figure.goal});
-    }
+// Some figures take a minute.
+void print_signs_of_life(std::stop_token stop, const std::string& group) {
+  constexpr std::chrono::seconds kInterval(15);
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any never;
+  for (auto elapsed = kInterval;; elapsed += kInterval) {
+    if (never.wait_for(lock, stop, kInterval, [&] { return stop.stop_requested(); })) return;
+    std::cerr << "    ... " + group + ", " + std::to_string(elapsed.count()) + " s\n";
   }
-  if (as_json) std::cout << json.dump(2) << "\n";
-  else std::cout << cli::format_table(rows);
+}
+
+void run_benchmarks(const std::vector<bench::Bench>& groups, const bench::Report::Files& files) {
+  bench::Report report(std::cout, files);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    report.begin_group(groups[i].name, i, groups.size());
+    const std::jthread progress(print_signs_of_life, groups[i].name);
+    groups[i].run(report);
+  }
+  report.print_summary();
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // Some benchmarks write to sockets that close.
-  std::string name;
-  bool as_json = false;
-  for (const std::string& argument : std::vector<std::string>(argv + 1, argv + argc)) {
-    if (argument == "--json") as_json = true;
-    else if (name.empty() && std::ranges::count(bench::all(), argument, &bench::Bench::name) > 0)
-      name = argument;
+  std::vector<bench::Bench> groups;
+  bench::Report::Files files;
+  for (int i = 1; i < argc; ++i) {
+    const std::string argument = argv[i];
+    const auto group = std::ranges::find(bench::all(), argument, &bench::Bench::name);
+    if (argument == "--save" && i + 1 < argc) files.save = argv[++i];
+    else if (argument == "--compare" && i + 1 < argc) files.earlier = argv[++i];
+    else if (group != bench::all().end()) groups.push_back(*group);
     else return refuse_argument(argument);
   }
-  run_benchmarks(name, as_json);
+  try {
+    run_benchmarks(groups.empty() ? bench::all() : groups, files);
+  } catch (const std::exception& error) {
+    std::cerr << "bench: " << error.what() << "\n";
+    return EXIT_FAILURE;
+  }
 }

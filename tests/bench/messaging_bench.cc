@@ -78,52 +78,48 @@ struct BrokerRun {
   std::uint16_t port = 0;
 };
 
-void compare_brokers(Producers producers, std::vector<Figure>& figures) {
+void compare_brokers(Producers producers, Report& report) {
   const std::string load =
       std::to_string(producers.count) + " x batches of " + std::to_string(producers.batch) + ": ";
-  const auto report = [&](const std::string& what, const Crowded& result) {
-    figures.push_back({load + what, result.rate, "messages/s", ""});
-    figures.push_back({"p99", result.p99, "ms", ""});
+  const auto add_figures = [&](const std::string& what, const Crowded& result) {
+    report.add({load + what, result.rate, "messages/s", ""});
+    report.add({"p99", result.p99, "ms", ""});
     return result.rate;
   };
-  report("bare Asio", produce_at_bare_server(producers));
+  add_figures("bare Asio", produce_at_bare_server(producers));
   for (const bool mqtt : {false, true}) {
     producers.mqtt = mqtt;
     const std::string ours = mqtt ? "MQTT to the topic broker" : "XADD to the log",
                       rival = mqtt ? "mosquitto" : "redis-server";
-    const double rate = report(ours, BrokerRun(mqtt).produce(producers));
+    const double rate = add_figures(ours, BrokerRun(mqtt).produce(producers));
     if (const auto theirs = produce_at_rival(producers))
-      figures.push_back({load + ours + " / " + rival, rate / report(rival, *theirs), "", ">= 1"});
-    else figures.push_back({"skipped: install " + rival + " to compare", 0, "", ""});
+      report.add({load + ours + " / " + rival, rate / add_figures(rival, *theirs), "", ">= 1"});
+    else report.add({"skipped: install " + rival + " to compare", 0, "", ""});
   }
 }
 
-void measure_log_recovery(std::vector<Figure>& figures) {
+void measure_log_recovery(Report& report) {
   BrokerRun run(false, 1, true);
   const Crowded filled = run.produce({false, 8, 500, std::chrono::hours(1), 1'000'000});
-  figures.push_back({"a million XADDs to synced files", filled.rate, "messages/s", ""});
+  report.add({"a million XADDs to synced files", filled.rate, "messages/s", ""});
   run.world.apply("crash broker");
   const auto began = std::chrono::steady_clock::now();
   run.world.apply("restart all");
   run.produce({.messages = 1});
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  figures.push_back(
-      {"recovery of that log, until the next acknowledgement", took.count(), "s", "<= 10"});
+  report.add({"recovery of that log, until the next acknowledgement", took.count(), "s", "<= 10"});
 }
 
 }  // namespace
 
-std::vector<Figure> messaging_bench() {
-  std::vector<Figure> figures;
+void messaging_bench(Report& report) {
   for (const std::size_t count : {1, 8})
-    for (const std::size_t batch : {1, 100}) compare_brokers({false, count, batch}, figures);
+    for (const std::size_t batch : {1, 100}) compare_brokers({false, count, batch}, report);
   const double one = BrokerRun(false).produce({false, 8, 100}).rate;
   for (const int partitions : {2, 4})
-    figures.push_back({std::to_string(partitions) + " partitions / 1, 8 x batches of 100",
-                       BrokerRun(false, partitions).produce({false, 8, 100}).rate / one, "",
-                       ">= 1"});
-  measure_log_recovery(figures);
-  return figures;
+    report.add({std::to_string(partitions) + " partitions / 1, 8 x batches of 100",
+                BrokerRun(false, partitions).produce({false, 8, 100}).rate / one, "", ">= 1"});
+  measure_log_recovery(report);
 }
 
 }  // namespace bench

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
 #include "tests/bench/bench.h"
@@ -71,10 +72,11 @@ world::Group group(const char* name, const char* kind, std::vector<std::string> 
 
 struct Trip {
   double rate = 0, p50 = 0, p99 = 0;
+  double idle = 0;  // The share of the time in which it used no CPU.
 };
 
 // 64 closed-loop users without think time: nine reads per write over a thousand keys.
-Trip trip(Groups behind, const char* first) {
+Trip trip(Groups behind, const char* first, bool files = false) {
   constexpr auto kLasts = std::chrono::seconds(2);
   world::System system;
   system.groups = std::move(behind);
@@ -86,19 +88,22 @@ Trip trip(Groups behind, const char* first) {
                                  {"mix.reads", "0.9"},
                                  {"value_bytes", "100"},
                                  {world::connection_prefix(first) + "timeout", "5s"}}));
+  system.disk.files = files;
   system.judge = false;
   world::LoopbackWorld world(system, 1);
   world.run_for(std::chrono::seconds(2));  // Distribute the tables and warm the caches.
   Meter meter("user_latency_ms");
   world.add_listener(&meter);
   const auto began = world.now();
+  const double cpu_before = cpu_seconds();
   world.run_for(kLasts);
+  const double cpu = cpu_seconds() - cpu_before;
   const double seconds = std::chrono::duration<double>(world.now() - began).count();
   return {static_cast<double>(meter.count()) / seconds, meter.percentile(0.5),
-          meter.percentile(0.99)};
+          meter.percentile(0.99), 1 - cpu / seconds};
 }
 
-void measure_path(std::vector<Figure>& figures) {
+void measure_path(Report& report) {
   const world::SettingValues patient{{"to.shards.timeout", "5s"},
                                      {"to.shards.retry.attempts", "20"}};
   const Groups shards{group("shards", "shard", {}),
@@ -130,34 +135,45 @@ void measure_path(std::vector<Figure>& figures) {
   for (const auto& [words, groups, first] : paths) {
     const Trip served = trip(groups, first);
     const double after = ping_pong_rate();
-    figures.push_back({"bare ping-pong", (before + after) / 2, "round trips/s", ""});
-    figures.push_back({std::string(words) + ", 64 users", served.rate, "requests/s", ""});
-    figures.push_back({"p50", served.p50, "ms", ""});
-    figures.push_back({"p99", served.p99, "ms", ""});
-    if (last > 0) figures.push_back({"this hop adds to p99", served.p99 - last, "ms", ""});
-    figures.push_back(
-        {"requests / bare round trips", served.rate / ((before + after) / 2), "", ""});
+    report.add({"bare ping-pong", (before + after) / 2, "round trips/s", ""});
+    report.add({std::string(words) + ", 64 users, memory disk", served.rate, "requests/s", ""});
+    report.add({"p50", served.p50, "ms", ""});
+    report.add({"p99", served.p99, "ms", ""});
+    if (last > 0) report.add({"this hop adds to p99", served.p99 - last, "ms", ""});
+    report.add({std::string(words) + " / bare, memory disk", served.rate / ((before + after) / 2),
+                "", groups.size() == shards.size() ? ">= 0.6" : ""});
     before = after;
     last = served.p99;
   }
+  // A node takes no step while it syncs, so the reads wait for the disk too.
+  const Trip synced = trip(shards, "shards", true);
+  report.add({"users, shard / bare, synced files", synced.rate / before, "", ">= 0.6"});
+  report.add({"of that time, waiting for the disk", 100 * synced.idle, "%", ""});
+}
+
+double seconds_to_simulate(std::string_view name) {
+  const auto example = std::ranges::find(catalog::templates(), name, &catalog::Template::name);
+  world::SimulatedWorld world(catalog::system_from_template(*example), 1);
+  const auto began = std::chrono::steady_clock::now();
+  world.run_for(std::chrono::minutes(1));
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
 }  // namespace
 
-std::vector<Figure> serving_bench() {
-  std::vector<Figure> figures;
+void serving_bench(Report& report) {
   constexpr std::uint64_t kRequests = 1'000'000;
   for (const auto& [workers, load] : {std::pair{1u, 0.7}, std::pair{4u, 0.8}}) {
     const std::string queue = "M/M/" + std::to_string(workers) + " at " +
                               std::to_string(static_cast<int>(load * 100)) + " %";
     const double measured = stay_ms(workers, load, kRequests), theory = theory_ms(workers, load);
-    figures.push_back({queue + ", mean time in system over 1 M requests", measured, "ms", ""});
-    figures.push_back({queue + ", theoretical", theory, "ms", ""});
-    figures.push_back(
-        {queue + ", error", 100 * std::fabs(measured - theory) / theory, "%", "<= 3"});
+    report.add({queue + ", mean time in system over 1 M requests", measured, "ms", ""});
+    report.add({queue + ", theoretical", theory, "ms", ""});
+    report.add({queue + ", error", 100 * std::fabs(measured - theory) / theory, "%", "<= 3"});
   }
-  measure_path(figures);
-  return figures;
+  report.add({"the shop with tokens and mutual TLS / without",
+              seconds_to_simulate("secure-shop") / seconds_to_simulate("shop"), "", "<= 1.5"});
+  measure_path(report);
 }
 
 }  // namespace bench

@@ -59,15 +59,14 @@ double rocksdb_table_bytes() {
 
 }  // namespace
 
-std::vector<Figure> storage_bench() {
+void storage_bench(Report& report) {
   constexpr double kDataBytes = kLsmWrites * (kLsmKeyBytes + kLsmValueBytes);
   const double own = own_table_bytes() / kDataBytes;
-  std::vector<Figure> figures{{"LSM tree: bytes of tables written per byte of data", own, "", ""}};
+  report.add({"LSM tree: bytes of tables written per byte of data", own, "", ""});
   if (const double rocksdb = rocksdb_table_bytes() / kDataBytes; rocksdb > 0) {
-    figures.push_back({"RocksDB: the same", rocksdb, "", ""});
-    figures.push_back({"difference / RocksDB", std::abs(own - rocksdb) / rocksdb, "", "<= 0.3"});
+    report.add({"RocksDB: the same", rocksdb, "", ""});
+    report.add({"difference / RocksDB", std::abs(own - rocksdb) / rocksdb, "", "<= 0.3"});
   }
-  return figures;
 }
 
 }  // namespace bench

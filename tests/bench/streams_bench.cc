@@ -50,7 +50,7 @@ StreamRates run_stream_job(const char* checkpoint_every) {
 
 }  // namespace
 
-std::vector<Figure> streams_bench() {
+void streams_bench(Report& report) {
   std::vector<double> without, with, checkpoints;
   for (int round = 0; round < 5; ++round) {
     without.push_back(run_stream_job("0s").events);
@@ -58,10 +58,10 @@ std::vector<Figure> streams_bench() {
     with.push_back(rates.events);
     checkpoints.push_back(rates.checkpoints);
   }
-  return {{"2 sources, 2 workers, 1,000 keys, no checkpoints", median(without), "events/s", ""},
-          {"the same with a checkpoint every 100 ms", median(with), "events/s", ""},
-          {"checkpoints completed", median(checkpoints), "/s", ""},
-          {"with checkpoints / without", median(with) / median(without), "", ">= 0.7"}};
+  report.add({"2 sources, 2 workers, 1,000 keys, no checkpoints", median(without), "events/s", ""});
+  report.add({"the same with a checkpoint every 100 ms", median(with), "events/s", ""});
+  report.add({"checkpoints completed", median(checkpoints), "/s", ""});
+  report.add({"with checkpoints / without", median(with) / median(without), "", ">= 0.7"});
 }
 
 }  // namespace bench

@@ -26,7 +26,7 @@ double seconds_with(const sweep::PreparedSweep& sweep, unsigned jobs) {
 
 }  // namespace
 
-std::vector<Figure> sweep_bench() {
+void sweep_bench(Report& report) {
   const guide::Lab lab = catalog::load_lab("raft-elections");
   sweep::Grid grid;
   grid.program = app::program_version();
@@ -40,9 +40,9 @@ std::vector<Figure> sweep_bench() {
     two.push_back(seconds_with(prepared, 2));
     ratio.push_back(two.back() / one.back());
   }
-  return {{"200 seeds, one job", median(one), "s", ""},
-          {"200 seeds, two jobs", median(two), "s", ""},
-          {"two jobs / one job", median(ratio), "", "<= 0.55"}};
+  report.add({"200 seeds, one job", median(one), "s", ""});
+  report.add({"200 seeds, two jobs", median(two), "s", ""});
+  report.add({"two jobs / one job", median(ratio), "", "<= 0.55"});
 }
 
 }  // namespace bench

@@ -109,7 +109,7 @@ double columns_micros(std::size_t samples) {
       0);
 }
 
-void ask(const record::Recording& recording, std::vector<Figure>& figures) {
+void ask(const record::Recording& recording, Report& report) {
   timeline::Timeline timeline(recording);
   while (!timeline.catch_up(std::chrono::seconds(1))) {}
   core::Rng rng(3);
@@ -122,37 +122,34 @@ void ask(const record::Recording& recording, std::vector<Figure>& figures) {
   };
   const double past = micros(501, [&] { picture(some()); }),
                now = micros(501, [&] { picture(end); });
-  figures.push_back({"moment and flights at any time of 10 M events", past, "us", ""});
-  figures.push_back({"moment and flights at their end", now, "us", ""});
-  figures.push_back({"any time / end", past / now, "", "<= 4"});
+  report.add({"moment and flights at any time of 10 M events", past, "us", ""});
+  report.add({"moment and flights at their end", now, "us", ""});
+  report.add({"any time / end", past / now, "", "<= 4"});
   std::vector<double> curve(800);
   std::vector<std::uint32_t> counts(800);
-  figures.push_back({"flows of 1 ms",
-                     micros(501,
-                            [&] {
-                              const auto at = some();
-                              timeline.traffic_between(at, at + std::chrono::milliseconds(1));
-                            }),
-                     "us", ""});
-  figures.push_back(
+  report.add({"flows of 1 ms",
+              micros(501,
+                     [&] {
+                       const auto at = some();
+                       timeline.traffic_between(at, at + std::chrono::milliseconds(1));
+                     }),
+              "us", ""});
+  report.add(
       {"flows of all", micros(51, [&] { timeline.traffic_between(core::Time{}, end); }), "us", ""});
-  figures.push_back({"cone of an event",
-                     micros(501, [&] { timeline.causal_cone(rng.below(timeline.rows())); }), "us",
-                     ""});
-  figures.push_back({"activity of all in 800 parts",
-                     micros(51, [&] { timeline.event_counts(core::Time{}, end, 2, counts); }), "us",
-                     ""});
-  figures.push_back({"activity of 100,000 events in 800 parts",
-                     micros(51,
-                            [&] {
-                              const auto at = some();
-                              timeline.event_counts(at, at + all / 100, 2, counts);
-                            }),
-                     "us", ""});
-  figures.push_back(
-      {"percentile of all in 800 parts",
-       micros(51, [&] { timeline.percentile(latency, 0, 0.99, core::Time{}, end, curve); }), "us",
-       ""});
+  report.add({"cone of an event",
+              micros(501, [&] { timeline.causal_cone(rng.below(timeline.rows())); }), "us", ""});
+  report.add({"activity of all in 800 parts",
+              micros(51, [&] { timeline.event_counts(core::Time{}, end, 2, counts); }), "us", ""});
+  report.add({"activity of 100,000 events in 800 parts",
+              micros(51,
+                     [&] {
+                       const auto at = some();
+                       timeline.event_counts(at, at + all / 100, 2, counts);
+                     }),
+              "us", ""});
+  report.add({"percentile of all in 800 parts",
+              micros(51, [&] { timeline.percentile(latency, 0, 0.99, core::Time{}, end, curve); }),
+              "us", ""});
 }
 
 double raft_bytes_per_event() {
@@ -179,8 +176,7 @@ double raft_bytes_per_event() {
 
 }  // namespace
 
-std::vector<Figure> timeline_bench() {
-  std::vector<Figure> figures;
+void timeline_bench(Report& report) {
   for (const bool plain : {true, false}) {
     record::Recording recording(header(), std::size_t{4} << 30);
     report_rounds(recording, kLongRun, plain);
@@ -192,18 +188,17 @@ std::vector<Figure> timeline_bench() {
       bytes = static_cast<double>(timeline.memory_usage()) / static_cast<double>(timeline.rows());
     }
     const std::string what = plain ? ", messages only" : ", messages, timers, metrics";
-    figures.push_back({"bare sum of a column" + what, bare, "rows/s", ""});
-    figures.push_back({"rows indexed" + what, ours, "rows/s", ""});
-    figures.push_back({"indexed / bare" + what, ours / bare, "", plain ? ">= 0.1" : ""});
-    figures.push_back({"memory" + what, bytes, "bytes/event", "<= 16"});
-    if (!plain) ask(recording, figures);
+    report.add({"bare sum of a column" + what, bare, "rows/s", ""});
+    report.add({"rows indexed" + what, ours, "rows/s", ""});
+    report.add({"indexed / bare" + what, ours / bare, "", plain ? ">= 0.1" : ""});
+    report.add({"memory" + what, bytes, "bytes/event", "<= 16"});
+    if (!plain) ask(recording, report);
   }
   const double million = columns_micros(1'000'000), ten = columns_micros(10'000'000);
-  figures.push_back({"1,600 columns of 1 M samples", million, "us", ""});
-  figures.push_back({"1,600 columns of 10 M samples", ten, "us", ""});
-  figures.push_back({"10 M / 1 M samples", ten / million, "", "<= 4"});
-  figures.push_back({"memory of a Raft run", raft_bytes_per_event(), "bytes/event", "<= 16"});
-  return figures;
+  report.add({"1,600 columns of 1 M samples", million, "us", ""});
+  report.add({"1,600 columns of 10 M samples", ten, "us", ""});
+  report.add({"10 M / 1 M samples", ten / million, "", "<= 4"});
+  report.add({"memory of a Raft run", raft_bytes_per_event(), "bytes/event", "<= 16"});
 }
 
 }  // namespace bench

@@ -77,16 +77,17 @@ DrawOperation transfers(bool within_a_range) {
     const std::string from = any_account(rng);
     std::string to = from;
     while (to == from || (range_of(to) == range_of(from)) != within_a_range) to = any_account(rng);
-    return clients::KvOperation{core::Function::txn, "", "add " + from + " -1 add " + to + " 1",
-                                ""};
+    const std::string accesses =
+        "get " + from + " get " + to + " put " + from + " 0 put " + to + " 2";
+    return clients::KvOperation{core::Function::txn, "", accesses, ""};
   };
 }
 
 // Its client sends each transaction to the leader of its first key, as the plain store's client
 // sends to the leader.
-world::System ranged_store() {
+world::System ranged_store(std::uint32_t ranges) {
   world::System system = store_of("spanner", 3,
-                                  {{"ranges", std::to_string(kRanges)},
+                                  {{"ranges", std::to_string(ranges)},
                                    {"max_in_flight", "1"},
                                    {"pause", "0s"},
                                    {"clock_error", "0s"}});
@@ -94,7 +95,7 @@ world::System ranged_store() {
   return system;
 }
 
-void measure_throughput(std::vector<Figure>& figures) {
+void measure_throughput(Report& report) {
   const DrawOperation writes = [](core::Rng& rng) {
     return clients::KvOperation{core::Function::put, any_account(rng), "1", ""};
   };
@@ -102,14 +103,18 @@ void measure_throughput(std::vector<Figure>& figures) {
     const std::string of = ", " + std::to_string(clients) + (clients == 1 ? " client" : " clients");
     const double plain =
         LoadedStore(store_of("raft", 3, {{"max_in_flight", "1"}})).rate(clients, writes);
-    LoadedStore spanner(ranged_store());
-    figures.push_back({"plain Raft store" + of, plain, "writes/s", ""});
-    figures.push_back({"12 ranges, single-key writes / plain" + of,
-                       spanner.rate(clients, writes) / plain, "", ">= 0.8"});
-    figures.push_back({"transfers within a range / plain" + of,
-                       spanner.rate(clients, transfers(true)) / plain, "", ">= 0.7"});
-    figures.push_back({"transfers across two / plain" + of,
-                       spanner.rate(clients, transfers(false)) / plain, "", ">= 0.3"});
+    const double one_range = LoadedStore(ranged_store(1)).rate(clients, writes);
+    LoadedStore spanner(ranged_store(kRanges));
+    const double ranged = spanner.rate(clients, writes);
+    report.add({"plain Raft store" + of, plain, "writes/s", ""});
+    report.add({"12 ranges, single-key writes / plain" + of, ranged / plain, "", ">= 0.8"});
+    // Its two factors: what locks, versions and decisions cost, and what the ranges cost.
+    report.add({"Spanner with one range / plain" + of, one_range / plain, "", ""});
+    report.add({"12 ranges / one" + of, ranged / one_range, "", ""});
+    report.add({"transfers within a range / plain" + of,
+                spanner.rate(clients, transfers(true)) / plain, "", ">= 0.7"});
+    report.add({"transfers across two / plain" + of,
+                spanner.rate(clients, transfers(false)) / plain, "", ">= 0.3"});
   }
 }
 
@@ -150,21 +155,19 @@ double commit_wait(const char* clock_error) {
 
 }  // namespace
 
-std::vector<Figure> transactions_bench() {
-  std::vector<Figure> figures;
-  measure_throughput(figures);
+void transactions_bench(Report& report) {
+  measure_throughput(report);
   for (const auto& [control, level] : {std::pair{"mvcc", "read-committed"},
                                        {"mvcc", "snapshot"},
                                        {"mvcc", "serializable"},
                                        {"locking", "serializable"}})
     for (const int hot : {1, 10, 50})
-      figures.push_back(
+      report.add(
           {std::string("aborts, ") + control + ", " + level + ", " + std::to_string(hot) + " % hot",
            abort_percent(control, level, hot / 100.0), "%", ""});
   for (const char* error : {"1ms", "4ms", "7ms", "50ms"})
-    figures.push_back({std::string("commit wait after 2 ms of replication, clock error ") + error,
-                       commit_wait(error), "ms", ""});
-  return figures;
+    report.add({std::string("commit wait after 2 ms of replication, clock error ") + error,
+                commit_wait(error), "ms", ""});
 }
 
 }  // namespace bench

@@ -13,13 +13,10 @@
 namespace bench {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 constexpr std::uint64_t kMessages = 1'000'000;
 constexpr int kWorldRounds = 5;
 
-double rate(std::uint64_t count, Clock::time_point began) {
-  return static_cast<double>(count) / std::chrono::duration<double>(Clock::now() - began).count();
-}
+double messages_per_second(double began) { return kMessages / (cpu_seconds() - began); }
 
 struct Queued {
   std::int64_t at;
@@ -41,7 +38,7 @@ double bare_rate(std::uint32_t nodes) {
                 i,
                 static_cast<std::uint32_t>(rng.below(nodes)),
                 {}});
-  const auto began = Clock::now();
+  const double began = cpu_seconds();
   for (std::uint64_t n = 0; n < kMessages; ++n) {
     Queued next = queue.top();
     queue.pop();
@@ -51,10 +48,12 @@ double bare_rate(std::uint32_t nodes) {
     next.order = ++order;
     queue.push(next);
   }
-  return rate(kMessages, began);
+  return messages_per_second(began);
 }
 
-double hosted_rate(std::uint32_t nodes, bool recorded) {
+}  // namespace
+
+double flood_rate(std::uint32_t nodes, bool recorded) {
   world::System system;
   system.groups.push_back({"nodes", flood::kind(), nodes, {}, {}});
   system.link.delay = system.link.jitter = std::chrono::milliseconds(1);
@@ -62,16 +61,15 @@ double hosted_rate(std::uint32_t nodes, bool recorded) {
   record::RunHeader header;
   header.nodes = world.nodes();
   record::Recording recording(header);
+  for (std::uint64_t n = 0; n < kMessages; ++n) world.run_one();  // Links are made at first use.
   if (recorded) world.add_listener(&recording);
-  const auto began = Clock::now();
+  const double began = cpu_seconds();
   for (std::uint64_t n = 0; n < kMessages; ++n) world.run_one();
-  return rate(kMessages, began);
+  return messages_per_second(began);
 }
 
-}  // namespace
-
 // Takes the best of several rounds, since machine noise can only slow things down.
-std::vector<Figure> world_bench() {
+void world_bench(Report& report) {
   struct Rates {
     double bare = 0, off = 0, on = 0;
   };
@@ -80,23 +78,21 @@ std::vector<Figure> world_bench() {
     for (const std::uint32_t nodes : {5u, 50u, 500u}) {
       Rates& rates = best[nodes];
       rates.bare = std::max(rates.bare, bare_rate(nodes));
-      rates.off = std::max(rates.off, hosted_rate(nodes, false));
-      rates.on = std::max(rates.on, hosted_rate(nodes, true));
+      rates.off = std::max(rates.off, flood_rate(nodes, false));
+      rates.on = std::max(rates.on, flood_rate(nodes, true));
     }
-  std::vector<Figure> figures;
   for (const auto& [nodes, rates] : best) {
     const std::string of = " at " + std::to_string(nodes) + " nodes";
-    figures.push_back({"bare heap" + of, rates.bare, "messages/s", ""});
-    figures.push_back({"recording off" + of, rates.off, "messages/s", ""});
-    figures.push_back({"recording on" + of, rates.on, "messages/s", ""});
-    figures.push_back(
+    report.add({"bare heap" + of, rates.bare, "messages/s", ""});
+    report.add({"recording off" + of, rates.off, "messages/s", ""});
+    report.add({"recording on" + of, rates.on, "messages/s", ""});
+    report.add(
         {"recording off / bare" + of, rates.off / rates.bare, "", nodes == 50 ? ">= 0.2" : ""});
-    figures.push_back(
+    report.add(
         {"recording on / bare" + of, rates.on / rates.bare, "", nodes == 50 ? ">= 0.125" : ""});
   }
-  figures.push_back(
-      {"recording off at 500 nodes / at 50", best[500].off / best[50].off, "", ">= 0.6"});
-  return figures;
+  report.add({"recording off at 500 nodes / at 50", best[500].off / best[50].off, "", ">= 0.7"});
+  report.add({"recording off at 10,000 nodes / at 50", flood_rate(10'000) / best[50].off, "", ""});
 }
 
 }  // namespace bench

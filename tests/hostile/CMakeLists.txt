@@ -30,11 +30,13 @@ endif()
 
 find_package(SQLite3 REQUIRED)
 find_package(Threads REQUIRED)
+find_package(OpenSSL REQUIRED COMPONENTS Crypto)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(GTest REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(MD4C REQUIRED IMPORTED_TARGET md4c)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 
 # A library built from these folders (one unit each, as in the release build) and from single files.
 function(units name)
@@ -52,7 +54,7 @@ function(units name)
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_include_directories(${name} PUBLIC ${root})
-  target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::MD4C)
+  target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto)
 endfunction()
 
 file(GLOB_RECURSE gateways CONFIGURE_DEPENDS RELATIVE ${root} ${root}/labs/gateways/*.cc)
@@ -65,7 +67,11 @@ units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/interfaces
       mechanisms/replication/crdt mechanisms/replication/multi_leader
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback labs/engine/world/regions ${gateways} labs/engine/session
+      labs/engine/world/attacker labs/engine/world/crypto labs/engine/world/mesh
       labs/analysis/subject labs/engine/timeline labs/engine/catalog/body_text.cc
+      labs/output/exports/derived_metrics.cc labs/output/exports/metric_stream.cc
+      mechanisms/interfaces/telemetry mechanisms/serving/telemetry mechanisms/observability/logs mechanisms/observability/slo
+      mechanisms/serving/access mechanisms/interfaces/token mechanisms/security/jwt
       labs/text labs/engine/catalog/labs.cc labs/engine/catalog/templates.cc labs/engine/catalog/metric_traits.cc
       labs/output/exports/value_format.cc labs/output/exports/metrics_writer.cc tests/hostile/sanitized/few_kinds.cc tests/support/paths.cc)
 set_source_files_properties(${root}/tests/support/paths.cc PROPERTIES COMPILE_DEFINITIONS "SOURCE_DIR=\"${root}\";BUILD_DIR=\"\"")
@@ -76,6 +82,7 @@ target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_m
 if(NOT THREADS)
   units(readers labs/analysis/sql labs/analysis/sweep
         labs/output/exports/atomic_output.cc app/cli/trace_reader.cc app/library/atomic_file.cc app/library/json_codec.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
+        mechanisms/security/oauth mechanisms/security/encryption/ciphertext.cc tests/hostile/security_readers.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
   target_link_libraries(readers PUBLIC sessions)
   add_executable(hostile_test hostile_test.cc guard.cc mutate.cc)

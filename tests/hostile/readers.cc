@@ -17,6 +17,7 @@
 #include "labs/analysis/sweep/results_folder.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/record/block_codec.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/timeline/filter.h"
@@ -24,6 +25,9 @@
 #include "labs/gateways/maelstrom/maelstrom_workloads.h"
 #include "labs/guide/run_stats.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/interfaces/endpoint/route.h"
+#include "tests/hostile/security_readers.h"
+#include "tests/hostile/telemetry_readers.h"
 #include "tests/labs/engine/record/made_run.h"
 #include "tests/support/paths.h"
 
@@ -102,6 +106,33 @@ std::string read_run(const std::string& bytes) {
   } catch (const core::Malformed& bad) {  // Bodies are decoded on demand.
     return bad.what();
   } catch (const check::BadHistory& bad) {
+    return bad.what();
+  }
+}
+
+// The columns of three events, each followed by `|`. In a file, checksums would stop any change.
+std::vector<std::string> event_columns() {
+  using namespace std::string_literals;
+  return {"\0\x6f\1\xb0\0\xd0|\1\1\1\2\0\5\6\1\0\x41|\2|\7|\2\1\4|\6|\5\1|abcd"s +
+          std::string(65, 'x') + "|"};
+}
+
+std::string read_event_columns(const std::string& text) {
+  core::Bytes block;
+  const auto put = [&](std::uint64_t number, int bytes) {
+    for (; bytes > 0; --bytes, number >>= 8) block.push_back(static_cast<std::uint8_t>(number));
+  };
+  for (std::size_t at = 0, end; (end = text.find('|', at)) != text.npos; at = end + 1) {
+    put(0xa0'fd2fb528, 5);  // A frame with one raw block (RFC 8878).
+    put(end - at, 4);
+    put((end - at) << 3 | 1, 3);
+    block.insert(block.end(), text.begin() + at, text.begin() + end);
+  }
+  try {
+    record::BlockDecoder decoder;
+    record::BlockEncoder().encode(decoder.decode(block, 3));
+    return "";
+  } catch (const core::Malformed& bad) {
     return bad.what();
   }
 }
@@ -296,6 +327,21 @@ std::string read_filter(const std::string& text) {
   return "";
 }
 
+std::vector<std::string> route_texts() {
+  return {"catalog.browse host *.example path /products header beta=yes version 2",
+          "orders auth role=a,b limit 10/s burst 20 cache 5s per-user mirror next 10%"};
+}
+
+std::string read_route(const std::string& text) {
+  routes::Route route, again;
+  if (std::string error = parse_route(text, route); !error.empty()) return error;
+  route.matches_host(text);
+  route.matches_path(text);
+  if (!parse_route(format_route(route), again).empty() || again != route)
+    throw std::logic_error("a route changes when it is written and read again");
+  return "";
+}
+
 std::vector<std::string> themes() {
   return {"base = \"dark\"\naccent = \"#56b4e9\"\nseries = [\"#56b4e9\", \"#ffc727\"]\n",
           "base = \"high contrast\"\nground = \"#000000\"\ntext = \"#ffffff\"\n# a remark\nbad = "
@@ -416,18 +462,17 @@ std::ostream& operator<<(std::ostream& out, const Reader& reader) { return out <
 const std::vector<Reader>& readers() {
   // Slowest first, because they run in parallel.
   static const std::vector<Reader> all = [] {
-    std::vector<Reader> some{{"run_file", run_files, read_run},
-                             {"question", questions, read_question},
-                             {"lab_file", lab_files, read_lab},
-                             {"sweep", sweeps, read_sweep},
-                             {"maelstrom", conversations, read_conversation},
-                             {"history", histories, read_history},
-                             {"preferences", preferences, read_preferences},
-                             {"filter", filters, read_filter},
-                             {"script", scripts, read_script},
-                             {"theme", themes, read_theme},
-                             {"trace", traces, read_trace}};
+    std::vector<Reader> some{
+        {"run_file", run_files, read_run},      {"event_block", event_columns, read_event_columns},
+        {"question", questions, read_question}, {"lab_file", lab_files, read_lab},
+        {"sweep", sweeps, read_sweep},          {"maelstrom", conversations, read_conversation},
+        {"history", histories, read_history},   {"preferences", preferences, read_preferences},
+        {"filter", filters, read_filter},       {"script", scripts, read_script},
+        {"route", route_texts, read_route},     {"theme", themes, read_theme},
+        {"trace", traces, read_trace}};
     for (const Reader& reader : gateway_readers()) some.push_back(reader);
+    for (const Reader& reader : security_readers()) some.push_back(reader);
+    for (const Reader& reader : telemetry_readers()) some.push_back(reader);
     return some;
   }();
   return all;

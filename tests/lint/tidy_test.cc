@@ -77,7 +77,7 @@ TEST(Tidy, MechanismsCallNoClockAndNoRandomDevice) {
          "(see rng.cc)";
 }
 
-// `mechanisms/consensus/raft/log.h` -> `consensus/raft`; `mechanisms/serving/proxy.h` -> `serving`
+// `mechanisms/consensus/raft/log.h` -> `consensus/raft`; `mechanisms/serving/users.h` -> `serving`
 std::string mechanism_folder(const std::string& path) {
   const std::string folder = fs::path(path).parent_path().lexically_relative("mechanisms");
   const std::size_t slash = folder.find('/');

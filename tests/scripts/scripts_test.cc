@@ -287,9 +287,9 @@ TEST_F(Scripts, TheLongTierBuildsTheBenchmarks) {
 }
 
 TEST_F(Scripts, BenchRunBuildsTheBenchmarksAndPassesItsArguments) {
-  const Ran ran = script("tests/bench/run", {"world", "--json"}, "/usr");
+  const Ran ran = script("tests/bench/run", {"world", "requests"}, "/usr");
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_TRUE(ran.out.ends_with(": world --json\n")) << ran.out;
+  EXPECT_TRUE(ran.out.ends_with(": world requests\n")) << ran.out;
 }
 
 TEST_F(Scripts, ABuildThatFailsShowsWhyAndStops) {
@@ -309,7 +309,8 @@ TEST_F(Scripts, ASetUpThatFailsShowsWhyAndStops) {
 
 TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
   as_user(0);
-  installed("g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*|libm*");
+  installed(
+      "g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*|libm*|libz*");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(installs(), Words{"ninja-build libasio-dev"});

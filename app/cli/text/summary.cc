@@ -6,6 +6,7 @@
 #include "app/cli/text/terminal_escape.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/format.h"
+#include "labs/text/shell_quote.h"
 
 namespace cli {
 
@@ -37,9 +38,9 @@ std::string format_summary(const guide::RunStats& facts, std::uint64_t events) {
 
 std::string rerun_command(const std::string& lab, const record::RunHeader& h) {
   std::string line =
-      "again: faultline run " + shell_quote(lab) + " --seed " + std::to_string(h.seed);
-  if (h.world != "simulated") line += " --world " + shell_quote(h.world);
-  for (const auto& setting : h.settings) line += " --set " + shell_quote(setting);
+      "again: faultline run " + strings::shell_quote(lab) + " --seed " + std::to_string(h.seed);
+  if (h.world != "simulated") line += " --world " + strings::shell_quote(h.world);
+  for (const auto& setting : h.settings) line += " --set " + strings::shell_quote(setting);
   return line;
 }
 
@@ -48,15 +49,6 @@ bool is_catalog_lab(const record::RunHeader& h) {
   return std::any_of(files.begin(), files.end(), [&](const auto& file) {
     return file.name == h.lab && file.text == h.lab_text;
   });
-}
-
-std::string shell_quote(const std::string& word) {
-  constexpr const char* kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=,:%+@";
-  if (!word.empty() && word.find_first_not_of(kPlain) == std::string::npos) return word;
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
 }
 
 }  // namespace cli

@@ -16,7 +16,5 @@ std::string format_summary(const guide::RunStats& facts, std::uint64_t events);
 std::string rerun_command(const std::string& lab, const record::RunHeader& header);
 // True if the lab is identical to a built-in one, so its name is enough to reproduce the run.
 bool is_catalog_lab(const record::RunHeader& header);
-// Quotes a word for the shell if necessary.
-std::string shell_quote(const std::string& word);
 
 }  // namespace cli

@@ -111,6 +111,9 @@ void RunsPage::draw_header(const std::vector<library::RunEntry>& runs, ActionQue
   bin.enabled = !doomed.empty();
   if (button("Delete", bin, "Move to the trash, kept for 30 days.  Delete"))
     delete_runs(doomed, actions);
+  ImGui::SameLine(0, px(8));
+  if (button("Many runs \u2026", {}, "Sweep the open lab's settings, or search it for bugs."))
+    actions.enqueue(OpenDialog{"sweep"});
   gap(10);
 }
 

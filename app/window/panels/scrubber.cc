@@ -134,18 +134,15 @@ void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area&
   for (const MarkGlyph& glyph : merge_marks_into_glyphs(view.line.marks(), time, px(4))) {
     using Kind = timeline::Mark::Kind;
     const float x = std::floor(glyph.x);
-    // Violations and failures span the full height, commands half of it.
-    const bool bad = glyph.kind == Kind::violation || glyph.kind == Kind::crash;
+    // Violations, alerts and failures span the full height, commands half of it.
+    const bool bad = glyph.kind != Kind::command && glyph.kind != Kind::restart;
     list.AddRectFilled(
         {x, strip.top},
         {x + std::max(1.0f, px(1.5f)), bad ? strip.bottom : (strip.top + strip.bottom) / 2},
         charts::mark_color(theme(), glyph.kind));
     paint_event_marker(list, glyph.kind, {x + px(0.75f), strip.top + px(5)}, px(3));
-    add_test_probe("tick:" + std::string(glyph.kind == Kind::command   ? "command"
-                                         : glyph.kind == Kind::crash   ? "crash"
-                                         : glyph.kind == Kind::restart ? "restart"
-                                                                       : "violation"),
-                   {x - px(3), strip.top}, {x + px(3), strip.bottom});
+    add_test_probe("tick:" + std::string(core::name_of(glyph.kind)), {x - px(3), strip.top},
+                   {x + px(3), strip.bottom});
     if (!tooltip_shown && std::abs(mouse - x) < px(4)) {
       tooltip(glyph_text(view.line, glyph));
       tooltip_shown = true;

@@ -183,6 +183,11 @@ void add_lab_actions(ActionList& list, const RunView* v) {
                   group,
                   {{kI, true}},
                   OpenDialog{"what if"}});
+  list.push_back({"Many runs: sweep, or search for bugs",
+                  "On this machine, with Slurm, or over ssh.",
+                  group,
+                  {},
+                  OpenDialog{"sweep"}});
   list.push_back({"How much was chance?",
                   "See when the outcome became inevitable, and how other seeds end.",
                   group,

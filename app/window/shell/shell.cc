@@ -40,7 +40,7 @@ bool would_reveal_cause(const WindowAction& action) {
   return std::visit(
       Overloaded{[](const OpenDialog& w) {
                    return w.dialog == "edit" || w.dialog == "what if" || w.dialog == "export" ||
-                          w.dialog == "chance";
+                          w.dialog == "chance" || w.dialog == "sweep";
                  },
                  [](const ExportRun&) { return true; }, [](const CompareRuns&) { return true; },
                  [](const RunWhatIf&) { return true; }, [](const ShrinkRun&) { return true; },
@@ -300,7 +300,7 @@ void Shell::handle_action(const WindowAction& action) {
 
 void Shell::open_dialog(const std::string& dialog) {
   // Dialogs that list all settings would reveal a challenge's hidden bug.
-  if ((dialog == "edit" || dialog == "what if") && run_.player() &&
+  if ((dialog == "edit" || dialog == "what if" || dialog == "sweep") && run_.player() &&
       challenge_hides_settings(run_.player()->view()))
     return actions_.enqueue(
         ShowToast{"Not available during this challenge: the settings would reveal the bug."});

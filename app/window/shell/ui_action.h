@@ -168,7 +168,7 @@ struct ShowPanel {
 };  // Brings a tab to the front: "events", "inspector", ...
 struct OpenDialog {
   std::string dialog;
-};  // Opens a dialog: "palette", "help", "preferences", "export", "chance", "what if", "new".
+};  // Opens a dialog: "palette", "help", "preferences", "export", "chance", "what if", "sweep", "new".
 struct ShowToast {
   std::string text;
   bool bad = false;

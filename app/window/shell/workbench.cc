@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/window/shell/slow_motion_chip.h"
+#include "app/window/shell/speed_chips.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 
@@ -183,6 +183,7 @@ void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQ
   if (begin_region("topology", at, size, theme().sunken, {0, 0}))
     topology.draw(view, selection, actions);
   draw_slow_motion_chip(view, veiled_, actions);
+  draw_lag_chip(view);
   ImGui::EndChild();
   legend.draw(view, at, size);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/engine/world/mesh/mesh.h"
 #include "mechanisms/core/load_model.h"
 
 namespace catalog {
@@ -112,6 +113,7 @@ class CapacityModel {
     double capacity = 0;
     double rate = 0;  // Of users.
     std::vector<KeyPopularityClass> keys{};
+    double passes = 0;  // For a sidecar: how often it handles each request of its service.
   };
   void sort_topologically();
   double request_rate(const GroupModel& users) const;
@@ -135,7 +137,10 @@ CapacityModel::CapacityModel(const world::System& system) {
     group_model.nodes = static_cast<double>(group.count);
     for (const auto& to : group.to)
       for (std::size_t i = 0; i < system.groups.size(); ++i)
-        if (system.groups[i].name == to) group_model.to.push_back(i);
+        if (system.groups[i].name == to && !system.groups[i].kind->descriptor.is_auxiliary())
+          group_model.to.push_back(i);
+    if (world::service_of(system, group) != nullptr)
+      group_model.passes = static_cast<double>(group.connections.size());
     if (group_model.load.source)
       group_model.keys = key_popularity_classes(group_model.load.source->keys);
   }
@@ -298,6 +303,8 @@ std::vector<RequestRate> CapacityModel::propagate_load(double times) const {
     }
     forward_load(group_model, rates[i], rates);
   }
+  for (std::size_t i = 0; i < members_.size(); ++i)
+    if (members_[i].passes > 0) rates[i].add(rates[members_[i].to.front()], members_[i].passes);
   return rates;
 }
 

@@ -98,6 +98,7 @@ constexpr const char* kHealing[] = {"stop",
                                     "corrupt all off",
                                     "bandwidth all off",
                                     "clog all off",
+                                    "attack all off",
                                     "slow all off",
                                     "drift all off",
                                     "skew all off",
@@ -268,8 +269,11 @@ void remove_group(world::System& system, std::size_t index) {
 // Shrinks a plan as long as it fails the same way, within a limited number of attempts.
 class Shrinker {
  public:
-  Shrinker(FuzzPlan plan, const FuzzResult& failed)
-      : best_(std::move(plan)), failure_(failed.failure), promise_(failed.promise) {
+  Shrinker(FuzzPlan plan, const FuzzResult& failed, std::function<bool()> go_on)
+      : go_on_(std::move(go_on)),
+        best_(std::move(plan)),
+        failure_(failed.failure),
+        promise_(failed.promise) {
     if (!failed.trial_began) best_.draw.trial = {};
   }
 
@@ -285,7 +289,7 @@ class Shrinker {
 
  private:
   bool try_candidate(FuzzPlan candidate) {
-    if (tries_ == 0) return false;
+    if (tries_ == 0 || (go_on_ && !go_on_())) return false;
     --tries_;
     const FuzzResult run = run_plan(candidate);
     if (run.failure != failure_ || run.promise != promise_) return false;
@@ -365,6 +369,7 @@ class Shrinker {
     try_candidate(std::move(candidate));
   }
 
+  const std::function<bool()> go_on_;
   FuzzPlan best_;
   const FuzzResult::Failure failure_;
   const Promise promise_;
@@ -374,8 +379,9 @@ class Shrinker {
 
 }  // namespace
 
-FuzzPlan shrink(const FuzzPlan& plan, const FuzzResult& failed) {
-  return Shrinker(plan, failed).run();
+FuzzPlan shrink(const FuzzPlan& plan, const FuzzResult& failed,
+                const std::function<bool()>& go_on) {
+  return Shrinker(plan, failed, go_on).run();
 }
 
 std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {

@@ -108,8 +108,9 @@ FuzzResult run_plan(const FuzzPlan& plan);
 // Reruns the plan, and fails if the events differ.
 FuzzResult check_determinism(const FuzzPlan& plan, FuzzResult first);
 // A plan with as few commands and clients, and as little time, as possible that fails the same way
-// as this run.
-FuzzPlan shrink(const FuzzPlan& plan, const FuzzResult& failed);
+// as this run. If `go_on` returns false, the smallest so far.
+FuzzPlan shrink(const FuzzPlan& plan, const FuzzResult& failed,
+                const std::function<bool()>& go_on = {});
 // The plan as a lab file, which fails the same way under `faultline run`.
 std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run);
 

@@ -45,6 +45,7 @@ struct Row {
   std::vector<Tile> tiles{};
   std::vector<Bar> bars{};
   std::vector<Mark> marks{};
+  std::string text{}, caption{};  // Instead of tiles or bars: a line of text, and a smaller one.
 };
 
 struct Board {

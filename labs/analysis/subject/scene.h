@@ -45,12 +45,17 @@ Board logs_board(const Scene& scene);
 Board offsets_board(const Scene& scene);
 Board files_board(const Scene& scene);
 Board accuracy_board(const Scene& scene);
+Board versions_board(const Scene& scene);
+Board comparisons_board(const Scene& scene);
+Board routes_board(const Scene& scene);
 Board locks_board(const Scene& scene);
 Board clocks_board(const Scene& scene);
 Board beliefs_board(const Scene& scene);
 
 // From the events so far, which each builder remembers between calls.
 using BoardBuilder = std::function<Board(const Scene&)>;
+BoardBuilder attacker_builder();
+BoardBuilder tokens_builder();
 BoardBuilder values_builder();
 BoardBuilder changes_builder();
 BoardBuilder operations_builder();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/analysis/subject/scene.h"
+#include "labs/analysis/subject/telemetry.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/check.h"
@@ -16,10 +17,30 @@ struct Word {
   std::size_t rows = 0;  // 0: one for each node.
 };
 
+// For a subject that any one node shows in full.
+BoardBuilder from_first_node_up(Board (*build)(const core::Picture&)) {
+  return [build](const Scene& scene) {
+    for (const SceneNode& node : scene.nodes)
+      if (!node.row.is_down) return build(node.picture);
+    return Board{.summary = "No node is up to answer.", .tone = Tone::bad};
+  };
+}
+
+constexpr std::size_t kSearchRows = 5;
+
+// Unlike the inspector, a lab's board does not scroll.
+Board short_search_board(const core::Picture& picture) {
+  Board board = search_board(picture);
+  board.rows.resize(std::min(board.rows.size(), kSearchRows));
+  return board;
+}
+
 const std::vector<Word>& vocabulary() {
   static const std::vector<Word> all{
       {"values", values_builder()},
       {"changes", changes_builder(), 3},
+      {"attacker", attacker_builder(), 3},
+      {"tokens", tokens_builder(), 5},
       {"balances", balances_board},
       {"operations", operations_builder(), 4},
       {"transactions", transactions_board},
@@ -29,6 +50,12 @@ const std::vector<Word>& vocabulary() {
       {"offsets", offsets_board, 4},
       {"files", files_board, 4},
       {"accuracy", accuracy_board, 2},
+      {"search", from_first_node_up(short_search_board), kSearchRows},
+      {"trace", from_first_node_up(trace_board), 5},
+      {"objectives", from_first_node_up(objectives_board), 2},
+      {"versions", versions_board},
+      {"comparisons", comparisons_board, 2},
+      {"routes", routes_board, 3},
       {"locks", locks_board, 3},
       {"clocks", clocks_board},
       {"beliefs", beliefs_board},

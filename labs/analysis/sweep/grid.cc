@@ -68,6 +68,13 @@ Axis parse_axis(const std::string& assignment) {
   return axis;
 }
 
+bool parse_seed_range(const std::string& text, std::uint64_t& first, std::uint64_t& last) {
+  const auto dots = text.find("..");
+  if (!core::parse(text.substr(0, dots), first)) return false;
+  last = first;
+  return (dots == std::string::npos || core::parse(text.substr(dots + 2), last)) && first <= last;
+}
+
 Shard parse_shard(const std::string& text) {
   Shard shard;
   const auto slash = text.find('/');

@@ -38,6 +38,9 @@ struct Shard {
 };
 Shard parse_shard(const std::string& text);  // `2/4`. Throws BadSweep.
 
+// `1..100`, or one seed.
+bool parse_seed_range(const std::string& text, std::uint64_t& first, std::uint64_t& last);
+
 struct Grid {
   // "faultline 0.1.0": another version may behave differently with the same seed.
   std::string program;

@@ -161,8 +161,7 @@ std::string ResultsFolder::run_file(std::uint64_t run) const {
   return sweep::run_file(path_, grid_, run);
 }
 
-void ResultsFolder::append(const RunOutcome& outcome) {
-  const std::string line = format_result_line(grid_, outcome);
+void ResultsFolder::append(std::uint64_t run, const std::string& line) {
   const std::lock_guard lock(mutex_);
   for (std::size_t at = 0; at < line.size();) {
     const auto written = ::write(results_, line.data() + at, line.size() - at);
@@ -170,7 +169,7 @@ void ResultsFolder::append(const RunOutcome& outcome) {
     if (written < 0) throw_write_error(path_ + kResultsFile);
     at += static_cast<std::size_t>(written);
   }
-  lines_.emplace(outcome.run, line);
+  lines_.emplace(run, line);
 }
 
 void ResultsFolder::finish(const std::map<std::uint64_t, std::string>& others) {

@@ -36,7 +36,10 @@ class ResultsFolder {
   std::string run_file(std::uint64_t run) const;
 
   // From any thread.
-  void append(const RunOutcome& outcome);
+  void append(const RunOutcome& outcome) {
+    append(outcome.run, format_result_line(grid_, outcome));
+  }
+  void append(std::uint64_t run, const std::string& line);
   // Completes the file, merging in lines from other folders of the same grid. Throws BadSweep if a
   // run has two different results.
   void finish(const std::map<std::uint64_t, std::string>& others = {});

@@ -55,16 +55,19 @@ class SweepExecutor {
   bool run_one(std::uint64_t run) {
     RunOutcome outcome;
     const auto go_on_too = [this] { return should_continue(); };
-    const std::string run_path = options_.keep == KeepPolicy::all ? prepare_partial_file(run) : "";
-    if (!execute_run(sweep_, run, run_path, go_on_too, outcome)) return discard_file(run_path);
-    if (!run_path.empty()) rename_partial_file(run_path, run);
-    if (options_.keep == KeepPolicy::failed && !outcome.passed()) {
-      const std::string again = prepare_partial_file(run);
-      RunOutcome same;
-      if (!execute_run(sweep_, run, again, go_on_too, same)) return discard_file(again);
-      if (same.digest != outcome.digest)
+    std::optional<std::uint64_t> digest;
+    if (options_.digests.contains(run)) digest = options_.digests.at(run);
+    const bool is_kept = digest || options_.keep == KeepPolicy::all;
+    if (!is_kept) {
+      if (!execute_run(sweep_, run, "", go_on_too, outcome)) return false;
+      digest = outcome.digest;
+    }
+    if (is_kept || keeps_file(options_.keep, outcome)) {
+      const std::string path = prepare_partial_file(run);
+      if (!execute_run(sweep_, run, path, go_on_too, outcome)) return discard_file(path);
+      if (digest.value_or(outcome.digest) != outcome.digest)
         throw std::runtime_error("it had a different result when it was run again");
-      rename_partial_file(again, run);
+      rename_partial_file(path, run);
     }
     // Write the file first: a finished run with a missing file would never get one.
     folder_.append(outcome);
@@ -88,7 +91,6 @@ class SweepExecutor {
                                std::strerror(errno));
   }
   static bool discard_file(const std::string& path) {
-    if (path.empty()) return false;
     for (const char* beside : {"", "-wal", "-shm", "-journal"}) ::unlink((path + beside).c_str());
     return false;
   }

@@ -14,6 +14,10 @@ constexpr auto names(KeepPolicy) {
   return std::array<std::string_view, 3>{"failed", "all", "none"};
 }
 
+inline bool keeps_file(KeepPolicy policy, const RunOutcome& outcome) {
+  return policy == KeepPolicy::all || (policy == KeepPolicy::failed && !outcome.passed());
+}
+
 struct Progress {
   std::uint64_t done = 0, wanted = 0, failed = 0;  // `failed` counts only this invocation's runs.
 };
@@ -23,6 +27,8 @@ struct Options {
   std::function<bool()> go_on = [] { return true; };  // Called often, from many threads.
   // Called by one thread at a time.
   std::function<void(const Progress&)> told = [](const Progress&) {};
+  // By run: those that another machine has done, and that only remain to be recorded.
+  std::map<std::uint64_t, std::uint64_t> digests{};
 };
 
 // Returns false if `go_on` cancelled it; finished runs remain in the folder. A run that did not

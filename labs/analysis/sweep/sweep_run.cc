@@ -62,7 +62,8 @@ class RunRecorder {
   RunRecorder(record::RunHeader header, const std::string& path, world::World& world)
       : recording_(std::move(header), kMemory) {
     recording_.wall_start(std::chrono::system_clock::now());
-    store_ = std::make_unique<record::RunStore>(recording_, path);
+    store_ = std::make_unique<record::RunStore>(recording_, path,
+                                                record::RunStore::Options{.write_only = true});
     world.add_listener(&recording_);
   }
   void finish() {
@@ -83,6 +84,7 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   const Grid& grid = sweep.grid;
   world::SimulatedWorld world(sweep.systems[grid.cell_of(run)], grid.seed_of(run));
   guide::RunStats facts(world.nodes());
+  facts.limit_retention(guide::retention_for(sweep.lab));
   world.add_listener(&facts);
   Digest digest;
   world.add_listener(&digest);
@@ -93,6 +95,7 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   options.seed = grid.seed_of(run);
   if (grid.until > core::Duration{}) options.until = grid.until;
   options.watch = [&](const guide::RunStats&) { return go_on(); };
+  options.interrupted = [&] { return !go_on(); };
   outcome = {};
   outcome.run = run;
   try {

@@ -1,6 +1,7 @@
 #include "labs/engine/catalog/body_text.h"
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/disk.h"
 #include "labs/engine/world/links.h"
 #include "mechanisms/core/codec.h"
@@ -54,6 +55,7 @@ std::string body_text(const record::Recording& recording, const record::Event& e
     if (e.kind == Kind::complete) return core::text(core::decode<core::Completion>(body));
     if (e.kind == Kind::fact) return core::text(core::decode<core::KeyFact>(body));
     if (e.kind == Kind::child) return "for " + core::text(core::decode<std::uint64_t>(body));
+    if (e.kind == Kind::capture) return core::text(core::decode<world::Capture>(body));
     if (e.kind == Kind::arm) return core::text(core::decode<record::TimerSetting>(body));
     if (e.kind == Kind::link) return core::text(core::decode<world::LinkFaults>(body));
     if (e.kind == Kind::environment) return core::text(core::decode<world::NodeEnvironment>(body));

@@ -1,4 +1,4 @@
-# Writes OUT, a source file with the text of the glossary, the syllabus and every lab file in FOLDER, in the order of the numbers in their lab blocks.
+# Writes OUT, a source file with the text of the glossary, the TOML files and every lab file in FOLDER, in the order of the numbers in their lab blocks.
 # It also holds the templates, FOLDER/systems/*.toml. Each begins with two comment lines: its title, and a sentence about it.
 # Run as a script: cmake -DFOLDER= -DOUT= -P.
 file(GLOB_RECURSE files ${FOLDER}/*.md)
@@ -33,8 +33,11 @@ foreach(file ${files})
                      "       R\"====lab====(${CMAKE_MATCH_3})====lab====\"},\n")
 endforeach()
 string(APPEND text "  };\n  return all;\n}\n\n")
-file(READ ${FOLDER}/syllabus.toml content)
-string(APPEND text "std::string_view syllabus_toml() { return R\"====lab====(${content})====lab====\"; }\n\n")
+foreach(name syllabus playbooks derived-metrics)
+  file(READ ${FOLDER}/${name}.toml content)
+  string(MAKE_C_IDENTIFIER ${name}.toml function)
+  string(APPEND text "std::string_view ${function}() { return R\"====lab====(${content})====lab====\"; }\n\n")
+endforeach()
 file(READ ${FOLDER}/glossary.md content)
 string(APPEND text "std::string_view glossary_markdown() { return R\"====lab====(${content})====lab====\"; }\n\n}  // namespace catalog\n")
 file(WRITE ${OUT} "${text}")

@@ -34,6 +34,13 @@ void add(KindList& kinds, const core::Descriptor& descriptor) {
         });
 }
 
+// `Transport`: runs inside the groups that it covers (mechanisms/interfaces/transport.h).
+template <class Node, class Transport>
+void add_with_transport(KindList& kinds, const core::Descriptor& descriptor) {
+  add<Node>(kinds, descriptor);
+  kinds.back().kind->set_transport(*library_kind<Transport>());
+}
+
 // What a group of a kind that is already listed runs with `replicated = true`.
 template <class Node, class Library>
 void add_replicated(KindList& kinds, const core::Descriptor& plain) {

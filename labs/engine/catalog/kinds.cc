@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "labs/engine/catalog/libraries.h"
+#include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "mechanisms/core/picture.h"
 
@@ -40,7 +41,8 @@ void build_indexes(KindRegistry& snapshot) {
       if (source != nullptr)
         for (const core::Metric* metric : source->metrics)
           snapshot.metrics.emplace(metric->name, metric);
-  for (const core::Metric* metric : world::kNetworkMetrics)
+  for (const core::Metric* metric :
+       core::concat_metrics(world::kNetworkMetrics, world::kAttackerMetrics))
     snapshot.metrics.emplace(metric->name, metric);
 }
 

@@ -17,7 +17,9 @@ const std::vector<LabFile>& lab_files();
 
 std::string_view glossary_markdown();  // glossary.md, likewise.
 const std::vector<guide::Term>& glossary();
-std::string_view syllabus_toml();  // syllabus.toml, likewise: see guide/syllabus.h.
+std::string_view syllabus_toml();         // syllabus.toml, likewise: see guide/syllabus.h.
+std::string_view playbooks_toml();        // See guide/playbook.h.
+std::string_view derived_metrics_toml();  // See exports/derived_metrics.h.
 
 guide::KindResolver kind_resolver();
 // By name or file path. Throws guide::BadLab, which suggests the closest match.

@@ -97,4 +97,11 @@ struct Chunk {
   std::size_t bytes() const { return sizeof(Chunk) + arena.bytes(); }
 };
 
+// std::make_shared would first fill its megabyte with zeros.
+inline std::shared_ptr<Chunk> make_chunk(std::size_t first_row) {
+  std::shared_ptr<Chunk> chunk(new Chunk);
+  chunk->first_row = first_row;
+  return chunk;
+}
+
 }  // namespace record

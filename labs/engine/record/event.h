@@ -27,7 +27,8 @@ enum class EventKind : std::uint8_t {
   // node wrote durably. type: the write's name. ref: the event that began the step. body: the
   // write.
   persist,
-  note,    // node logged a message. ref: the event that began the step. body: text.
+  // node logged a message. ref: the event that began the step. body: text. value: 1 for an alert.
+  note,
   refuse,  // node refused something, with a reason. Fields as for note.
   metric,  // type: the metric's name. value: total of a counter, value of a gauge, one timing.
   show,    // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
@@ -56,12 +57,15 @@ enum class EventKind : std::uint8_t {
   // node began an operation to serve another, such as a query for a user's request. ref: its id.
   // body: the other's id.
   child,
+  // The attacker got something from node, or from its link to peer. body: world::Capture.
+  capture,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 24>{
-      "command",   "send", "deliver", "drop",        "timer", "persist", "note",  "refuse",
-      "metric",    "show", "invoke",  "complete",    "crash", "restart", "pause", "resume",
-      "violation", "arm",  "link",    "environment", "part",  "setting", "fact",  "child"};
+  return std::array<std::string_view, 25>{
+      "command", "send",   "deliver",   "drop",   "timer",    "persist",     "note",
+      "refuse",  "metric", "show",      "invoke", "complete", "crash",       "restart",
+      "pause",   "resume", "violation", "arm",    "link",     "environment", "part",
+      "setting", "fact",   "child",     "capture"};
 }
 
 // A timer as its host sees it, in world time.

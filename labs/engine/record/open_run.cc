@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "labs/engine/record/file_chunks.h"
 #include "labs/engine/record/read_ahead.h"
 #include "mechanisms/core/codec.h"
 
@@ -16,7 +17,6 @@ namespace record {
 namespace {
 
 namespace fs = std::filesystem;
-constexpr std::int64_t kMaxRows = std::int64_t{1} << 40;
 constexpr std::int64_t kMaxNames = 1'000'000;
 constexpr std::size_t kMaxHeader = 8u << 20;
 constexpr std::int64_t kMaxFile = std::int64_t{1} << 38;
@@ -28,7 +28,7 @@ int authorize(void*, int action, const char* first, const char*, const char* dat
   if (action == SQLITE_SELECT || action == SQLITE_FUNCTION) return SQLITE_OK;
   // A count reads no column, and then SQLite names no database.
   if (action == SQLITE_READ && (database == nullptr || std::string_view(database) == "main")) {
-    for (const char* table : {"meta", "nodes", "names", "events", "sqlite_master", "sqlite_schema"})
+    for (const char* table : {"meta", "nodes", "names", "blocks", "sqlite_master", "sqlite_schema"})
       if (std::string_view(first) == table) return SQLITE_OK;
   }
   return SQLITE_DENY;
@@ -204,47 +204,6 @@ Gaps load_gaps(Database& db) {
   return parse_gaps(select.text(0));
 }
 
-// For a file with gaps: its row count, and the number of each chunk's last row.
-std::pair<std::int64_t, std::vector<std::int64_t>> count_rows_between_gaps(Database& db) {
-  std::int64_t rows = 0, last = -1;
-  std::vector<std::int64_t> ends;
-  Statement query(db, "SELECT row FROM events ORDER BY row");
-  while (query.step()) {
-    last = query.integer(0);
-    if (last < 0 || last > kMaxRows) throw BadRun("its events are not numbered from 0");
-    if (++rows % kChunkRows == 0) ends.push_back(last);
-  }
-  if (rows % kChunkRows != 0) ends.push_back(last);
-  return {rows, std::move(ends)};
-}
-
-std::int64_t count_rows(Database& db) {
-  const std::int64_t rows = db.query_integer("SELECT count(*) FROM events");
-  if (rows == 0) return 0;
-  if (rows > kMaxRows || db.query_integer("SELECT max(row) FROM events") != rows - 1 ||
-      db.query_integer("SELECT min(row) FROM events") != 0)
-    throw BadRun("its events are not numbered from 0");
-  return rows;
-}
-
-// The time of each chunk's first event. `ends`: see RunFileChunks::expect.
-std::vector<core::Time> read_chunk_start_times(Database& db, std::int64_t rows,
-                                               const std::vector<std::int64_t>& ends) {
-  std::vector<core::Time> times;
-  Statement first(db, "SELECT t_ns FROM events WHERE row >= ?1 ORDER BY row LIMIT 1");
-  for (std::int64_t row = 0; row < rows; row += kChunkRows) {
-    first.reset();
-    const std::size_t chunk = times.size();
-    if (!first.bind(1, ends.empty() || chunk == 0 ? row : ends[chunk - 1] + 1).step())
-      throw BadRun("an event is missing");
-    const core::Time time{core::Duration(first.integer(0))};
-    if (!first.is_integer(0) || (!times.empty() && time < times.back()))
-      throw BadRun("its events are not in order");
-    times.push_back(time);
-  }
-  return times;
-}
-
 // An opened file: hardened, not yet trusted, and with a time limit based on its size.
 struct UntrustedFile {
   std::unique_ptr<Database> db;
@@ -267,15 +226,10 @@ struct UntrustedFile {
     // size.
     const auto patience = std::chrono::seconds(20 + (info.st_blocks + log.st_blocks) / 100'000);
     deadline = {std::chrono::steady_clock::now() + patience, cancelled};
-    sqlite3_progress_handler(db->get(), 10'000, deadline_expired, &deadline);
+    sqlite3_progress_handler(db->get(), 1'000, deadline_expired, &deadline);
   }
   UntrustedFile(const UntrustedFile&) = delete;
   UntrustedFile& operator=(const UntrustedFile&) = delete;
-  // Validation is done: from now on, the file is read on demand.
-  std::unique_ptr<Database> release_database() {
-    sqlite3_progress_handler(db->get(), 0, nullptr, nullptr);
-    return std::move(db);
-  }
 };
 
 std::shared_ptr<const Recording> open_checked(const std::string& given,
@@ -284,21 +238,22 @@ std::shared_ptr<const Recording> open_checked(const std::string& given,
   Database& db = *found.db;
   check_format(db);
   check_integrity(db);
+  if (cancelled != nullptr && *cancelled) throw BadRun("it was cancelled");
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
   RunHeader header = read_header(db);
   const auto began = read_start_time(db);
   Bookmarks bookmarks = load_bookmarks(db);
   std::vector<std::string> names = read_names(db);
   const Gaps gaps = load_gaps(db);
-  auto [rows, ends] = gaps.empty() ? std::pair{count_rows(db), std::vector<std::int64_t>()}
-                                   : count_rows_between_gaps(db);
-  std::vector<core::Time> first_times = read_chunk_start_times(db, rows, ends);
-  auto source = std::make_unique<RunFileChunks>(found.release_database(), header.nodes.size());
-  source->set_bounds(static_cast<std::size_t>(rows), names.size(), std::move(ends));
-  const std::size_t chunks = first_times.size();
-  auto recording = std::make_shared<Recording>(
-      std::move(header), std::move(names), static_cast<std::size_t>(rows), std::move(first_times),
-      std::make_unique<ReadAhead>(std::move(source), chunks));
+  const OpenedFileChunks::Contents contents{
+      .nodes = header.nodes.size(), .names = names.size(), .has_gaps = !gaps.empty()};
+  auto source = std::make_unique<OpenedFileChunks>(std::move(found.db), contents);
+  sqlite3_progress_handler(db.get(), 0, nullptr, nullptr);  // From now on, it is read on demand.
+  std::vector<core::Time> first_times = source->first_times();
+  const std::size_t rows = source->rows(), chunks = first_times.size();
+  auto recording =
+      std::make_shared<Recording>(std::move(header), std::move(names), rows, std::move(first_times),
+                                  std::make_unique<ReadAhead>(std::move(source), chunks));
   if (began) recording->wall_start(*began);
   recording->set_bookmarks(std::move(bookmarks));
   for (const Gap& gap : gaps) recording->add_gap(gap);
@@ -311,13 +266,9 @@ RunSummary read_summary_checked(const std::string& given) {
   check_format(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
   RunSummary brief{read_header(db), 0, {}, read_start_time(db), is_unfinished(db)};
-  Statement last(db, "SELECT row, t_ns FROM events ORDER BY row DESC LIMIT 1");
-  if (!last.step()) return brief;
-  if (last.integer(0) < 0 || last.integer(0) > kMaxRows || !last.is_integer(1) ||
-      last.integer(1) < 0)
-    throw BadRun("its last event is damaged");
-  brief.events = static_cast<std::size_t>(last.integer(0)) + 1;
-  brief.end = core::Time(core::Duration(last.integer(1)));
+  const Position last = BlockTable(db).last_position();
+  brief.events = static_cast<std::size_t>(last.row + 1);
+  brief.end = last.time();
   return brief;
 }
 

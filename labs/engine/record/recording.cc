@@ -76,7 +76,7 @@ void Recording::on_event(const Event& event, core::BytesView body) {
     body = {};
   }
   writing_->append(event, body);
-  rows_.fetch_add(1, std::memory_order_release);
+  rows_.store(size() + 1, std::memory_order_release);
 }
 
 // Only whole chunks leave the memory, so real clients must not be able to make one as large as they
@@ -125,8 +125,7 @@ bool Recording::has_room() {
 }
 
 void Recording::add_chunk() {
-  auto chunk = std::make_shared<Chunk>();
-  chunk->first_row = size();
+  auto chunk = make_chunk(size());
   const std::lock_guard lock(mutex_);
   chunks_.push_back(chunk);
   first_times_.push_back({});
@@ -154,9 +153,11 @@ void Recording::add_gap(const Gap& gap) {
   record::add_gap(gaps_, gap);
 }
 
+// One released chunk goes for each new one, which then reuses its memory.
 void Recording::evict_oldest() {
-  while (in_memory_ > budget_ - budget_ / 4 && source_ && oldest_ + 1 < chunks_.size() &&
-         (oldest_ + 1) * kChunkRows <= stored_) {
+  const std::size_t unwanted = std::min(oldest_ + 1, released_ / kChunkRows);
+  while ((oldest_ < unwanted || in_memory_ > budget_ - budget_ / 4) && source_ &&
+         oldest_ + 1 < chunks_.size() && (oldest_ + 1) * kChunkRows <= stored_) {
     if (chunks_[oldest_]) {
       in_memory_ -= chunks_[oldest_]->bytes();
       first_times_[oldest_] = core::Time(core::Duration(chunks_[oldest_]->at[0]));
@@ -172,6 +173,11 @@ void Recording::set_stored_rows(std::size_t rows) {
     stored_ = rows;
   }
   room_.notify_all();
+}
+
+void Recording::release_rows(std::size_t rows) {
+  const std::lock_guard lock(mutex_);
+  released_ = rows;
 }
 
 void Recording::attach_chunk_source(std::shared_ptr<ChunkSource> source) {

@@ -104,6 +104,8 @@ class Recording : public Listener {
   // Attaches a run file: rows below `rows` are stored there, and `source` reads them back.
   void set_stored_rows(std::size_t rows);
   void attach_chunk_source(std::shared_ptr<ChunkSource> source);
+  // Stored rows below this need not stay in memory, even within the budget.
+  void release_rows(std::size_t rows);
   // The writer waits while more than this many rows are not stored; 0: it never waits.
   void limit_backlog(std::size_t rows);
   // The run file accepts nothing, for now or for good. The writer never waits, and events are lost
@@ -146,6 +148,7 @@ class Recording : public Listener {
   std::vector<std::string> names_{""};
   std::shared_ptr<ChunkSource> source_;
   std::size_t stored_ = 0;  // Rows that the run file holds.
+  std::size_t released_ = 0;
   std::size_t backlog_ = 0;
   bool storing_stopped_ = false;
   // Bytes of finished chunks that were not reloaded: at most the other three quarters.

@@ -6,21 +6,9 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <limits>
 
 namespace record {
 namespace {
-
-// No run lasts 146 years, so code that adds to a time need not worry about overflow.
-constexpr std::int64_t kLastMoment = std::int64_t{1} << 62;
-
-// Listeners look up the node for these kinds.
-bool requires_node(EventKind kind) {
-  return kind == EventKind::show || kind == EventKind::crash || kind == EventKind::restart ||
-         kind == EventKind::pause || kind == EventKind::resume || kind == EventKind::arm ||
-         kind == EventKind::link || kind == EventKind::environment || kind == EventKind::part ||
-         kind == EventKind::setting;
-}
 
 std::string uri_of(const std::string& path) {
   std::string escaped;
@@ -72,12 +60,7 @@ const char* const kSchema = R"sql(
 CREATE TABLE meta(key TEXT PRIMARY KEY, value) WITHOUT ROWID;
 CREATE TABLE nodes(id INTEGER PRIMARY KEY, name TEXT, kind TEXT, family TEXT);
 CREATE TABLE names(id INTEGER PRIMARY KEY, name TEXT);
-CREATE TABLE kinds(id INTEGER PRIMARY KEY, name TEXT);
-CREATE TABLE events(row INTEGER PRIMARY KEY, id INTEGER, t_ns INTEGER, kind INTEGER, node INTEGER, peer INTEGER, type INTEGER, ref INTEGER, value REAL, body BLOB, stamp INTEGER);
-CREATE VIEW event AS SELECT e.row, e.id, e.t_ns, k.name AS kind, n.name AS node, p.name AS peer, t.name AS type, e.ref, e.value, e.body, e.stamp FROM events e JOIN kinds k ON k.id = e.kind LEFT JOIN nodes n ON n.id = e.node LEFT JOIN nodes p ON p.id = e.peer LEFT JOIN names t ON t.id = e.type;
-CREATE VIEW commands AS SELECT row, t_ns, CAST(body AS TEXT) AS command FROM event WHERE kind = 'command';
-CREATE VIEW notes AS SELECT row, t_ns, node, kind, CAST(body AS TEXT) AS note FROM event WHERE kind IN ('note', 'refuse', 'crash', 'violation');
-CREATE VIEW metrics AS SELECT row, t_ns, node, type AS metric, value FROM event WHERE kind = 'metric';
+CREATE TABLE blocks(first_row INTEGER PRIMARY KEY, first_id INTEGER, first_ns INTEGER, last_row INTEGER, last_id INTEGER, last_ns INTEGER, events INTEGER, data BLOB);
 )sql";
 
 Database::Database(const std::string& path, Mode mode) {
@@ -160,14 +143,8 @@ double Statement::real(int column) const { return sqlite3_column_double(statemen
 bool Statement::is_integer(int column) const {
   return sqlite3_column_type(statement_, column) == SQLITE_INTEGER;
 }
-bool Statement::is_real(int column) const {
-  return sqlite3_column_type(statement_, column) == SQLITE_FLOAT;
-}
 bool Statement::is_text(int column) const {
   return sqlite3_column_type(statement_, column) == SQLITE_TEXT;
-}
-bool Statement::is_blob(int column) const {
-  return sqlite3_column_type(statement_, column) == SQLITE_BLOB;
 }
 bool Statement::is_null(int column) const {
   return sqlite3_column_type(statement_, column) == SQLITE_NULL;
@@ -183,156 +160,6 @@ core::BytesView Statement::blob(int column) const {
   const auto* bytes = static_cast<const std::uint8_t*>(sqlite3_column_blob(statement_, column));
   const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
   return bytes != nullptr ? core::BytesView(bytes, size) : core::BytesView();
-}
-
-RunFileChunks::RunFileChunks(std::unique_ptr<Database> db, std::size_t nodes) : nodes_(nodes) {
-  open(std::move(db));
-}
-
-RunFileChunks::~RunFileChunks() = default;
-
-void RunFileChunks::open(std::unique_ptr<Database> db) {
-  db_ = std::move(db);
-  select_ = std::make_unique<Statement>(
-      *db_,
-      "SELECT row, id, t_ns, kind, node, peer, type, ref, value, body, stamp FROM events "
-      "WHERE row >= ?1 AND row < ?2 ORDER BY row");
-}
-
-void RunFileChunks::reopen(const std::string& path, const std::function<void()>& change) {
-  const std::lock_guard lock(mutex_);
-  select_.reset();
-  db_.reset();
-  std::exception_ptr failed;
-  try {
-    change();
-  } catch (...) {
-    failed = std::current_exception();
-  }
-  open(std::make_unique<Database>(path, Database::Mode::read));
-  if (failed) std::rethrow_exception(failed);
-}
-
-std::shared_ptr<const Chunk> RunFileChunks::load(std::size_t index) {
-  const std::lock_guard lock(mutex_);
-  if (!select_) throw BadRun("the run file can no longer be read");
-  auto chunk = std::make_shared<Chunk>();
-  chunk->first_row = index * kChunkRows;
-  try {
-    read_rows(*chunk);
-  } catch (const StoreError& error) {
-    select_->reset();
-    throw BadRun(std::string("the run file cannot be read: ") + error.what());
-  } catch (...) {
-    select_->reset();
-    throw;
-  }
-  return chunk;
-}
-
-namespace {
-
-// Appends a placeholder for a row that the file no longer holds.
-void append_placeholders(Chunk& chunk, const Event& before, std::int64_t count) {
-  Event blank;
-  blank.at = before.at;
-  blank.id = before.id;
-  blank.kind = EventKind::note;
-  for (; count > 0; --count) {
-    ++blank.id;
-    chunk.append(blank, {});
-  }
-}
-
-}  // namespace
-
-// The last event before a row; if there is none, a dummy event at the start of the run.
-Event RunFileChunks::last_event_before(std::int64_t row) {
-  Event event;
-  Statement select(*db_,
-                   "SELECT row, id, t_ns FROM events WHERE row < ?1 ORDER BY row DESC LIMIT 1");
-  event.id = static_cast<std::uint64_t>(row);
-  if (!select.bind(1, row).step()) return event;
-  event.id = static_cast<std::uint64_t>(select.integer(1) + row - 1 - select.integer(0));
-  event.at = core::Time(core::Duration(select.integer(2)));
-  return event;
-}
-
-void RunFileChunks::read_rows(Chunk& chunk) {
-  const std::size_t index = chunk.first_row / kChunkRows;
-  const auto count = static_cast<std::int64_t>(std::min(rows_ - chunk.first_row, kChunkRows));
-  const bool with_gaps = !ends_.empty(), first = index == 0;
-  // Include the previous row, to check the order across chunks.
-  const std::int64_t begin = first       ? 0
-                             : with_gaps ? ends_[index - 1]
-                                         : static_cast<std::int64_t>(chunk.first_row) - 1;
-  const std::int64_t end =
-      with_gaps ? ends_[index] + 1 : static_cast<std::int64_t>(chunk.first_row) + count;
-  std::int64_t expected = begin;
-  std::int64_t last_time = 0, last_id = 0;
-  const auto bad = [&](const char* why) {
-    throw BadRun("event " + std::to_string(expected) + " is damaged: " + why);
-  };
-  const Statement& s = *select_;
-  select_->reset();
-  // Fills in rows [expected, until), which are allowed to be missing.
-  const auto fill = [&](std::int64_t until) {
-    const std::int64_t from = std::max(expected, static_cast<std::int64_t>(chunk.first_row));
-    if (until <= from) return;
-    const Event before = last_event_before(from);
-    last_id = static_cast<std::int64_t>(before.id) + until - from;
-    last_time = before.at.time_since_epoch().count();
-    append_placeholders(chunk, before, until - from);
-  };
-  select_->bind(1, begin).bind(2, end);
-  while (select_->step()) {
-    std::int64_t number[8];
-    for (int column = 0; column < 8; ++column) {
-      if (!s.is_integer(column)) bad("a number is missing");
-      number[column] = s.integer(column);
-    }
-    const auto [row, id, at, kind, node, peer, type, ref] = number;
-    const std::int64_t stamp = s.is_integer(10) ? s.integer(10) : -1,
-                       nodes = static_cast<std::int64_t>(nodes_);
-    // SQLite stores NaN as NULL.
-    const bool valued = s.is_real(8);
-    if (!valued && !s.is_null(8)) bad("its value is not a number");
-    const bool bodied = s.is_blob(9);
-    if (!bodied && !s.is_null(9)) bad("its body is not a blob");
-    if (stamp < 0) bad("its stamp is invalid");
-    if (row != expected && !with_gaps) {
-      if (!may_miss_ || row < expected) bad("one is missing");
-      fill(row);
-    }
-    if (id <= last_id || at < last_time || at > kLastMoment) bad("it is out of order");
-    if (kind < 0 || kind >= static_cast<std::int64_t>(names(EventKind{}).size()))
-      bad("no such kind");
-    const auto event_kind = static_cast<EventKind>(kind);
-    if (node < 0 || node > nodes || peer < 0 || peer > nodes) bad("no such node");
-    if (node == core::kNobody && requires_node(event_kind)) bad("no such node");
-    if (peer == core::kNobody && event_kind == EventKind::link) bad("no such node");
-    if (type < 0 || type > std::numeric_limits<NameId>::max() ||
-        static_cast<std::uint64_t>(type) >= names_)
-      bad("no such name");
-    if (ref < 0) bad("a negative reference");
-    last_id = id;
-    last_time = at;
-    expected = row + 1;
-    if (!first && row == begin) continue;
-    if (chunk.row_count() == kChunkRows) bad("there are too many events");
-    const Event event{core::Time(core::Duration(at)),
-                      static_cast<std::uint64_t>(id),
-                      event_kind,
-                      static_cast<core::NodeId>(node),
-                      static_cast<core::NodeId>(peer),
-                      static_cast<NameId>(type),
-                      static_cast<std::uint64_t>(ref),
-                      valued ? s.real(8) : std::numeric_limits<double>::quiet_NaN(),
-                      static_cast<std::uint64_t>(stamp)};
-    chunk.append(event, bodied ? s.blob(9) : core::BytesView());
-  }
-  if (may_miss_) fill(end);
-  if (chunk.row_count() < static_cast<std::size_t>(count)) bad("one is missing");
 }
 
 std::string make_scratch_folder() {

@@ -1,5 +1,5 @@
-// A run file: SQLite with plain, documented tables, so that any tool can read it. This is the only
-// code that talks to SQLite; run_store.h uses it to write, and open_run.h to open untrusted files.
+// A run file: SQLite, with the events in compressed blocks (block_table.h). run_store.h writes one,
+// and open_run.h opens untrusted ones.
 #pragma once
 #include <atomic>
 #include <functional>
@@ -25,7 +25,7 @@ struct StoreError : std::runtime_error {
 };
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
-inline constexpr std::int32_t kFormatVersion = 8;  // A file of any other format is refused.
+inline constexpr std::int32_t kFormatVersion = 10;  // A file of any other format is refused.
 // Keys in `meta`.
 inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970, UTC.
 // Present until the writer has stored the last event.
@@ -70,49 +70,12 @@ class Statement {
   std::string text(int column) const;
   core::BytesView blob(int column) const;  // Valid until the next step.
   bool is_integer(int column) const;
-  bool is_real(int column) const;
   bool is_text(int column) const;
-  bool is_blob(int column) const;
   bool is_null(int column) const;
 
  private:
   Database& db_;
   sqlite3_stmt* statement_ = nullptr;
-};
-
-// Reads chunks of the events table, and validates every row, since the file may be untrusted.
-class RunFileChunks : public ChunkSource {
- public:
-  RunFileChunks(std::unique_ptr<Database> db, std::size_t nodes);
-  ~RunFileChunks() override;
-  std::shared_ptr<const Chunk> load(std::size_t index) override;
-  // Sets the number of rows and names; until then they are treated as unlimited. `ends`: for a file
-  // with gaps, the table row number of each chunk's last row; otherwise empty, and rows are
-  // contiguous.
-  void set_bounds(std::size_t rows, std::size_t names, std::vector<std::int64_t> ends = {}) {
-    rows_ = rows;
-    names_ = names;
-    ends_ = std::move(ends);
-  }
-  // From now on, the file may lack rows of the run being recorded. Each reads as an empty note, so
-  // that the others keep their positions.
-  void allow_missing_rows() { may_miss_ = true; }
-  // Closes the file while `change` does something that needs exclusive access. Readers wait
-  // meanwhile.
-  void reopen(const std::string& path, const std::function<void()>& change);
-
- private:
-  void open(std::unique_ptr<Database> db);
-  void read_rows(Chunk& chunk);
-  Event last_event_before(std::int64_t row);
-
-  std::mutex mutex_;
-  std::unique_ptr<Database> db_;
-  std::unique_ptr<Statement> select_;  // Null when the file could not be opened again.
-  std::size_t nodes_;
-  std::size_t rows_ = ~std::size_t{0}, names_ = ~std::size_t{0};
-  std::vector<std::int64_t> ends_;
-  std::atomic<bool> may_miss_{false};
 };
 
 // Creates a private folder for large files in $TMPDIR, or else /var/tmp, since /tmp may be in

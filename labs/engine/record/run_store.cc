@@ -9,6 +9,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "labs/engine/record/file_chunks.h"
 #include "labs/engine/record/file_guard.h"
 #include "labs/engine/record/run_writer.h"
 #include "mechanisms/core/text.h"
@@ -17,14 +18,16 @@ namespace record {
 namespace {
 
 // The commit interval. Together with the commit time, it stays well below the promised 200 ms.
-constexpr auto kBeat = std::chrono::milliseconds(25);
-// How often to check for a full batch while events arrive. At this rate, a paused run would use 2 %
-// of a core.
-constexpr auto kPoll = std::chrono::milliseconds(2);
+constexpr auto kBeat = std::chrono::milliseconds(40);
+// How often to check for a full chunk while events arrive.
+constexpr auto kPoll = std::chrono::milliseconds(4);
 // The most rows that may be pending before the world waits. Pending rows are lost with the process,
-// so even a busy machine, at 100,000 rows per second, must write them within the 200 ms.
-constexpr std::size_t kBacklog = 8'000;
-constexpr std::size_t kBatch = 4'000;
+// so even a busy machine, at a million rows per second, must write them within the 200 ms.
+constexpr std::size_t kBacklog = 3 * kChunkRows;
+// Rows stay in memory while only the log has them, which may be cut short. A write-only run merges
+// the log after this many, or after this much run time.
+constexpr std::size_t kMergeRows = 16 * kChunkRows;
+constexpr auto kMergeTime = std::chrono::minutes(2);
 // Disk space left for other programs, or a twentieth of the disk if that is less, but always enough
 // to close a run properly.
 constexpr std::uint64_t kReserve = 256'000'000, kMinReserve = 2'000'000;
@@ -72,8 +75,7 @@ RunStore::RunStore(Recording& recording, std::string path, Options options)
   ::close(file);
   try {
     writer_ = std::make_unique<RunWriter>(path_, recording_.header(), recording_.wall_start());
-    source_ = std::make_shared<RunFileChunks>(
-        std::make_unique<Database>(path_, Database::Mode::read), recording_.header().nodes.size());
+    source_ = std::make_shared<LiveFileChunks>(path_, recording_.header().nodes.size());
   } catch (...) {
     writer_.reset();
     unlink_files();
@@ -158,8 +160,7 @@ void RunStore::writer_loop() {
     publish_status();
     if (last && (paused_ || is_unlinked() || recording_.size() == stored_)) break;
     // Do not sleep while there is a large backlog.
-    while (!stop_ && Clock::now() < began + kBeat &&
-           (paused_ || recording_.size() - stored_ < kBatch))
+    while (!stop_ && Clock::now() < began + kBeat && (paused_ || rows_in_full_chunks() <= stored_))
       std::this_thread::sleep_for(idle && recording_.size() == stored_ ? kBeat : kPoll);
   }
   if (is_unlinked()) return;
@@ -167,14 +168,21 @@ void RunStore::writer_loop() {
   close_file();
 }
 
+std::size_t RunStore::rows_in_full_chunks() const {
+  return recording_.size() / kChunkRows * kChunkRows;
+}
+
+// What follows a full chunk waits for the next beat, so a fast run stores only whole chunks.
 void RunStore::store_new_rows() {
   if (!writer_) reopen_file(path_, false);
   run_injected_sql();
   handle_file_changes();
-  const std::size_t end = recording_.size();
+  const std::size_t full = rows_in_full_chunks();
+  const std::size_t end = full > stored_ && !stop_ && !paused_ ? full : recording_.size();
   while (stored_ < end && !(is_unlinked() && stop_)) {
     check_space();
-    const std::size_t until = std::min(end, stored_ + kBatch), names = recording_.names();
+    const std::size_t until = std::min(end, (stored_ / kChunkRows + 1) * kChunkRows);
+    const std::size_t names = recording_.names();
     // Names first, so that no event ever refers to a name that the file lacks.
     writer_->run_in_transaction([&] {
       writer_->put_names(recording_, stored_names_, names);
@@ -187,7 +195,7 @@ void RunStore::store_new_rows() {
     // After a pause the backlog is large. The world is slowed down until it is written, but never
     // stopped.
     if (backlog_ > kBacklog)
-      recording_.limit_backlog(backlog_ = std::max(kBacklog, backlog_ - kBatch / 2));
+      recording_.limit_backlog(backlog_ = std::max(kBacklog, backlog_ - kChunkRows / 2));
     checkpoint_if_due();
     enforce_size_limit();
     publish_status();
@@ -244,9 +252,15 @@ void RunStore::checkpoint() {
 }
 
 void RunStore::checkpoint_if_due() {
-  if (!writer_->checkpoint_due()) return;
+  const bool frees_memory =
+      options_.write_only &&
+      stored_ >= merged_ + (stored_until_ < merged_until_ + kMergeTime ? kMergeRows : kChunkRows);
+  if (!frees_memory && !writer_->checkpoint_due()) return;
   handle_file_changes();
   writer_->checkpoint_passive();
+  merged_ = stored_;
+  merged_until_ = stored_until_;
+  if (options_.write_only) recording_.release_rows(merged_);
 }
 
 void RunStore::handle_file_changes() {

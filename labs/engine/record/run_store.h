@@ -19,7 +19,7 @@
 namespace record {
 
 class FileGuard;
-class RunFileChunks;
+class LiveFileChunks;
 class RunWriter;
 
 struct DiskSpace {
@@ -51,8 +51,10 @@ class RunStore {
     bool temporary = false;
     std::uint64_t limit = 0;  // See set_size_limit().
     std::function<DiskSpace(const std::string&)> space = disk_space;
+    // Nobody reads the run while it grows, so what is safe in the file leaves the memory at once.
+    bool write_only = false;
   };
-  static constexpr std::uint64_t kMinLimit = 16u << 20;
+  static constexpr std::uint64_t kMinLimit = 4u << 20;
 
   // Throws StoreError if the file exists or cannot be created.
   RunStore(Recording& recording, std::string path, Options options);
@@ -83,6 +85,7 @@ class RunStore {
 
   void writer_loop();
   void store_new_rows();
+  std::size_t rows_in_full_chunks() const;
   void store_meta();
   void run_injected_sql();
   void handle_file_changes();
@@ -107,7 +110,7 @@ class RunStore {
   const Options options_;
   std::unique_ptr<RunWriter> writer_;
   std::unique_ptr<FileGuard> guard_;  // Null: the file has no name.
-  std::shared_ptr<RunFileChunks> source_;
+  std::shared_ptr<LiveFileChunks> source_;
   std::atomic<std::size_t> stored_{0};
   std::size_t stored_names_ = 1;
   // The recording's bookmarks as stored in the file,
@@ -118,6 +121,8 @@ class RunStore {
   // The last event of the previous chunk if it was thinned; otherwise 0.
   std::uint64_t thinned_id_ = 0;
   core::Time stored_until_{};
+  std::size_t merged_ = 0;  // These rows, up to this time, are no longer only in the log.
+  core::Time merged_until_{};
   bool paused_ = false, nearly_full_ = false;
   std::string why_;            // It is paused.
   Clock::time_point retry_{};  // When to retry.

@@ -3,7 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
+#include <map>
 
 #include "mechanisms/core/codec.h"
 
@@ -12,42 +12,6 @@ namespace {
 
 constexpr std::uint64_t kPage = 8192;
 constexpr int kLogPages = 4000;  // 32 MB: merging costs two syncs, whatever its size.
-constexpr int kEventColumns = 11;
-// Starting and ending a statement costs SQLite about as much as inserting a row.
-constexpr int kRowsPerInsert = 32;
-
-std::string kinds_kept_in_gaps() {
-  std::string kinds;
-  for (std::size_t i = 0; i < names(EventKind{}).size(); ++i)
-    if (is_kept_in_gaps(static_cast<EventKind>(i)))
-      kinds += (kinds.empty() ? "" : ",") + std::to_string(i);
-  return kinds;
-}
-
-// `INSERT INTO events VALUES(?, ..), (?, ..)`
-std::string insert_events_sql(int rows) {
-  std::string sql = "INSERT OR FAIL INTO events VALUES";
-  for (int row = 0; row < rows; ++row)
-    sql += row == 0 ? "(?,?,?,?,?,?,?,?,?,?,?)" : ",(?,?,?,?,?,?,?,?,?,?,?)";
-  return sql;
-}
-
-// Fills the statement's row at `position`, counting from 0.
-void bind_event(Statement& insert, int position, std::int64_t row, const Event& e,
-                core::BytesView body) {
-  const int first = position * kEventColumns;
-  insert.bind(first + 1, row)
-      .bind(first + 2, static_cast<std::int64_t>(e.id))
-      .bind(first + 3, std::int64_t{e.at.time_since_epoch().count()})
-      .bind(first + 4, static_cast<std::int64_t>(e.kind))
-      .bind(first + 5, std::int64_t{e.node})
-      .bind(first + 6, std::int64_t{e.peer})
-      .bind(first + 7, std::int64_t{e.type})
-      .bind(first + 8, static_cast<std::int64_t>(e.ref))
-      .bind(first + 9, e.value)
-      .bind(first + 10, body)
-      .bind(first + 11, static_cast<std::int64_t>(e.stamp));
-}
 
 }  // namespace
 
@@ -86,23 +50,19 @@ RunWriter::RunWriter(const std::string& path, const RunHeader& header,
         .bind(3, info.kind)
         .bind(4, info.group)
         .step();
-  Statement kind(db_, "INSERT INTO kinds VALUES(?1, ?2)");
-  const auto kinds = record::names(EventKind{});
-  for (std::size_t i = 0; i < kinds.size(); ++i)
-    kind.bind(1, static_cast<std::int64_t>(i)).bind(2, std::string(kinds[i])).step();
   db_.execute("COMMIT");
   checkpoint();  // From now on it is a valid run file, whatever happens to the log.
-  prepare_statements();
+  configure();
 }
 
 RunWriter::RunWriter(const std::string& path)
     : db_(path, Database::Mode::write), max_log_pages_(kLogPages) {
-  prepare_statements();
+  configure();
 }
 
-void RunWriter::prepare_statements() {
+void RunWriter::configure() {
   db_.execute(
-      "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -8192; PRAGMA "
+      "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -512; PRAGMA "
       "secure_delete = OFF");
   // Merge only on request: a truncated log must never get into the file.
   sqlite3_db_config(db_.get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
@@ -113,9 +73,6 @@ void RunWriter::prepare_statements() {
         return SQLITE_OK;
       },
       &log_pages_);
-  insert_ = std::make_unique<Statement>(db_, insert_events_sql(1).c_str());
-  insert_batch_ = std::make_unique<Statement>(db_, insert_events_sql(kRowsPerInsert).c_str());
-  insert_name_ = std::make_unique<Statement>(db_, "INSERT INTO names VALUES(?1, ?2)");
 }
 
 void RunWriter::run_in_transaction(const std::function<void()>& change) {
@@ -130,32 +87,32 @@ void RunWriter::run_in_transaction(const std::function<void()>& change) {
 }
 
 void RunWriter::put_names(const Recording& recording, std::size_t begin, std::size_t end) {
+  if (begin == end) return;
+  Statement insert(db_, "INSERT INTO names VALUES(?1, ?2)");
   for (; begin < end; ++begin)
-    insert_name_->bind(1, static_cast<std::int64_t>(begin))
+    insert.bind(1, static_cast<std::int64_t>(begin))
         .bind(2, recording.name(static_cast<NameId>(begin)))
         .step();
 }
 
 void RunWriter::put_rows(const Recording& recording, std::size_t begin, std::size_t end,
                          RowSelection which) {
-  const std::size_t batched =
-      which == RowSelection::all ? (end - begin) / kRowsPerInsert * kRowsPerInsert : 0;
-  // A body is valid only during its visit, but must live until its batch is inserted.
-  std::array<core::Bytes, kRowsPerInsert> bodies;
-  std::size_t visited = 0;
-  recording.visit(begin, end, [&](const Event& e, core::BytesView body) {
-    const std::size_t index = visited++;
-    const auto row = static_cast<std::int64_t>(begin + index);
-    if (index < batched) {
-      const int position = static_cast<int>(index % kRowsPerInsert);
-      bodies[position].assign(body.begin(), body.end());
-      bind_event(*insert_batch_, position, row, e, bodies[position]);
-      if (position + 1 == kRowsPerInsert) insert_batch_->step();
-    } else if (which == RowSelection::all || is_kept_in_gaps(e.kind)) {
-      bind_event(*insert_, 0, row, e, body);
-      insert_->step();
+  while (begin < end) {
+    const auto chunk = recording.chunk_of(begin);
+    const std::size_t first = chunk->first_row, stop = std::min(end, first + kChunkRows);
+    // A slow run stores a chunk in many small blocks, which compress much better as one.
+    if (which == RowSelection::all && begin > first && stop == first + kChunkRows &&
+        chunk->arena.bytes() < BlockTable::kBodyBytes) {
+      blocks_.erase(first, begin);
+      begin = first;
     }
-  });
+    events_.clear();
+    for (; begin < stop; ++begin)
+      if (const std::size_t i = begin - first;
+          which == RowSelection::all || is_kept_in_gaps(chunk->kind[i]))
+        events_.push_back({static_cast<std::int64_t>(begin), chunk->event(i), chunk->body_of(i)});
+    blocks_.insert(events_);
+  }
 }
 
 void RunWriter::put_meta(const char* key, const core::Bytes& value) {
@@ -177,19 +134,29 @@ void RunWriter::mark_finished() {
 }
 
 std::uint64_t RunWriter::prune_rows(std::size_t begin, std::size_t end, bool hard) {
-  const std::string show = std::to_string(static_cast<int>(EventKind::show));
-  const std::string keep_clause =
-      hard ? ""
-           : " AND row NOT IN (SELECT max(row) FROM events WHERE row >= ?1 "
-             "AND row < ?2 AND kind = " +
-                 show + " GROUP BY node)";
-  const std::string sql = "DELETE FROM events WHERE row >= ?1 AND row < ?2 AND kind NOT IN (" +
-                          kinds_kept_in_gaps() + ")" + keep_clause;
-  Statement(db_, sql.c_str())
-      .bind(1, static_cast<std::int64_t>(begin))
-      .bind(2, static_cast<std::int64_t>(end))
-      .step();
-  return static_cast<std::uint64_t>(sqlite3_changes(db_.get()));
+  std::uint64_t removed = 0;
+  for (; begin < end; begin += kChunkRows) removed += prune_chunk(begin, hard);
+  return removed;
+}
+
+std::uint64_t RunWriter::prune_chunk(std::size_t begin, bool hard) {
+  Arena bodies;
+  std::map<core::NodeId, std::int64_t> last_shown;
+  events_.clear();
+  blocks_.read(begin, begin + kChunkRows, [&](BlockTable::Events events) {
+    for (const auto& [row, event, body] : events) {
+      events_.push_back({row, event, {bodies.store_copy(body), body.size()}});
+      if (event.kind == EventKind::show) last_shown[event.node] = row;
+    }
+  });
+  const std::size_t removed = std::erase_if(events_, [&](const StoredEvent& stored) {
+    if (stored.event.kind != EventKind::show) return !is_kept_in_gaps(stored.event.kind);
+    return hard || stored.row != last_shown[stored.event.node];
+  });
+  if (removed == 0) return 0;
+  blocks_.erase(begin, begin + kChunkRows);
+  blocks_.insert(events_);
+  return removed;
 }
 
 void RunWriter::checkpoint_passive() {
@@ -205,20 +172,15 @@ void RunWriter::checkpoint() {
 }
 
 std::size_t RunWriter::row_count() {
-  return static_cast<std::size_t>(db_.query_integer("SELECT ifnull(max(row) + 1, 0) FROM events"));
+  return static_cast<std::size_t>(blocks_.last_position().row + 1);
 }
 std::size_t RunWriter::names() {
   return static_cast<std::size_t>(db_.query_integer("SELECT ifnull(max(id), 0) + 1 FROM names"));
 }
 
 Event RunWriter::last_event_up_to(std::size_t row) {
-  Event event;
-  Statement select(db_, "SELECT id, t_ns FROM events WHERE row <= ?1 ORDER BY row DESC LIMIT 1");
-  if (select.bind(1, static_cast<std::int64_t>(row)).step()) {
-    event.id = static_cast<std::uint64_t>(select.integer(0));
-    event.at = core::Time(core::Duration(select.integer(1)));
-  }
-  return event;
+  const Position found = blocks_.position_at_or_before(row);
+  return {.at = found.time(), .id = static_cast<std::uint64_t>(found.id)};
 }
 
 std::uint64_t RunWriter::file_size() {

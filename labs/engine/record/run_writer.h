@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "labs/engine/record/run_file.h"
+#include "labs/engine/record/block_table.h"
 
 namespace record {
 
@@ -29,7 +29,7 @@ class RunWriter {
   void put_meta(const char* key, const core::Bytes& value);
   void put_meta(const char* key, const std::string& value);
   void mark_finished();
-  // Removes rows [begin, end), except those that gaps keep and, unless `hard`, each node's last
+  // Removes the whole chunks [begin, end), except the rows that gaps keep and, unless `hard`, each node's last
   // displayed state. Returns the count.
   std::uint64_t prune_rows(std::size_t begin, std::size_t end, bool hard);
 
@@ -49,10 +49,12 @@ class RunWriter {
   void run_sql(const char* sql) { db_.execute(sql); }
 
  private:
-  void prepare_statements();
+  void configure();
+  std::uint64_t prune_chunk(std::size_t begin, bool hard);
 
   Database db_;
-  std::unique_ptr<Statement> insert_, insert_batch_, insert_name_;
+  BlockTable blocks_{db_};
+  std::vector<StoredEvent> events_;  // Scratch space, kept to reuse its memory.
   int log_pages_ = 0, max_log_pages_;
 };
 

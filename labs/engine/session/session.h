@@ -85,6 +85,8 @@ struct Status {
   bool working = false;  // It has not reached its target time yet.
   double speed = 0;      // Recent world seconds per real second.
   double events_per_second = 0;
+  // Its speed over the last second, if the simulation has not reached its target in that time.
+  std::optional<double> top_speed;
   double rebuilding = 1;               // Below 1: the fraction of its history replayed so far.
   std::optional<core::Time> violated;  // When the first promise broke ...
   std::string violation;               // ... and why.

@@ -74,11 +74,11 @@ Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> 
   live_->wall_start(std::chrono::system_clock::now());
   recording_ = live_;
   facts_ = std::make_unique<guide::RunStats>(world_->nodes());
-  // The window may keep such a world open indefinitely, with real clients connected.
-  if (origin.loopback && !guide::checks_promises(origin.lab)) facts_->limit_retention();
+  const bool is_challenge = origin.challenge && *origin.challenge < origin.lab.challenges.size();
+  const auto* const challenge = is_challenge ? &origin.lab.challenges[*origin.challenge] : nullptr;
+  facts_->limit_retention(guide::retention_for(origin.lab, challenge));
   lesson_.emplace(origin.lab, *facts_);
-  if (origin.challenge && *origin.challenge < origin.lab.challenges.size())
-    attempt_.emplace(origin.lab.challenges[*origin.challenge], origin.seed, *facts_);
+  if (is_challenge) attempt_.emplace(*challenge, origin.seed, *facts_);
   if (origin.path.empty()) spill_ = std::make_unique<record::Spill>(*live_);
   else
     store_ = std::make_unique<record::RunStore>(
@@ -462,6 +462,7 @@ void Session::Worker::measure_speed(Status& status) {
     measured_events_ = world_->event_count();
   }
   status.speed = speed_;
+  status.top_speed = top_speed_.update(now, world_->now(), simulated_ && can_advance());
   status.events_per_second = events_per_second_;
 }
 

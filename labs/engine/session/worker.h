@@ -11,6 +11,7 @@
 #include "labs/engine/session/lesson.h"
 #include "labs/engine/session/session.h"
 #include "labs/engine/session/symptoms.h"
+#include "labs/engine/session/top_speed_meter.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/gateways.h"
 
@@ -195,6 +196,7 @@ struct Session::Worker {
   core::Time measured_now_{};
   std::uint64_t measured_events_ = 0;
   double speed_ = 0, events_per_second_ = 0;
+  TopSpeedMeter top_speed_;
   bool judging_seems_costly_ = false;
   // No evaluation before this, because the last was expensive.
   WallClock::time_point check_again_{};

@@ -120,6 +120,7 @@ void Timeline::Impl::index_row(const record::Chunk& chunk, std::size_t i) {
   switch (chunk.kind[i]) {
     case EventKind::note:
     case EventKind::refuse:
+      if (chunk.value[i] == 1) add_mark(Mark::Kind::alert, chunk.at[i], row);
       return lives.on_log_message(row, node);
     case EventKind::show:
       return lives.on_state_shown(row, chunk.event(i));

@@ -85,14 +85,14 @@ struct ClusterSnapshot {
   std::vector<LinkState> links;     // Only the faulty ones.
 };
 
-// A command or a failure, marked across all plots.
+// A command, a failure or an alert, marked across all plots.
 struct Mark {
-  enum class Kind : std::uint8_t { command, crash, restart, violation } kind{};
+  enum class Kind : std::uint8_t { command, crash, restart, violation, alert } kind{};
   core::Time at{};
   std::size_t row = 0;
 };
 constexpr auto names(Mark::Kind) {
-  return std::array<std::string_view, 4>{"command", "crash", "restart", "violation"};
+  return std::array<std::string_view, 5>{"command", "crash", "restart", "violation", "alert"};
 }
 
 // A row's causal past and future. Happened-before (Lamport, Time, Clocks, and the Ordering of

@@ -75,10 +75,17 @@ class AnyNode {
   // For a valid value. `connection` counts in its roster's upstream.
   virtual void set_connection(core::Step& step, std::size_t connection, std::string_view setting,
                               std::string_view value) = 0;
+  // Only for a transport: mechanisms/interfaces/transport.h.
+  virtual void on_outgoing(core::Step&) {}
+  virtual bool on_incoming(core::Step&, core::NodeId /*from*/, bool /*is_encrypted*/) {
+    return true;
+  }
   virtual std::string get(std::string_view setting) const = 0;
   virtual core::RoleInfo role_info() const = 0;
   // Appends its displayed state. Nullopt if it has no such part (any more).
   virtual std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const = 0;
+  // False if its role and insides are known to be as at the last call, so they need no encoding.
+  virtual bool take_changed() = 0;
 };
 
 // Watches all nodes of a group and reports invariant violations. A value type, like the nodes.
@@ -86,10 +93,10 @@ class InvariantChecker {
  public:
   virtual ~InvariantChecker() = default;
   virtual std::unique_ptr<InvariantChecker> clone() const = 0;
-  // Called after each step of a node, and when it goes down. `all` is in group order, with null for
-  // a node that is down or in the middle of a durable write.
-  virtual std::string after(std::span<const AnyNode* const> nodes, std::size_t stepped,
-                            const core::GroundTruth& truth) = 0;
+  // Null while that node of the group is down, or in the middle of a durable write.
+  virtual void set_node(std::size_t index, const AnyNode* node) = 0;
+  // Called after each step of a node, and when it goes down.
+  virtual std::string after(std::size_t stepped, const core::GroundTruth& truth) = 0;
 };
 
 using core::SettingValues;
@@ -123,7 +130,8 @@ class Kind {
   // unless it calls through interfaces.
   std::vector<core::SettingInfo> connection_settings;
   std::vector<std::string_view> routing_settings;
-  const Kind* library = nullptr;  // Runs inside its callers: mechanisms/interfaces/call.h.
+  const Kind* library = nullptr;    // Runs inside its callers: mechanisms/interfaces/call.h.
+  const Kind* transport = nullptr;  // Runs inside the groups that it covers.
   // What its groups run with `replicated = true`, and the way back. Null if there is no such form.
   const Kind *replicated = nullptr, *unreplicated = nullptr;
   // The names of its nodes' messages, timers and writes, including those of their parts
@@ -150,6 +158,9 @@ class Kind {
   std::string_view epoch_word = "epoch";        // Its name for the number that orders leaders.
   bool has_parts = false;  // Other than auxiliary ones, such as a failure detector.
   bool works = false;      // Its nodes have workers and a request queue.
+
+  // Tools then know the messages and metrics of the transport as this kind's.
+  void set_transport(const Kind& kind);
 
   bool calls_interfaces() const { return !connection_settings.empty(); }
   bool relays(core::TypeId request) const;

@@ -5,6 +5,7 @@
 #include "labs/engine/world/world.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/fingerprint.h"
+#include "mechanisms/interfaces/transport.h"
 
 namespace world {
 namespace {
@@ -33,6 +34,7 @@ void ByzantineNode::set_behavior(ByzantineMode how) {
   if (liar.second) world_.remove_part(node_, world_.intern_name(kSecondSelf), world_.events_);
   liar.how = how;
   liar.lied = liar.lied || how != ByzantineMode::off;
+  world_.update_checker(node_);
   liar.second = {};
   liar.said.clear();
   world_.record_environment(node_, before);
@@ -52,10 +54,12 @@ void ByzantineNode::restart_twin() {
 void ByzantineNode::copy_timers() {
   auto& s = world_.slot(node_);
   std::vector<std::pair<ArmedTimer, World::TypeLabel>> armed;
-  for (const auto& timer : s.timers) armed.emplace_back(timer, world_.labels_[timer.kind]);
+  for (const auto& timer : s.timers.sorted())
+    armed.emplace_back(timer, world_.labels_[timer.id.kind]);
   for (const auto& [timer, label] : armed) {
     const std::string part = world_.names_.lookup(label.part),
                       word = world_.names_.lookup(label.word);
+    if (part == interfaces::kTransportPart) continue;
     const std::string timer_name =
         part.empty() ? word : word.substr(part.size() + core::kInside.size());
     const std::string second =
@@ -63,7 +67,7 @@ void ByzantineNode::copy_timers() {
     const core::Duration left = s.clock.read(timer.due) - s.clock.read(world_.now_);
     world_.change_timer(
         s, node_, world_.intern_type_label(world_.intern_name(second), label.type, timer_name),
-        {0, 0, {}, timer.key, true, left}, world_.events_);
+        {0, 0, {}, timer.id.key, true, left}, world_.events_);
   }
 }
 
@@ -94,6 +98,7 @@ void ByzantineNode::step_second_twin(std::uint64_t cause, const Handler& handler
   step.now = s.clock.read(world_.now_);
   step.rng = &s.liar.rng;
   step.numbers = &s.numbers;
+  step.crypto = world_.crypto_;
   try {
     handler(*s.liar.second, step);
   } catch (const core::Malformed&) {
@@ -111,7 +116,8 @@ void ByzantineNode::step_second_twin(std::uint64_t cause, const Handler& handler
     const auto part = send.message.part == 0
                           ? record::NameId{}
                           : world_.intern_name(step.part_name(send.message.part));
-    const std::uint32_t type = world_.intern_type_label(part, send.message.type, send.message.name);
+    std::uint32_t type = world_.intern_type_label(part, send.message.type, send.message.name);
+    if (s.transport.node) type |= World::kEncrypted;  // It shares the first twin's connections.
     transmit(send.to, equivocates(send.to) ? type | kSecond : type, step.view(send.message),
              send.traffic, cause);
   }
@@ -138,7 +144,7 @@ bool ByzantineNode::deliver_to_twin(std::uint32_t index, std::uint64_t cause) {
     self = second ? Twin::second : Twin::first;
   }
   if (self == Twin::first) return false;
-  const auto label = world_.labels_[packet.type & ~kSecond];
+  const auto label = world_.label_at(packet.type);
   step_second_twin(cause, [&](AnyNode& hosted, core::Step& step) {
     hosted.on_message(step, world_.names_.lookup(label.part), packet.from, label.type,
                       packet.bytes);
@@ -159,7 +165,7 @@ bool ByzantineNode::fire_twin_timer(std::uint32_t kind, std::uint64_t key, std::
 
 void ByzantineNode::transmit(core::NodeId to, std::uint32_t type, core::BytesView bytes,
                              core::TrafficClass traffic, std::uint64_t cause) {
-  const auto word = world_.labels_[type & ~kSecond].word;
+  const auto word = world_.label_at(type).word;
   const auto id = world_.emit(record::EventKind::send, node_, to, word, cause,
                               static_cast<double>(traffic), bytes);
   if (world_.slot(node_).liar.how != ByzantineMode::silent)
@@ -194,7 +200,7 @@ void ByzantineNode::replay_old_message(core::NodeId to, std::uint32_t type, core
 // The result still decodes, but to a different value.
 core::Bytes ByzantineNode::forge_message(core::NodeId to, std::uint32_t type,
                                          core::BytesView bytes) {
-  const std::string word = world_.names_.lookup(world_.labels_[type].word);
+  const std::string word = world_.type_name(type);
   // A reply goes to the liar's own client library, inside the receiver.
   const Kind* const library = world_.slot(node_).kind->library;
   const bool is_for_library = library != nullptr && std::ranges::count(library->messages, word) > 0;

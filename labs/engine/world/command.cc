@@ -158,6 +158,11 @@ Command parse_link_fault(TokenReader& tokens, LinkFault fault) {
   const bool off = tokens.take_last_if("off");
   if (fault == LinkFault::clog) {
     disturb.amount = off ? 0 : 1;
+  } else if (!off && fault == LinkFault::attack) {
+    LinkAttack attack{};
+    if (!core::parse(tokens.take_last("which attack, or `off`"), attack))
+      tokens.throw_syntax_error("expected listen, replay, alter or off at the end");
+    disturb.amount = static_cast<std::uint64_t>(attack);
   } else if (!off && fault == LinkFault::delay) {
     parse_delay_argument(tokens, disturb);
   } else if (!off) {
@@ -253,6 +258,13 @@ Command parse_lie_command(TokenReader& tokens) {
                               "`");
   lie.who = parse_node_selector(tokens);
   return lie;
+}
+
+Command parse_steal_command(TokenReader& tokens) {
+  StealCommand steal;
+  steal.what = tokens.take_last("nodes, and what to steal");
+  steal.who = parse_node_selector(tokens);
+  return steal;
 }
 
 Command parse_move_command(TokenReader& tokens) {
@@ -455,6 +467,7 @@ Command parse_command(std::string_view line) {
   if (verb == "slow") return parse_slow_command(tokens);
   if (verb == "disk") return parse_disk_command(tokens);
   if (verb == "lie") return parse_lie_command(tokens);
+  if (verb == "steal") return parse_steal_command(tokens);
   if (verb == "move") return parse_move_command(tokens);
   if (verb == "load") return parse_load_command(tokens);
   if (verb == "set") return parse_set_command(tokens);

@@ -22,6 +22,8 @@
 //   disk A.. slow 10ms | full | failing 5% | torn | lossy | ok
 //   lie A.. silent | equivocate | forge | replay | off
 //       see byzantine_mode.h
+//   attack LINKS listen | replay | alter | off    steal A.. disk | token
+//       see attacker/attacker.h
 //   move A.. to ZONE
 //   load 200|off    set [A..] name=value    send A.. WORDS    mark TEXT
 //   majority-ring [for 5s] | bridge [for 5s] | flap A.. | B.. every 500ms [for 5s]
@@ -44,6 +46,7 @@
 #include <variant>
 #include <vector>
 
+#include "labs/engine/world/attacker/link_attack.h"
 #include "labs/engine/world/byzantine_mode.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/location.h"
@@ -87,18 +90,19 @@ enum class LinkFault : std::uint8_t {
   reorder,
   corrupt,
   bandwidth,
-  clog
+  clog,
+  attack
 };
 constexpr auto names(LinkFault) {
-  return std::array<std::string_view, 8>{"delay",   "jitter",  "loss",      "duplicate",
-                                         "reorder", "corrupt", "bandwidth", "clog"};
+  return std::array<std::string_view, 9>{"delay",   "jitter",    "loss", "duplicate", "reorder",
+                                         "corrupt", "bandwidth", "clog", "attack"};
 }
 struct LinkFaultCommand {
   LinkFault fault{};
   LinkSelector where;
   core::Duration duration{};  // delay, jitter
   double probability = 0;     // loss, duplicate, reorder, corrupt
-  std::uint64_t amount = 0;   // bandwidth: bytes per second; clog: 1
+  std::uint64_t amount = 0;   // bandwidth: bytes per second; clog: 1; attack: a LinkAttack
   std::string distribution;   // delay: sampled for each message and added to `duration`
   FIELDS(LinkFaultCommand, fault, where, duration, probability, amount, distribution)
 };
@@ -148,6 +152,13 @@ struct LieCommand {
   NodeSelector who;
   ByzantineMode how{};
   FIELDS(LieCommand, who, how)
+};
+
+inline constexpr std::string_view kStealDisk = "disk";
+struct StealCommand {
+  NodeSelector who;
+  std::string what;  // Anything but a disk is up to the node's admin command `steal`.
+  FIELDS(StealCommand, who, what)
 };
 
 struct MoveCommand {
@@ -218,7 +229,7 @@ struct Wait {
 using Command =
     std::variant<Partition, Heal, LinkFaultCommand, LifecycleCommand, SlowCommand, ClockCommand,
                  DiskCommand, LoadCommand, SetCommand, NodeCommand, MarkCommand, CompositeFault,
-                 ManualDelivery, FireTimer, Stop, Wait, LieCommand, MoveCommand>;
+                 ManualDelivery, FireTimer, Stop, Wait, LieCommand, MoveCommand, StealCommand>;
 
 // Both throw only BadCommand. parse_command(command_text(c)) == c for every command.
 Command parse_command(std::string_view line);

@@ -182,6 +182,10 @@ void CommandExecutor::operator()(const LinkFaultCommand& c) {
       case LinkFault::clog:
         faults.clogged = c.amount != 0;
         break;
+      case LinkFault::attack:
+        faults.attack = static_cast<LinkAttack>(c.amount);
+        world_.attacker_.is_active = true;
+        break;
     }
   };
   NodeIds others;
@@ -317,6 +321,13 @@ void CommandExecutor::operator()(const LieCommand& c) {
   for (const auto id : who) ByzantineNode(world_, id).set_behavior(c.how);
 }
 
+void CommandExecutor::operator()(const StealCommand& c) {
+  if (c.what != kStealDisk) return (*this)(NodeCommand{.who = c.who, .words = "steal " + c.what});
+  const NodeIds who = resolve_groups({c.who}).front();
+  begin();
+  for (const auto id : who) Attacker(world_).steal_disk(id);
+}
+
 void CommandExecutor::operator()(const MoveCommand& c) {
   const NodeIds who = resolve_groups({c.who}).front();
   if (world_.locations().empty())
@@ -450,9 +461,9 @@ void CommandExecutor::operator()(const FireTimer& c) {
   std::vector<std::pair<core::NodeId, ArmedTimer*>> meant;
   const NodeIds who = resolve_groups({c.who}).front();
   for (const auto id : who)
-    for (auto& timer : world_.slot(id).timers) {
-      const std::string name = world_.names_.lookup(world_.labels_[timer.kind].word);
-      if (name == c.timer) meant.emplace_back(id, &timer);
+    for (const ArmedTimer& timer : world_.slot(id).timers.sorted()) {
+      const std::string name = world_.names_.lookup(world_.labels_[timer.id.kind].word);
+      if (name == c.timer) meant.emplace_back(id, world_.slot(id).timers.find(timer.id));
       if (std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
     }
   if (meant.empty()) {

@@ -31,6 +31,7 @@ class CommandExecutor {
   void operator()(const ClockCommand& c);
   void operator()(const DiskCommand& c);
   void operator()(const LieCommand& c);
+  void operator()(const StealCommand& c);
   void operator()(const MoveCommand& c);
   void operator()(const LoadCommand& c);
   void operator()(const SetCommand& c);

@@ -39,6 +39,8 @@ struct CommandFormatter {
   std::string operator()(const LinkFaultCommand& c) const {
     std::string text = std::string(core::name_of(c.fault)) + links_text(c.where);
     if (c.fault == LinkFault::clog) return text + (c.amount ? "" : " off");
+    if (c.fault == LinkFault::attack)
+      return text + " " + std::string(core::name_of(static_cast<LinkAttack>(c.amount)));
     if (c.duration != core::Duration{} || !c.distribution.empty())
       return text + " " + delay_text(c.duration, c.distribution);
     if (c.probability != 0) return text + " " + core::text(c.probability);
@@ -69,6 +71,9 @@ struct CommandFormatter {
   }
   std::string operator()(const LieCommand& c) const {
     return "lie" + selector_text(c.who) + " " + std::string(core::name_of(c.how));
+  }
+  std::string operator()(const StealCommand& c) const {
+    return "steal" + selector_text(c.who) + " " + c.what;
   }
   std::string operator()(const MoveCommand& c) const {
     return "move" + selector_text(c.who) + " to " + core::location_text(c.to);
@@ -144,6 +149,8 @@ const std::vector<CommandSyntax>& command_syntaxes() {
        "Make nodes Byzantine: stay silent, send conflicting messages to each half of their peers, "
        "forge messages, or replay old "
        "ones."},
+      {"attack", "attack LINKS listen | replay | alter | off", "Put an attacker on links."},
+      {"steal", "steal A.. disk | token", "Give the attacker a copy of a disk, or a user's token."},
       {"move", "move A.. to ZONE", "Move running nodes to a zone or a region, such as eu-west-1b."},
       {"load", "load 200|off", "Set the total operations per second that the clients issue."},
       {"set", "set [A..] name=value", "Change a setting of running nodes."},

@@ -24,25 +24,22 @@ class ConnectedChecker final : public InvariantChecker {
   std::unique_ptr<InvariantChecker> clone() const override {
     return std::make_unique<ConnectedChecker>(*this);
   }
-  std::string after(std::span<const AnyNode* const> nodes, std::size_t stepped,
-                    const core::GroundTruth& truth) override {
-    for (const Member& member : members_) {
-      checked_.clear();
-      for (const AnyNode* node : nodes) {
-        const auto* const connected = static_cast<const ConnectedNode*>(node);
-        checked_.push_back(node == nullptr  ? nullptr
-                           : member.library ? &connected->library(*member.library)
-                                            : &connected->caller());
-      }
-      if (std::string broken = member.checker->after(checked_, stepped, truth); !broken.empty())
+  void set_node(std::size_t index, const AnyNode* node) override {
+    const auto* const connected = static_cast<const ConnectedNode*>(node);
+    for (const Member& member : members_)
+      member.checker->set_node(index, node == nullptr  ? nullptr
+                                      : member.library ? &connected->library(*member.library)
+                                                       : &connected->caller());
+  }
+  std::string after(std::size_t stepped, const core::GroundTruth& truth) override {
+    for (const Member& member : members_)
+      if (std::string broken = member.checker->after(stepped, truth); !broken.empty())
         return broken;
-    }
-    return "";
+    return {};
   }
 
  private:
   std::vector<Member> members_;
-  std::vector<const AnyNode*> checked_;  // Scratch space, kept to reuse its memory.
 };
 
 // A library keeps nothing, but the removal of one of its parts is a write.
@@ -64,8 +61,8 @@ SettingValues parse_assignments(std::string_view text) {
 }
 
 SettingValues defaults_of(const Kind& caller, const core::Connection& connection) {
-  const std::string_view own =
-      connection.libraries.empty() ? "" : caller.descriptor.library_defaults;
+  const std::string_view own = connection.libraries.empty() ? caller.descriptor.direct_defaults
+                                                            : caller.descriptor.library_defaults;
   return parse_assignments(connection.offer.connection_defaults + " " + std::string(own));
 }
 
@@ -108,6 +105,19 @@ bool stores_lack(const core::AdminCommand& command, std::span<const core::Connec
 }
 
 }  // namespace
+
+core::GroupContext group_context(const std::string& name, std::size_t nodes,
+                                 std::span<const core::Connection> connections,
+                                 const core::Offer& declared) {
+  const auto auxiliary = std::ranges::find_if(connections, &core::Connection::is_auxiliary);
+  core::GroupContext context{.name = name,
+                             .nodes = nodes,
+                             .connections = connections.first(auxiliary - connections.begin()),
+                             .declared = declared};
+  for (const core::Connection& connection : connections)
+    if (connection.authenticates) context.identity_providers.push_back(connection.group);
+  return context;
+}
 
 const ConnectedKind* ConnectedKind::of(const Wiring& wiring) {
   static std::mutex mutex;
@@ -167,6 +177,9 @@ void ConnectedKind::add_library_names(const Kind& library_kind) {
   append_missing(messages, library_kind.messages);
   append_missing(replies, library_kind.replies);
   append_missing(metrics, library_kind.metrics);
+  if (takes_operations)
+    admin_commands.insert(admin_commands.end(), library_kind.admin_commands.begin(),
+                          library_kind.admin_commands.end());
   relayed.insert(relayed.end(), library_kind.requests.begin(), library_kind.requests.end());
 }
 
@@ -193,6 +206,8 @@ std::unique_ptr<AnyNode> ConnectedKind::make(const core::Roster& roster,
     core::Connection& connection = of_caller.upstream[i];
     const ConnectionValues split = values_of(i, values);
     connection.settings = split.of_caller;
+    if (connection.reports_telemetry) append_missing(of_caller.collectors, connection.libraries);
+    if (connection.authenticates) of_caller.identity = connection.libraries.front();
     for (std::size_t shard = 0; shard < connection.libraries.size(); ++shard) {
       const core::Roster of_library = library_roster(roster, connection, shard);
       const std::size_t number = connection.libraries.size() == 1 ? 0 : shard + 1;
@@ -205,6 +220,8 @@ std::unique_ptr<AnyNode> ConnectedKind::make(const core::Roster& roster,
            .node = wiring_.libraries[i]->make(of_library, split.of_library, {})});
     }
   }
+  std::erase_if(of_caller.upstream,
+                [](const core::Connection& line) { return line.is_auxiliary(); });
   return std::make_unique<ConnectedNode>(
       roster, unconnected().make(of_caller, values, writes_of_caller(disk)), std::move(libraries));
 }
@@ -225,10 +242,8 @@ std::string ConnectedKind::conflict(const SettingValues& values, std::size_t nod
   for (std::size_t i = 0; i < wiring_.connections.size(); ++i)
     if (const std::string error = connection_error(i, values); !error.empty())
       return "the connection to `" + wiring_.connections[i].group + "`: " + error;
-  return contract(values, {.name = wiring_.group,
-                           .nodes = nodes,
-                           .connections = wiring_.connections,
-                           .declared = wiring_.declared})
+  return contract(values,
+                  group_context(wiring_.group, nodes, wiring_.connections, wiring_.declared))
       .error;
 }
 

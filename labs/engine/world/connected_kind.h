@@ -65,4 +65,9 @@ class ConnectedKind final : public Kind {
   Wiring wiring_;
 };
 
+// For a group's contract. The auxiliary connections must come last.
+core::GroupContext group_context(const std::string& name, std::size_t nodes,
+                                 std::span<const core::Connection> connections,
+                                 const core::Offer& declared);
+
 }  // namespace world

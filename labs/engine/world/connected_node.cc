@@ -14,9 +14,11 @@ void take_sends(core::Step& step, std::size_t first, const Take& take) {
   step.sends.resize(remaining);
 }
 
-core::Bytes copy_bytes(const core::Step& step, const core::Effects::Send& send) {
-  const core::BytesView bytes = step.view(send.message);
-  return {bytes.begin(), bytes.end()};
+bool has_admin_command(const Kind& kind, std::string_view line) {
+  const auto verb = [](std::string_view words) { return words.substr(0, words.find(' ')); };
+  return std::ranges::any_of(kind.admin_commands, [&](const core::AdminCommand& command) {
+    return verb(command.form) == verb(line);
+  });
 }
 
 }  // namespace
@@ -40,10 +42,8 @@ void ConnectedNode::run_caller(core::Step& step, Mailbox& mailbox, const Handler
   take_sends(step, first, [&](const core::Effects::Send& send) {
     if (send.to < kFirstLibraryAddress || send.to - kFirstLibraryAddress >= libraries_.size())
       return false;
-    mailbox.push_back({.library = send.to - kFirstLibraryAddress,
-                       .to_library = true,
-                       .type = send.message.type,
-                       .bytes = copy_bytes(step, send)});
+    mailbox.push_back(
+        {.library = send.to - kFirstLibraryAddress, .to_library = true, .message = send.message});
     return true;
   });
 }
@@ -58,19 +58,18 @@ void ConnectedNode::run_library(core::Step& step, Mailbox& mailbox, std::size_t 
   take_sends(step, first_send, [&](core::Effects::Send& send) {
     send.message.part = 0;
     if (send.to != self_) return false;
-    mailbox.push_back({.library = index,
-                       .to_library = false,
-                       .type = send.message.type,
-                       .bytes = copy_bytes(step, send)});
+    mailbox.push_back({.library = index, .to_library = false, .message = send.message});
     return true;
   });
 }
 
 void ConnectedNode::deliver_local_messages(core::Step& step, Mailbox& mailbox) {
   for (std::size_t next = 0; next < mailbox.size(); ++next) {
-    const LocalMessage m = std::move(mailbox[next]);
+    const LocalMessage m = mailbox[next];
     const core::NodeId from = m.to_library ? self_ : core::NodeId(kFirstLibraryAddress + m.library);
-    const auto deliver = [&](AnyNode& node) { node.on_message(step, "", from, m.type, m.bytes); };
+    const auto deliver = [&](AnyNode& node) {
+      node.on_message(step, "", from, m.message.type, step.view(m.message));
+    };
     if (m.to_library) run_library(step, mailbox, m.library, deliver);
     else run_caller(step, mailbox, deliver);
   }
@@ -114,8 +113,12 @@ void ConnectedNode::on_timer(core::Step& step, std::string_view part, core::Type
 std::string ConnectedNode::on_admin_command(core::Step& step, std::string_view command_line) {
   Mailbox mailbox;
   std::string error;
-  run_caller(step, mailbox,
-             [&](AnyNode& node) { error = node.on_admin_command(step, command_line); });
+  const auto run = [&](AnyNode& node) { error = node.on_admin_command(step, command_line); };
+  const auto owner = std::ranges::find_if(libraries_, [&](const Library& library) {
+    return has_admin_command(*library.kind, command_line);
+  });
+  if (owner == libraries_.end()) run_caller(step, mailbox, run);
+  else run_library(step, mailbox, static_cast<std::size_t>(owner - libraries_.begin()), run);
   deliver_local_messages(step, mailbox);
   return error;
 }

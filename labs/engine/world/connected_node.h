@@ -46,13 +46,14 @@ class ConnectedNode final : public AnyNode {
   std::string get(std::string_view setting) const override { return caller_->get(setting); }
   core::RoleInfo role_info() const override { return caller_->role_info(); }
   std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override;
+  bool take_changed() override { return caller_->take_changed(); }
 
  private:
   struct LocalMessage {
     std::size_t library = 0;
     bool to_library = false;
-    core::TypeId type = 0;
-    core::Bytes bytes;
+    // Its bytes stay in the step. The receiver decodes them before it adds any.
+    core::Effects::EncodedMessage message;
   };
   using Mailbox = std::vector<LocalMessage>;
 

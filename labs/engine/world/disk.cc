@@ -8,7 +8,7 @@ core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write) {
   const core::BytesView encoded = effects.view(write);
   core::Bytes bytes;
-  bytes.reserve(encoded.size() + 6);
+  bytes.reserve(effects.part_name(write.part).size() + encoded.size() + 6);
   core::encode(std::pair(std::string(effects.part_name(write.part)), write.type), bytes);
   bytes.insert(bytes.end(), encoded.begin(), encoded.end());
   return bytes;

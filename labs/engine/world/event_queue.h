@@ -14,8 +14,9 @@ struct ScheduledEvent {
   std::uint32_t what;   // See World::Plan.
   std::uint32_t index;
 
+  // Without a branch, which the processor could not predict.
   bool before(const ScheduledEvent& other) const {
-    return at != other.at ? at < other.at : order < other.order;
+    return at - core::Duration(order < other.order) < other.at;
   }
 };
 
@@ -41,23 +42,30 @@ class EventQueue {
     const ScheduledEvent first = heap_.front();
     const ScheduledEvent last = heap_.back();
     heap_.pop_back();
-    if (!heap_.empty()) sift_down(last);
+    if (!heap_.empty()) sift_down(0, last);
     return first;
   }
 
+  template <class Predicate>
+  void erase_if(const Predicate& predicate) {
+    std::erase_if(heap_, predicate);
+    for (std::size_t parents = (heap_.size() + 2) / 4; parents > 0; --parents)
+      sift_down(parents - 1, heap_[parents - 1]);
+  }
+
  private:
-  // Puts `due` where the root was.
-  void sift_down(const ScheduledEvent& due) {
+  void sift_down(std::size_t hole, const ScheduledEvent due) {
     const std::size_t size = heap_.size();
     ScheduledEvent* const heap = heap_.data();
-    std::size_t hole = 0;
-    for (;;) {
-      const std::size_t first = hole * 4 + 1;
-      if (first >= size) break;
-      const std::size_t end = first + 4 < size ? first + 4 : size;
+    const auto earlier = [heap](std::size_t a, std::size_t b) {
+      return a + (b - a) * heap[b].before(heap[a]);
+    };
+    for (std::size_t first = hole * 4 + 1; first < size; first = hole * 4 + 1) {
       std::size_t least = first;
-      for (std::size_t child = first + 1; child < end; ++child)
-        if (heap[child].before(heap[least])) least = child;
+      if (first + 4 <= size)
+        least = earlier(earlier(first, first + 1), earlier(first + 2, first + 3));
+      else
+        for (std::size_t child = first + 1; child < size; ++child) least = earlier(least, child);
       if (!heap[least].before(due)) break;
       heap[hole] = heap[least];
       hole = least;

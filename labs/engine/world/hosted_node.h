@@ -89,6 +89,15 @@ class HostedNode final : public AnyNode {
     if constexpr (CallsInterfaces<Node>)
       node_.on_connection_setting(step, connection, setting, value);
   }
+  void on_outgoing([[maybe_unused]] core::Step& step) override {
+    if constexpr (requires { &Node::on_outgoing; }) node_.on_outgoing(step);
+  }
+  bool on_incoming([[maybe_unused]] core::Step& step, [[maybe_unused]] core::NodeId from,
+                   [[maybe_unused]] bool is_encrypted) override {
+    if constexpr (requires { &Node::on_incoming; })
+      return node_.on_incoming(step, from, is_encrypted);
+    else return true;
+  }
   std::string get(std::string_view setting) const override {
     return core::get_setting(settings_, setting);
   }
@@ -101,8 +110,27 @@ class HostedNode final : public AnyNode {
     });
     return role;
   }
+  bool take_changed() override {
+    if constexpr (requires { node_.insides_version(); }) {
+      const std::uint64_t before = std::exchange(last_version_, node_.insides_version());
+      if (!take_role_changed() && before == last_version_) return false;
+    } else if constexpr (kKeepsInsides) {
+      if (!take_role_changed() && node_.insides() == last_insides_) return false;
+      last_insides_ = node_.insides();
+    }
+    return true;
+  }
 
  private:
+  // A node that seldom changes its insides keeps them, and returns a reference.
+  static constexpr bool kKeepsInsides =
+      std::is_reference_v<decltype(std::declval<const Node&>().insides())>;
+
+  bool take_role_changed() {
+    const core::RoleInfo before = std::exchange(last_role_, node_.role_info());
+    return before.role.data() != last_role_.role.data() || before.epoch != last_role_.epoch;
+  }
+
   // The last message of each type, kept only to reuse its memory; not part of the node.
   template <class M>
   struct MessageBuffer {
@@ -117,6 +145,9 @@ class HostedNode final : public AnyNode {
   static MessageBuffers<M...> buffers_for(core::Types<M...>);
 
   Node node_;
+  core::RoleInfo last_role_;
+  std::uint64_t last_version_ = 0;
+  std::conditional_t<kKeepsInsides, typename Node::Insides, std::monostate> last_insides_{};
   Settings settings_;
   decltype(buffers_for(core::handled_messages<Node>())) last_;
 };
@@ -127,17 +158,17 @@ class InvariantCheckerOf final : public InvariantChecker {
   std::unique_ptr<InvariantChecker> clone() const override {
     return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf(*this));
   }
-  std::string after(std::span<const AnyNode* const> all, std::size_t stepped,
-                    const core::GroundTruth& truth) override {
-    nodes_.clear();
-    for (const AnyNode* hosted : all)
-      nodes_.push_back(hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr);
+  void set_node(std::size_t index, const AnyNode* hosted) override {
+    if (index >= nodes_.size()) nodes_.resize(index + 1);
+    nodes_[index] = hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr;
+  }
+  std::string after(std::size_t stepped, const core::GroundTruth& truth) override {
     return invariants_.after(nodes_, stepped, truth);
   }
 
  private:
   InvariantsOf<Node> invariants_;
-  std::vector<const Node*> nodes_;  // Scratch space for after(), kept to reuse its memory.
+  std::vector<const Node*> nodes_;
 };
 
 }  // namespace world

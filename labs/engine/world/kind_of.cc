@@ -56,6 +56,15 @@ void Kind::register_types(TypeRole use, const std::string& prefix,
   }
 }
 
+void Kind::set_transport(const Kind& kind) {
+  transport = &kind;
+  for (const RegisteredType& type : kind.types_)
+    if (type.use == TypeRole::message) types_.push_back(type);
+  messages.insert(messages.end(), kind.messages.begin(), kind.messages.end());
+  replies.insert(replies.end(), kind.replies.begin(), kind.replies.end());
+  metrics.insert(metrics.end(), kind.metrics.begin(), kind.metrics.end());
+}
+
 void Kind::register_timers(const std::string& prefix, std::span<const std::string_view> names) {
   for (const auto word : names) timers.push_back(prefix + std::string(word));
 }

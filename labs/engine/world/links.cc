@@ -5,13 +5,15 @@
 namespace world {
 
 Links::Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape)
-    : nodes_(nodes),
+    : seed_(seed),
       shape_(shape),
       drawn_(shape.distribution),
-      plain_(shape.bandwidth == 0 && drawn_.empty()) {
-  states_.resize(nodes * nodes);
-  faulty_.resize(nodes * nodes);
-  reseed(seed);
+      plain_(shape.bandwidth == 0 && drawn_.empty()),
+      by_sender_(nodes + 1) {}
+
+Links::Link& Links::add_link(core::NodeId from, core::NodeId to) {
+  return by_sender_[from].insert(
+      {.id = to, .rng = core::Rng(core::derive_seed(seed_, "link", from, to))});
 }
 
 void Links::set_locations(core::Locations locations) {
@@ -19,14 +21,22 @@ void Links::set_locations(core::Locations locations) {
   plain_ = plain_ && locations_.empty();
 }
 
+void Links::colocate(core::NodeId a, core::NodeId b) {
+  neighbors_.resize(by_sender_.size());
+  neighbors_[a] = b;
+  neighbors_[b] = a;
+  plain_ = false;
+}
+
 void Links::reseed(std::uint64_t seed) {
-  for (core::NodeId from = 1; from <= nodes_; ++from)
-    for (core::NodeId to = 1; to <= nodes_; ++to)
-      states_[link_index(from, to)].rng = core::Rng(core::derive_seed(seed, "link", from, to));
+  seed_ = seed;
+  for (core::NodeId from = 1; from < by_sender_.size(); ++from)
+    for (const Link& link : by_sender_[from].sorted())
+      link_between(from, link.id).rng = core::Rng(core::derive_seed(seed, "link", from, link.id));
 }
 
 void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& faults) {
-  std::uint32_t& faulty = faulty_[link_index(from, to)];
+  std::uint32_t& faulty = link_between(from, to).faults;
   if (faults == LinkFaults{}) {
     if (faulty != 0) free_faults_.push_back(faulty);
     faulty = 0;
@@ -45,21 +55,19 @@ void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& fau
 }
 
 // A message waits until earlier ones have left, and then takes size / bandwidth to transmit.
-core::Time Links::transmission_end(std::size_t index, std::uint64_t bandwidth, std::size_t bytes,
+core::Time Links::transmission_end(Link& link, std::uint64_t bandwidth, std::size_t bytes,
                                    core::Time now) {
   if (bandwidth == 0) return now;
-  if (busy_until_.empty()) busy_until_.resize(states_.size());
-  core::Time& busy_until = busy_until_[index];
   const std::uint64_t ns = (static_cast<std::uint64_t>(bytes) * 1'000'000'000ULL) / bandwidth;
-  busy_until = std::max(busy_until, now) + core::Duration(static_cast<core::Duration::rep>(ns));
-  return busy_until;
+  link.busy_until =
+      std::max(link.busy_until, now) + core::Duration(static_cast<core::Duration::rep>(ns));
+  return link.busy_until;
 }
 
-TransitResult Links::transmit_slow_path(core::NodeId from, core::NodeId to, std::size_t bytes,
+TransitResult Links::transmit_slow_path(core::NodeId from, Link& link, std::size_t bytes,
                                         core::Time now) {
-  const std::size_t index = link_index(from, to);
-  State& link = states_[index];
-  const FaultEntry& faulty = faults_[faulty_[index]];
+  const core::NodeId to = link.id;
+  const FaultEntry& faulty = faults_[link.faults];
   const LinkFaults& faults = faulty.faults;
   if (faults.cut) return {TransitResult::Outcome::cut, now, {}};
   if (link.rng.chance(faults.loss)) return {TransitResult::Outcome::lost, now, {}};
@@ -67,17 +75,18 @@ TransitResult Links::transmit_slow_path(core::NodeId from, core::NodeId to, std:
   std::uint64_t bandwidth = faults.bandwidth != 0 ? faults.bandwidth : shape_.bandwidth;
   if (here.region != there.region && (bandwidth == 0 || bandwidth > shape_.regions.bandwidth))
     bandwidth = shape_.regions.bandwidth;
-  const core::Duration jitter = shape_.jitter + faults.jitter;
+  const bool is_local = are_colocated(from, to);
+  const core::Duration jitter = is_local ? faults.jitter : shape_.jitter + faults.jitter;
   // One draw per statement: within an expression, the order would depend on the compiler.
   const auto travel = [&] {
-    core::Duration time = shape_.delay + faults.delay + core::round_trip(here, there) / 2;
-    time += drawn_.draw(link.rng);
+    core::Duration time = faults.delay;
+    if (!is_local) time += shape_.delay + core::round_trip(here, there) / 2 + drawn_.draw(link.rng);
     time += faulty.drawn.draw(link.rng);
     return time + link.rng.between({}, jitter);
   };
 
   TransitResult passage;
-  passage.arrival = transmission_end(index, bandwidth, bytes, now) + travel();
+  passage.arrival = transmission_end(link, bandwidth, bytes, now) + travel();
   if (link.rng.chance(faults.reorder)) {
     // To be overtaken, a reordered message is delayed by up to its travel time again.
     passage.arrival += link.rng.between(

@@ -1,12 +1,14 @@
 // The network between the nodes: what happens to a message in transit. There is one link per
-// ordered pair of nodes.
+// ordered pair of nodes, which takes memory once it is used.
 #pragma once
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "labs/engine/world/attacker/link_attack.h"
 #include "labs/engine/world/delay_distribution.h"
 #include "labs/engine/world/link_queues.h"
+#include "mechanisms/core/containers/hash_table.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/location.h"
@@ -54,8 +56,9 @@ struct LinkFaults {
   bool cut = false;             // A partition: messages are silently dropped.
   bool clogged = false;         // Messages are held, and all delivered when it is unclogged.
   std::string distribution{};   // Also added: sampled for each message; empty: none.
+  LinkAttack attack{};
   FIELDS(LinkFaults, delay, jitter, loss, duplicate, reorder, corrupt, bandwidth, cut, clogged,
-         distribution)
+         distribution, attack)
 };
 
 // The fate of a message that was put on a link.
@@ -76,36 +79,46 @@ class Links {
   void set_locations(core::Locations locations);
   const core::Locations& locations() const { return locations_; }
 
+  // Two nodes on one machine. Only faults delay their messages.
+  void colocate(core::NodeId a, core::NodeId b);
+  bool are_colocated(core::NodeId a, core::NodeId b) const {
+    return !neighbors_.empty() && neighbors_[a] == b;
+  }
+
   // Reseeds the generators.
   void reseed(std::uint64_t seed);
 
   TransitResult transmit(core::NodeId from, core::NodeId to, std::size_t bytes, core::Time now) {
-    const std::size_t index = link_index(from, to);
+    Link& link = link_between(from, to);
     // The common case first: a healthy link of fixed delay.
-    if (faulty_[index] == 0 && plain_) {
-      State& link = states_[index];
+    if (link.faults == 0 && plain_) {
       const core::Time arrival = now + shape_.delay + link.rng.between({}, shape_.jitter);
       link.last_arrival = arrival > link.last_arrival ? arrival : link.last_arrival;
       return {TransitResult::Outcome::arrives, link.last_arrival, {}};
     }
-    return transmit_slow_path(from, to, bytes, now);
+    return transmit_slow_path(from, link, bytes, now);
   }
+  // The links of a large world do not fit into the cache.
+  void prefetch(core::NodeId from, core::NodeId to) const { by_sender_[from].prefetch(to); }
 
   // Only the loopback world limits what a link holds.
   LinkQueues& queues() { return queues_; }
 
   const LinkFaults& faults(core::NodeId from, core::NodeId to) const {
-    return faults_[faulty_[link_index(from, to)]].faults;
+    const Link* const link = by_sender_[from].find(to);
+    return faults_[link == nullptr ? 0 : link->faults].faults;
   }
   void set_faults(core::NodeId from, core::NodeId to, const LinkFaults& faults);
 
  private:
-  // The hot per-link state. Kept small, because a world of 500 nodes has 250,000 links and they
-  // should stay in the cache.
-  struct State {
-    core::Rng rng;
+  struct alignas(32) Link {
+    std::uint32_t id = 0;      // The receiver.
+    std::uint32_t faults = 0;  // An index into faults_.
+    core::Rng rng = core::Rng();
     // Links keep the order of messages, as TCP does, unless a fault reorders.
     core::Time last_arrival{};
+    core::Time busy_until{};  // When the last byte leaves.
+    static std::size_t hash(std::uint32_t receiver) { return receiver; }
   };
 
   struct FaultEntry {
@@ -113,25 +126,25 @@ class Links {
     DelayDistribution drawn;  // Parsed from faults.distribution.
   };
 
-  std::size_t link_index(core::NodeId from, core::NodeId to) const {
-    return (from - 1) * nodes_ + (to - 1);
+  Link& link_between(core::NodeId from, core::NodeId to) {
+    Link* const link = by_sender_[from].find(to);
+    return link != nullptr ? *link : add_link(from, to);
   }
-  TransitResult transmit_slow_path(core::NodeId from, core::NodeId to, std::size_t bytes,
+  Link& add_link(core::NodeId from, core::NodeId to);
+  TransitResult transmit_slow_path(core::NodeId from, Link& link, std::size_t bytes,
                                    core::Time now);
-  core::Time transmission_end(std::size_t index, std::uint64_t bandwidth, std::size_t bytes,
-                              core::Time now);
+  static core::Time transmission_end(Link& link, std::uint64_t bandwidth, std::size_t bytes,
+                                     core::Time now);
 
-  std::size_t nodes_;
+  std::uint64_t seed_;
   LinkConfig shape_;
   DelayDistribution drawn_;  // Parsed from shape_.distribution.
-  bool plain_;               // There is no bandwidth, no distribution and no location.
+  bool plain_;               // There is no bandwidth, no distribution, no location and no neighbor.
   core::Locations locations_;
-  std::vector<State> states_;
-  std::vector<std::uint32_t> faulty_;             // Per link, an index into faults_.
+  std::vector<core::NodeId> neighbors_;  // By node. Empty: each has its own machine.
+  std::vector<core::HashTable<Link>> by_sender_;
   std::vector<FaultEntry> faults_{FaultEntry{}};  // Entry 0 means no faults.
   std::vector<std::uint32_t> free_faults_;        // Entries of faults_ that no link uses.
-  // Per link, when the last byte leaves. Empty: no link was ever limited.
-  std::vector<core::Time> busy_until_;
   LinkQueues queues_;
 };
 

@@ -70,6 +70,8 @@ std::vector<core::NodeId> resolve_selector(const Candidates& candidates, const s
   if (const auto place = place_named(word);
       place && add_if([&](const Candidate& c) { return place->contains(c.location); }))
     return found;
+  // On the canvas, a group is named after its kind, which may also be a role.
+  if (add_if([&](const Candidate& c) { return c.info->group == word; })) return found;
   // A singular role: the node in that role with the highest epoch.
   const Candidate* best = nullptr;
   for (const auto& candidate : candidates)
@@ -77,8 +79,7 @@ std::vector<core::NodeId> resolve_selector(const Candidates& candidates, const s
       best = &candidate;
   if (best != nullptr) return {best->info->id};
   const std::string singular_name = singular(word);
-  if (add_if([&](const Candidate& c) { return c.info->group == word || c.info->kind == word; }))
-    return found;
+  if (add_if([&](const Candidate& c) { return c.info->kind == word; })) return found;
   if (add_if([&](const Candidate& c) {
         return singular_name != word && c.face.role == singular_name;
       }))

@@ -12,24 +12,29 @@
 #include "labs/engine/world/disk.h"
 #include "labs/engine/world/node_clock.h"
 #include "labs/engine/world/regions/traffic_meter.h"
+#include "mechanisms/core/containers/hash_table.h"
 
 namespace world {
 
 enum class RunState : std::uint8_t { down, up, paused };
 
-// A timer that is reset repeatedly, like an election timer, keeps its one queue entry. If that
-// entry comes up too early, it is rescheduled.
-struct ArmedTimer {
-  std::uint32_t kind;  // An index into World::labels_.
-  std::uint64_t key;
-  core::Time due{};  // When it fires,
-  // and when its queue entry comes up, which is never later. kNoEntry: it has none.
-  core::Time planned{};
-  std::uint64_t generation = 0;  // That entry's generation; older entries are ignored.
-  bool operator<(const ArmedTimer& o) const { return kind != o.kind ? kind < o.kind : key < o.key; }
+struct TimerId {
+  std::uint32_t kind = ~0u;  // An index into World::labels_.
+  std::uint64_t key = 0;
+  friend auto operator<=>(const TimerId&, const TimerId&) = default;
 };
 
 inline constexpr core::Time kNoEntry = core::Time::max();
+
+// A timer that is reset repeatedly, like an election timer, keeps its one queue entry. If that
+// entry comes up too early, it is rescheduled.
+struct ArmedTimer {
+  TimerId id;
+  core::Time due{};               // When it fires,
+  core::Time planned = kNoEntry;  // and when its queue entry comes up, which is never later.
+  std::uint64_t generation = 0;   // That entry's generation; older entries are ignored.
+  static std::size_t hash(const TimerId& of) { return core::Rng(of.key * 1021 + of.kind).next(); }
+};
 
 struct TimerExpiry {
   core::NodeId node;
@@ -42,6 +47,15 @@ struct InboxItem {  // An inbox item: a packet, or a timer that fired.
   bool is_timer;
   std::uint32_t packet;
   TimerExpiry timer;
+};
+
+// Where something of a part is in a list.
+struct IndexByPart {
+  std::pair<record::NameId, std::uint64_t> id{};
+  std::uint32_t index = 0;
+  static std::size_t hash(const decltype(id)& of) {
+    return core::Rng(of.second * 1021 + of.first).next();
+  }
 };
 
 struct MetricValue {  // A metric of one node, or of its part.
@@ -57,36 +71,50 @@ struct PendingEffects {
   std::uint64_t cause;  // The event that began the step.
 };
 
-struct NodeSlot {
+// See mechanisms/interfaces/transport.h.
+struct HostedTransport {
   const Kind* kind = nullptr;
-  std::size_t group = 0, place = 0;  // Which group or shard of a group, and which of its nodes.
-  core::Roster roster;
-  SettingValues settings;  // The group's, plus later changes.
+  ClonePtr<AnyNode> node;  // Null if there is none, or its node is down.
+  ClonePtr<InvariantChecker> checker;
+
+  bool handles(core::TypeId message) const;
+};
+
+// What every step reads comes first, so that it takes few cache lines.
+struct NodeSlot {
   ClonePtr<AnyNode> node;  // Null when it is down.
   RunState condition = RunState::down;
-  bool busy = false;  // In the middle of a durable write or of a slow step.
-  // Counts starts and crashes; entries scheduled in an earlier life are ignored.
-  std::uint32_t life = 0;
-  core::Duration slow{};  // The time that each step takes.
+  bool busy = false;                 // In the middle of a durable write or of a slow step.
+  bool is_checked = false;           // Its group's invariant checker sees it.
+  core::Duration slow{};             // The time that each step takes.
+  std::size_t group = 0, place = 0;  // Which group or shard of a group, and which of its nodes.
   NodeClock clock;
   core::Rng rng;
   core::UniqueNumbers numbers;
-  Disk disk;
-  ByzantineState liar;
-  std::vector<ArmedTimer> timers;  // Sorted.
-  std::deque<InboxItem> inbox;
-  // Effects of steps that are not released yet, in order ...
-  std::vector<PendingEffects> pending;
-  std::size_t in_sync = 0;        // ... of which this many belong to the write in progress.
-  bool finish_on_resume = false;  // The write ended while the node was paused.
-  std::vector<MetricValue> tallies;
-  TrafficMeter traffic;
-  core::Bytes shown;                                  // Its last displayed state,
-  std::map<record::NameId, core::Bytes> shown_parts;  // and that of each part.
   // The role's string constant: equal pointers mean equal roles.
   const char* role_word = nullptr;
   record::NameId role = 0;
   std::uint64_t epoch = 0;
+  core::Bytes shown;  // Its last displayed state.
+  // Effects of steps that are not released yet, in order ...
+  std::vector<PendingEffects> pending;
+  std::size_t in_sync = 0;  // ... of which this many belong to the write in progress.
+  HostedTransport transport;
+  ByzantineState liar;
+  std::deque<InboxItem> inbox;
+  core::HashTable<ArmedTimer> timers;
+  std::vector<MetricValue> tallies;
+  core::HashTable<IndexByPart> tally_indexes;  // A cache, by part and the metric's address.
+
+  const Kind* kind = nullptr;
+  core::Roster roster;
+  SettingValues settings;  // The group's, plus later changes.
+  // Counts starts and crashes; entries scheduled in an earlier life are ignored.
+  std::uint32_t life = 0;
+  Disk disk;
+  bool finish_on_resume = false;  // The write ended while the node was paused.
+  TrafficMeter traffic;
+  std::map<record::NameId, core::Bytes> shown_parts;  // The last displayed state of each part.
 };
 
 }  // namespace world

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "labs/engine/world/world.h"
+#include "mechanisms/interfaces/transport.h"
 
 namespace world {
 
@@ -18,8 +19,9 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
          intern_name(operation.word), operation.id, 0,
          effects.view(operation.begin, operation.end));
   for (const auto& note : effects.notes)
-    emit_text(note.refusal ? EventKind::refuse : EventKind::note, node, note.text, cause,
-              part(note.part));
+    emit(note.refusal ? EventKind::refuse : EventKind::note, node, core::kNobody, part(note.part),
+         cause, note.alert ? 1 : 0,
+         {reinterpret_cast<const std::uint8_t*>(note.text.data()), note.text.size()});
   for (const auto& sample : effects.samples) record_sample(node, part(sample.part), sample, cause);
   for (const auto& operation : effects.children)
     emit_encoded(EventKind::child, node, core::kNobody, 0, operation.child, operation.parent);
@@ -30,8 +32,11 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
     check_residency(node, effects);
     meter_traffic(node, effects, cause);
   }
+  for (const auto& secret : effects.secrets) Attacker(*this).on_secret(node, secret);
+  if (!attacker_.forged_calls.empty()) Attacker(*this).watch_replies(node, effects);
   emit_state(node);
-  for (const auto& item : effects.parts) emit_part_state(node, item);
+  for (const auto& item : effects.parts)
+    if (item != interfaces::kTransportPart) emit_part_state(node, item);
   for (const auto& item : effects.sends) send(node, effects, item, cause);
   for (const auto& change : effects.timers)
     change_timer(slot(node), node,
@@ -51,11 +56,12 @@ void World::send(core::NodeId from, const core::Effects& effects, const core::Ef
   }
   const std::uint32_t type =
       intern_type_label(message.part == 0 ? 0 : intern_name(effects.part_name(message.part)),
-                        message.type, message.name);
+                        message.type, message.name) |
+      (send.is_encrypted ? kEncrypted : 0);
   const core::BytesView bytes = effects.view(message);
   if (slot(from).liar.how != ByzantineMode::off)
     return ByzantineNode(*this, from).intercept_send(send.to, type, bytes, send.traffic, cause);
-  const auto id = emit(EventKind::send, from, send.to, labels_[type].word, cause,
+  const auto id = emit(EventKind::send, from, send.to, label_at(type).word, cause,
                        static_cast<double>(send.traffic), bytes);
   put_on_link(from, send.to, type, id, bytes);
 }
@@ -64,29 +70,34 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
                         std::uint64_t send_id, core::BytesView bytes) {
   if (links_.queues().is_full(from, to))
     return emit_drop(from, to, intern_name("link full"), send_id, stamps_[from]);
-  // Plus one, since even an empty message takes space.
-  const TransitResult passage = links_.transmit(from, to, bytes.size() + 1, now_);
-  const std::uint64_t stamp = stamps_[from];
-  if (passage.fate == TransitResult::Outcome::cut || passage.fate == TransitResult::Outcome::lost)
-    return emit_drop(from, to, passage.fate == TransitResult::Outcome::cut ? cut_ : lost_, send_id,
-                     stamp);
-  const auto copy = [&](core::Time arrival, bool corrupt) {
+  const auto make_packet = [&] {
     const std::uint32_t index = new_packet();
     Packet& packet = packets_[index];
     packet.from = from;
     packet.to = to;
     packet.type = type;
     packet.send = send_id;
-    packet.stamp = stamp;
-    packet.corrupt = corrupt;
+    packet.stamp = stamps_[from];
+    packet.corrupt = false;
     packet.reset = false;
     packet.bytes.assign(bytes.begin(), bytes.end());
     links_.queues().enqueue(from, to, bytes.size());
+    return index;
+  };
+  const std::uint32_t original = make_packet();  // First, while the link is still being prefetched.
+  // Plus one, since even an empty message takes space.
+  const std::size_t size = bytes.size() + 1 + ((type & kEncrypted) != 0 ? kEncryptionOverhead : 0);
+  const TransitResult passage = links_.transmit(from, to, size, now_);
+  if (passage.fate == TransitResult::Outcome::cut) return drop_packet(original, from, to, cut_);
+  if (passage.fate == TransitResult::Outcome::lost) return drop_packet(original, from, to, lost_);
+  packets_[original].corrupt = passage.fate == TransitResult::Outcome::corrupt;
+  const auto launch = [&](std::uint32_t index, core::Time arrival) {
     if (passage.fate == TransitResult::Outcome::held) clogged_packets_.emplace_back(arrival, index);
     else schedule(arrival, EntryKind::packet, index);
+    if (attacker_.is_active) Attacker(*this).on_packet_sent(index, arrival);
   };
-  copy(passage.arrival, passage.fate == TransitResult::Outcome::corrupt);
-  if (passage.duplicate != core::Time{}) copy(passage.duplicate, false);
+  launch(original, passage.arrival);
+  if (passage.duplicate != core::Time{}) launch(make_packet(), passage.duplicate);
 }
 
 std::uint32_t World::new_packet() {
@@ -125,9 +136,8 @@ void World::emit_drop(core::NodeId where, core::NodeId other, record::NameId why
 
 void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
                          const core::Effects::TimerChange& change, std::uint64_t cause) {
-  ArmedTimer wanted{kind, change.key};
-  auto at = std::lower_bound(from.timers.begin(), from.timers.end(), wanted);
-  const bool found = at != from.timers.end() && !(wanted < *at);
+  ArmedTimer* at = from.timers.find({kind, change.key});
+  const bool found = at != nullptr;
   const auto say = [&](core::Time due) {
     emit_encoded(EventKind::arm, node, core::kNobody, labels_[kind].word, cause,
                  record::TimerSetting{change.key, due});
@@ -137,10 +147,7 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
     from.timers.erase(at);  // Its queue entry will find nothing.
     return say(core::kStart);
   }
-  if (!found) {
-    wanted.planned = kNoEntry;
-    at = from.timers.insert(at, wanted);
-  }
+  if (!found) at = &from.timers.insert({.id = {kind, change.key}});
   const core::Time due =
       now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{}));
   const bool changes = !found || at->due != due;
@@ -158,23 +165,33 @@ void World::schedule_timer(ArmedTimer& timer, core::NodeId node) {
   free_timers_.pop_back();
   timer.planned = timer.due;
   timer.generation = ++timer_generation_;
-  timers_due_[index] = {node, timer.kind, timer.key, timer.generation};
+  timers_due_[index] = {node, timer.id.kind, timer.id.key, timer.generation};
   schedule(timer.due, EntryKind::timer, index);
+  if (queue_.size() > purge_above_) purge_cancelled_timers();
 }
 
-std::vector<ArmedTimer>::iterator World::find_timer(NodeSlot& at, const TimerExpiry& due) {
-  const ArmedTimer wanted{due.kind, due.key};
-  const auto set = std::lower_bound(at.timers.begin(), at.timers.end(), wanted);
-  return set == at.timers.end() || set->generation != due.generation ? at.timers.end() : set;
+// Nearly every timeout is cancelled. Their entries would make up most of the queue until they are due.
+void World::purge_cancelled_timers() {
+  queue_.erase_if([this](const ScheduledEvent& entry) {
+    const bool is_stale = static_cast<EntryKind>(entry.what) == EntryKind::timer &&
+                          find_timer(timers_due_[entry.index]) == nullptr;
+    if (is_stale) free_timers_.push_back(entry.index);
+    return is_stale;
+  });
+  purge_above_ = 3 * queue_.size() + 64;
+}
+
+ArmedTimer* World::find_timer(const TimerExpiry& due) {
+  ArmedTimer* const timer = slot(due.node).timers.find({due.kind, due.key});
+  return timer != nullptr && timer->generation == due.generation ? timer : nullptr;
 }
 
 // A timer's queue entry is due.
 void World::fire_timer(std::uint32_t timer_index) {
   const TimerExpiry due = timers_due_[timer_index];
   free_timers_.push_back(timer_index);
-  NodeSlot& s = slot(due.node);
-  const auto set = find_timer(s, due);
-  if (set == s.timers.end()) return;
+  ArmedTimer* const set = find_timer(due);
+  if (set == nullptr) return;
   if (set->due > now_) {
     schedule_timer(*set, due.node);
   } else {
@@ -186,8 +203,8 @@ void World::fire_timer(std::uint32_t timer_index) {
 // Removes the timer from the pending set, unless it was reset or cancelled while it waited in the
 // inbox.
 bool World::take_timer(NodeSlot& at, const TimerExpiry& due) {
-  const auto set = find_timer(at, due);
-  if (set == at.timers.end()) return false;
+  ArmedTimer* const set = find_timer(due);
+  if (set == nullptr) return false;
   at.timers.erase(set);
   return true;
 }
@@ -200,19 +217,23 @@ void World::remove_part(core::NodeId node, record::NameId part, std::uint64_t ca
     return other == part ||
            names_.lookup(other).starts_with(names_.lookup(part) + std::string(core::kInside));
   };
-  for (const ArmedTimer& timer : std::vector(s.timers))
-    if (of_it(labels_[timer.kind].part))
-      change_timer(s, node, timer.kind, {0, 0, {}, timer.key, false, {}}, cause);
+  for (const ArmedTimer& timer : s.timers.sorted())
+    if (of_it(labels_[timer.id.kind].part))
+      change_timer(s, node, timer.id.kind, {0, 0, {}, timer.id.key, false, {}}, cause);
   std::erase_if(s.shown_parts, [&](const auto& shown) { return of_it(shown.first); });
   for (const MetricValue& tally : std::vector(s.tallies))
     if (of_it(tally.part) && tally.metric->kind == core::Metric::Kind::gauge)
       record_sample(node, tally.part, {0, tally.metric, 0}, cause);
   std::erase_if(s.tallies, [&](const MetricValue& tally) { return of_it(tally.part); });
+  s.tally_indexes = {};
 }
 
 std::size_t World::metric_index(core::NodeId node, record::NameId part,
                                 const core::Metric& metric) {
-  auto& tallies = slot(node).tallies;
+  NodeSlot& s = slot(node);
+  const decltype(IndexByPart::id) id{part, reinterpret_cast<std::uintptr_t>(&metric)};
+  if (const IndexByPart* known = s.tally_indexes.find(id)) return known->index;
+  auto& tallies = s.tallies;
   auto tally = std::find_if(tallies.begin(), tallies.end(), [&](const MetricValue& t) {
     return t.metric == &metric && t.part == part;
   });
@@ -221,7 +242,7 @@ std::size_t World::metric_index(core::NodeId node, record::NameId part,
     tally = tallies.insert(
         tally, {&metric, part, intern_name(of_part + std::string(metric.name)), 0, false});
   }
-  return static_cast<std::size_t>(tally - tallies.begin());
+  return s.tally_indexes.insert({id, static_cast<std::uint32_t>(tally - tallies.begin())}).index;
 }
 
 void World::emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause) {
@@ -242,8 +263,9 @@ void World::record_sample(core::NodeId node, record::NameId part,
   auto& tallies = slot(node).tallies;
   const double before = tallies[part_index].value;
   const double now = metric.kind == Of::counter ? before + sample.value : sample.value;
+  const bool is_same = metric.kind == Of::gauge && tallies[part_index].said && now == before;
   emit_metric(node, tallies[part_index], now, cause);
-  if (part == 0) return;
+  if (part == 0 || is_same) return;
   double total = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
   if (metric.kind == Of::gauge && metric.unit.empty()) {
     total = now;
@@ -255,6 +277,7 @@ void World::record_sample(core::NodeId node, record::NameId part,
 
 void World::emit_state(core::NodeId node) {
   NodeSlot& s = slot(node);
+  if (!s.node->take_changed()) return;
   const std::size_t begin = s.shown.size();
   // Append the new state after the old one, so that an unchanged state costs no allocation.
   const core::RoleInfo role = *s.node->insides("", s.shown);
@@ -275,12 +298,12 @@ void World::emit_state(core::NodeId node) {
 
 void World::emit_part_state(core::NodeId node, std::string_view part) {
   NodeSlot& s = slot(node);
-  core::Bytes is;
-  const auto role = s.node->insides(part, is);
+  coded_.clear();
+  const auto role = s.node->insides(part, coded_);
   if (!role) return;
   core::Bytes& was = s.shown_parts[intern_name(part)];
-  if (was == is) return;
-  was = std::move(is);
+  if (was == coded_) return;
+  was = coded_;
   emit(EventKind::part, node, core::kNobody,
        intern_name(std::string(part) + std::string(core::kInside) + std::string(role->role)), 0,
        static_cast<double>(role->epoch), was);

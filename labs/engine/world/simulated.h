@@ -10,7 +10,10 @@ namespace world {
 class SimulatedWorld final : public World {
  public:
   using World::World;
-  SimulatedWorld(const SimulatedWorld&) = default;
+  SimulatedWorld(const SimulatedWorld& other)
+      : World(other), at_this_moment_(other.at_this_moment_) {
+    bind_checkers();
+  }
 
   // Runs everything due up to and including `end`. Throws BadCommand if time is stuck: more than a
   // million events at one instant.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/engine/world/attacker/capture.h"
+#include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/engine/world/wiring.h"
@@ -27,6 +29,8 @@ bool sends_message(const Kind& kind, const Kind::Request& request) {
 }
 
 bool can_call(const Kind& caller, const Kind& callee) {
+  if (callee.descriptor.is_sidecar) return false;
+  if (caller.descriptor.is_sidecar) return can_have_sidecar(callee);
   if (caller.calls_interfaces() && callee.library != nullptr)
     return !(caller.descriptor.uses & callee.descriptor.provides).empty();
   return first_unhandled_request(callee, caller.requests) == nullptr ||
@@ -73,10 +77,15 @@ const Group* find_unserved_group(const System& system) {
 }
 
 std::string missing_upstream_error(const System& system, const std::vector<const Kind*>& kinds) {
+  const auto is_auxiliary = [&](const std::string& name) {
+    const Group* const callee = system.find(name);
+    return callee != nullptr && callee->kind->descriptor.is_auxiliary();
+  };
   for (const Group& group : system.groups)
-    if (group.kind->needs_upstream && group.to.empty())
-      return describe_group(group) +
-             " is connected to nothing. Set its `to` to a group of one of these kinds: " +
+    if (group.kind->needs_upstream && std::ranges::all_of(group.to, is_auxiliary))
+      return describe_group(group) + " is connected to nothing" +
+             (group.to.empty() ? "" : " that serves requests") +
+             ". Set its `to` to a group of one of these kinds: " +
              list_matching_kinds(kinds,
                                  [&](const Kind& kind) { return can_call(*group.kind, kind); });
   const Group* const lost = find_unserved_group(system);
@@ -109,6 +118,56 @@ std::string cell_error(const Group& caller, const Group& callee) {
          "`";
 }
 
+// The group, and all that its gets and puts may reach. Caches and proxies may stand before a store.
+std::vector<const Group*> store_path(const System& system, const Group& group) {
+  std::vector<const Group*> path{&group};
+  for (std::size_t i = 0; i < path.size(); ++i)
+    for (const Group& next : system.groups)
+      if (is_connected_to(*path[i], next) && next.contract.offer.is_store() &&
+          std::ranges::count(path, &next) == 0)
+        path.push_back(&next);
+  return path;
+}
+
+bool has_identity_provider(const Group& group) {
+  return std::ranges::any_of(group.connections, &core::Connection::authenticates);
+}
+
+// A cache would serve protected values to anybody, and a backup's own requests would be denied.
+std::string token_error(const System& system, const Group& group) {
+  using core::Interface;
+  const core::Descriptor& kind = group.kind->descriptor;
+  const bool calls_stores = kind.uses.contains(Interface::store) &&
+                            !kind.provides.contains(Interface::membership) &&
+                            !group.contract.offer.is_side_cache;
+  const bool knows_tokens = kind.uses.contains(Interface::identity);
+  const bool acts_for_users = !kind.provides.empty() || kind.generates_load();
+  if (!calls_stores || has_identity_provider(group) || (knows_tokens && acts_for_users)) return "";
+  for (const Group* store : store_path(system, group)) {
+    if (!has_identity_provider(*store)) continue;
+    if (knows_tokens)
+      return describe_group(group) + " needs a token for `" + store->name +
+             "`. Connect it to the authorization server first";
+    return describe_group(group) + " knows nothing of tokens, so it cannot stand in front of `" +
+           store->name + "`, which asks for them. Connect it to the store behind `" + store->name +
+           "` instead";
+  }
+  return "";
+}
+
+// A snapshot that lacks such writes would look complete until the day of the restore.
+std::string bypass_error(const System& system, const Group& guard) {
+  if (!guard.kind->descriptor.sees_all_writes) return "";
+  const std::vector<const Group*> path = store_path(system, guard);
+  for (const Group* store : std::span(path).subspan(1))
+    for (const Group& caller : system.groups)
+      if (caller.kind->calls_interfaces() && is_connected_to(caller, *store) &&
+          std::ranges::count(path, &caller) == 0)
+        return describe_group(guard) + " would miss what `" + caller.name + "` writes to `" +
+               store->name + "`. Connect `" + caller.name + "` to `" + guard.name + "` instead";
+  return "";
+}
+
 std::string settings_error(const Group& group) {
   for (const auto& [setting, value] : group.settings)
     if (std::string error = group.kind->check_setting(setting, value); !error.empty()) return error;
@@ -134,13 +193,19 @@ std::string contract_error(const System& system) {
 
 }  // namespace
 
+std::string position_error(const System& system, const Group& group) {
+  std::string why = mesh_error(system, group);
+  if (why.empty()) why = token_error(system, group);
+  return why.empty() ? bypass_error(system, group) : why;
+}
+
 const Group* System::find(std::string_view name) const {
   const auto found = std::ranges::find(groups, name, &Group::name);
   return found == groups.end() ? nullptr : &*found;
 }
 
 std::vector<const core::Metric*> System::metrics() const {
-  std::vector<const core::Metric*> all;
+  std::vector<const core::Metric*> all(kAttackerMetrics.begin(), kAttackerMetrics.end());
   for (const Group& group : groups) {
     all.insert(all.end(), group.kind->metrics.begin(), group.kind->metrics.end());
     if (!group.place.empty()) all.insert(all.end(), kNetworkMetrics.begin(), kNetworkMetrics.end());
@@ -150,6 +215,12 @@ std::vector<const core::Metric*> System::metrics() const {
 
 std::string connection_error(const Group& from, const Group& to,
                              const std::vector<const Kind*>& kinds) {
+  if (to.kind->transport != nullptr)
+    return "nobody calls " + describe_group(to) +
+           ". Draw a line from it to each group that it should cover";
+  if (from.kind->transport != nullptr) return "";
+  if (to.kind->descriptor.is_sidecar)
+    return "nobody calls " + describe_group(to) + " by name. Calls to its service go through it";
   if (auto why = is_subscription(from, to) ? cell_error(to, from) : cell_error(from, to);
       !why.empty())
     return why;
@@ -186,6 +257,7 @@ std::string connection_error(const Group& from, const Group& to,
 std::string connection_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& group : system.groups) {
     if (auto why = sharding_error(system, group); !why.empty()) return why;
+    if (auto why = position_error(system, group); !why.empty()) return why;
     if (group.preload > 0 && !can_be_preloaded(*group.kind))
       return describe_group(group) + " cannot have `preload`: only a store can";
   }

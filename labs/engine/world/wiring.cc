@@ -5,6 +5,7 @@
 
 #include "labs/engine/world/connected_kind.h"
 #include "labs/engine/world/connected_node.h"
+#include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 
@@ -43,31 +44,30 @@ core::Offer declared_offer(const Group& group) {
 }
 
 core::Contract contract_of(const Group& group) {
-  return group.kind->contract(group.settings, {.name = group.name,
-                                               .nodes = group.shard_size(),
-                                               .connections = group.connections,
-                                               .declared = declared_offer(group)});
+  return group.kind->contract(
+      group.settings,
+      group_context(group.name, group.shard_size(), group.connections, declared_offer(group)));
 }
 
 core::Connection make_connection(const System& system, const Group& callee) {
-  core::Connection connection{.group = callee.name, .nodes = {}, .forwards = callee.kind->forwards};
-  std::size_t before = 0;
-  for (const Group* group = system.groups.data(); group != &callee; ++group) before += group->count;
-  for (std::size_t i = 1; i <= callee.count; ++i) connection.nodes.emplace_back(before + i);
-  return connection;
+  return {
+      .group = callee.name, .nodes = nodes_of(system, callee), .forwards = callee.kind->forwards};
 }
 
 core::Connection make_outgoing_connection(const System& system, const Group& caller,
                                           const Group& callee) {
   core::Connection connection = make_connection(system, callee);
-  connection.reports_traces = callee.kind->descriptor.provides.contains(core::Interface::traces);
+  connection.nodes = nodes_of(system, next_hop(system, caller, callee));
+  connection.reports_telemetry =
+      callee.kind->descriptor.provides.contains(core::Interface::telemetry);
+  connection.authenticates = callee.kind->descriptor.provides.contains(core::Interface::identity);
   connection.calls =
-      !connection.reports_traces && callee.kind->name != caller.kind->descriptor.companion.kind;
+      !connection.is_auxiliary() && callee.kind->name != caller.kind->descriptor.companion.kind;
   return connection;
 }
 
 // Without their offers.
-std::vector<core::Connection> connections_of(const System& system, const Group& group) {
+std::vector<core::Connection> drawn_connections(const System& system, const Group& group) {
   std::vector<core::Connection> connections;
   const auto connection_to = [&](const Group& other) {
     return std::ranges::find(connections, other.name, &core::Connection::group);
@@ -83,6 +83,7 @@ std::vector<core::Connection> connections_of(const System& system, const Group& 
       connections.emplace_back(make_connection(system, topic)).calls = false;
     connection_to(topic)->subscribes = true;
   }
+  std::ranges::stable_sort(connections, {}, &core::Connection::is_auxiliary);
   std::uint32_t address = kFirstLibraryAddress;
   for (core::Connection& connection : connections) {
     const Group& callee = *system.find(connection.group);
@@ -92,6 +93,29 @@ std::vector<core::Connection> connections_of(const System& system, const Group& 
       connection.libraries.emplace_back(address++);
   }
   return connections;
+}
+
+// It takes over those of its service, and reaches the service itself by the last.
+std::vector<core::Connection> sidecar_connections(const System& system, const Group& sidecar,
+                                                  const Group& service) {
+  std::vector<core::Connection> connections;
+  const std::vector<core::Connection> drawn = drawn_connections(system, service);
+  for (std::size_t port = 0; port < drawn.size(); ++port)
+    if (const Group& callee = *system.find(drawn[port].group); is_called_through_sidecar(callee))
+      connections.emplace_back(make_outgoing_connection(system, sidecar, callee)).port = port;
+  connections.emplace_back(make_connection(system, service)).calls = false;
+  return connections;
+}
+
+std::vector<core::Connection> connections_of(const System& system, const Group& group) {
+  if (const Group* const service = service_of(system, group))
+    return sidecar_connections(system, group, *service);
+  if (group.kind->transport == nullptr) return drawn_connections(system, group);
+  std::vector<core::Connection> covered;
+  for (const Group& other : system.groups)
+    if (has_transport(system, other))
+      covered.emplace_back(make_connection(system, other)).calls = false;
+  return covered;
 }
 
 // The topics of this group that others publish or subscribe to.
@@ -113,6 +137,19 @@ std::string shared_queue_error(const System& system, const Group& queue) {
          "` would each get only some of its messages. Use one queue for each, or a log";
 }
 
+// A store that can neither check a token nor pass it on, or a registry of such stores.
+bool ignores_tokens(const System& system, const Group& group) {
+  const auto is_plain_store = [](const Group& store) {
+    return store.kind->descriptor.provides.contains(core::Interface::store) &&
+           !store.kind->descriptor.uses.contains(core::Interface::identity);
+  };
+  if (!group.kind->descriptor.provides.contains(core::Interface::membership))
+    return is_plain_store(group);
+  return std::ranges::any_of(group.connections, [&](const core::Connection& connection) {
+    return is_plain_store(*system.find(connection.group));
+  });
+}
+
 // Returns whether anything has changed.
 bool update_contract(const System& system, Group& group) {
   bool changed = false;
@@ -123,6 +160,8 @@ bool update_contract(const System& system, Group& group) {
   }
   core::Contract contract = contract_of(group);
   if (group.preload > 0) interfaces::offer_preloaded(contract.offer, group.preload);
+  if (ignores_tokens(system, group)) contract.offer.connection_defaults += " pass_token=false";
+  depend_on_controller(system, group, contract.offer);
   if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
   if (contract.offer.has_one_topic && contract.error.empty())
     contract.error = shared_queue_error(system, group);
@@ -168,7 +207,8 @@ bool lacks_companion(const System& system, const Group& group) {
   bool is_used = false;
   for (const Group& other : system.groups) {
     const bool joined = has_line(other, group) || has_line(group, other);
-    if (joined && other.kind->name == companion.kind) return false;
+    const bool is_shared = other.kind->transport != nullptr;
+    if ((joined || is_shared) && other.kind->name == companion.kind) return false;
     is_used = is_used || (joined && other.kind->calls_interfaces());
   }
   return is_used || !companion.optional;
@@ -183,6 +223,11 @@ void add_companion(System& system, std::size_t owner_index, const Kind& kind) {
                   .settings = {},
                   .owner = owner.name,
                   .cells = owner.cells};
+  if (kind.transport != nullptr) {  // One serves the whole system.
+    companion.name = kind.name;
+    companion.count = kind.descriptor.nodes;
+    companion.cells = 1;
+  }
   while (system.find(companion.name) != nullptr) companion.name += "-2";
   if (owner.kind->descriptor.companion.is_called) {
     owner.to.push_back(companion.name);
@@ -211,6 +256,7 @@ bool can_be_preloaded(const Kind& kind) {
 
 void add_implied_parts(System& system,
                        const std::function<const Kind*(std::string_view)>& find_kind) {
+  align_sidecars(system);
   for (Group& group : system.groups)
     if (group.kind->calls_interfaces()) add_named_lines(system, group);
   for (std::size_t i = 0; i < system.groups.size(); ++i)
@@ -220,6 +266,7 @@ void add_implied_parts(System& system,
 }
 
 void connect_groups(System& system) {
+  align_sidecars(system);
   for (Group& group : system.groups) {
     remove_wide_area_defaults(group);
     group.kind = &group.kind->unconnected();

@@ -23,4 +23,7 @@ void add_implied_parts(System& system,
 // after any change of the system. connection_error() then reports what cannot work.
 void connect_groups(System& system);
 
+// Why a sidecar, a controller of transports or a guard of a store cannot stand where it does, if so.
+std::string position_error(const System& system, const Group& group);
+
 }  // namespace world

@@ -6,11 +6,13 @@
 #include <set>
 #include <utility>
 
+#include "labs/engine/world/crypto/host_crypto.h"
 #include "labs/engine/world/node_name_prefix.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/interfaces/transport.h"
 
 namespace world {
 namespace {
@@ -23,6 +25,12 @@ std::size_t count_nodes(const System& system) {
   for (const auto& group : system.groups) count += group.count;
   if (count > 0xffff) throw BadCommand("a run can have at most 65,535 nodes");
   return count;
+}
+
+// This may change the number of nodes: sidecars follow their services.
+System connected(System system) {
+  connect_groups(system);
+  return system;
 }
 
 char initial_of(const Group& group) {
@@ -50,10 +58,11 @@ World::World(const World&) = default;
 World::~World() = default;
 
 World::World(const System& system, std::uint64_t seed)
-    : system_(system),
-      stamps_(count_nodes(system) + 1),
+    : system_(connected(system)),
+      crypto_(host_crypto()),
+      stamps_(count_nodes(system_) + 1),
       faults_rng_(core::derive_seed(seed, "faults")),
-      links_(seed, count_nodes(system), system.link) {
+      links_(seed, count_nodes(system_), system.link) {
   lost_ = intern_name("loss");
   cut_ = intern_name("partition");
   corrupt_ = intern_name("corrupt");
@@ -61,7 +70,6 @@ World::World(const System& system, std::uint64_t seed)
   down_ = intern_name("down");
   malformed_ = intern_name("malformed");
   not_understood_ = intern_name("not understood");
-  connect_groups(system_);
   links_.set_locations(locate_nodes(system_));
   std::vector<std::string> node_names;
   for (const Group& group : system_.groups) {
@@ -77,6 +85,8 @@ World::World(const System& system, std::uint64_t seed)
     for (std::size_t cell = 0; cell < group.cells; ++cell)
       for (std::size_t shard = 0; shard < group.shards; ++shard)
         add_shard(group, cell, shard, names);
+  pair_sidecars();
+  bind_checkers();
   for (NodeSlot& s : slots_) seed_node(s, seed);
 }
 
@@ -132,17 +142,14 @@ record::NameId World::intern_name(std::string_view word) {
 
 std::uint32_t World::intern_type_label(record::NameId part, core::TypeId type,
                                        std::string_view word) {
-  std::uint32_t& recent = recent_labels_[(type + part) % recent_labels_.size()];
-  if (recent < labels_.size() && labels_[recent].type == type && labels_[recent].part == part)
-    return recent;
-  const auto [at, fresh] =
-      label_of_.try_emplace({part, type}, static_cast<std::uint32_t>(labels_.size()));
-  if (fresh)
-    labels_.push_back({part == 0 ? intern_name(word)
-                                 : intern_name(names_.lookup(part) + std::string(core::kInside) +
-                                               std::string(word)),
-                       part, type});
-  return recent = at->second;
+  if (const IndexByPart* known = label_indexes_.find({part, type})) return known->index;
+  const auto index = static_cast<std::uint32_t>(labels_.size());
+  label_indexes_.insert({{part, type}, index});
+  labels_.push_back({part == 0 ? intern_name(word)
+                               : intern_name(names_.lookup(part) + std::string(core::kInside) +
+                                             std::string(word)),
+                     part, type});
+  return index;
 }
 
 std::uint64_t World::emit(record::EventKind kind, core::NodeId node, core::NodeId peer,
@@ -196,6 +203,8 @@ void World::on_packet_arrival(std::uint32_t packet_index) {
   if (packet.reset) return drop_packet(packet_index, packet.to, packet.from, reset_);
   if (slot(packet.to).condition == RunState::down)
     return drop_packet(packet_index, packet.to, packet.from, down_);
+  if ((packet.type & kForged) != 0 && !Attacker(*this).on_forgery_arrival(packet_index))
+    return drop_packet(packet_index, packet.to, packet.from, intern_name("forged"));
   handle_or_enqueue(packet.to, {false, packet_index, {}});
 }
 
@@ -228,27 +237,39 @@ void World::handle_timer(core::NodeId node, const TimerExpiry& rung) {
   if (s.liar.second && ByzantineNode(*this, node).fire_twin_timer(rung.kind, rung.key, cause))
     return;
   step(node, cause, [&](AnyNode& hosted, core::Step& step) {
-    hosted.on_timer(step, names_.lookup(label.part), label.type, rung.key);
+    const std::string& part = names_.lookup(label.part);
+    if (s.transport.node && part == interfaces::kTransportPart)
+      s.transport.node->on_timer(step, "", label.type, rung.key);
+    else hosted.on_timer(step, part, label.type, rung.key);
   });
 }
 
 void World::handle_packet(core::NodeId node, std::uint32_t index) {
   Packet& packet = packets_[index];
-  const TypeLabel label = labels_[packet.type & ~ByzantineNode::kSecond];
+  const TypeLabel label = label_at(packet.type);
+  AnyNode* const transport = slot(node).transport.node.get();
+  const bool is_for_transport = transport != nullptr && slot(node).transport.handles(label.type);
   const auto cause = emit(record::EventKind::deliver, node, packet.from, label.word, packet.send);
-  if (slot(node).liar.second && ByzantineNode(*this, node).deliver_to_twin(index, cause))
+  if (slot(node).liar.second && !is_for_transport &&
+      ByzantineNode(*this, node).deliver_to_twin(index, cause))
     return free_packet(index);
-  bool understood = true;
+  bool is_admitted = true, understood = true;
   try {
     step(node, cause, [&](AnyNode& hosted, core::Step& step) {
-      understood =
-          hosted.on_message(step, names_.lookup(label.part), packet.from, label.type, packet.bytes);
+      if (transport != nullptr && !is_for_transport)
+        is_admitted = transport->on_incoming(step, packet.from, (packet.type & kEncrypted) != 0);
+      if (!is_admitted) return;
+      AnyNode& receiver = is_for_transport ? *transport : hosted;
+      understood = receiver.on_message(step, names_.lookup(label.part), packet.from, label.type,
+                                       packet.bytes);
     });
   } catch (const core::Malformed&) {
     scratch_.clear();
     return drop_packet(index, node, packet.from, malformed_);
   }
-  if (!understood) return drop_packet(index, node, packet.from, not_understood_);
+  if (is_for_transport) check_transport(node);
+  if (!is_admitted) return drop_packet(index, node, packets_[index].from, reset_);
+  if (!understood) return drop_packet(index, node, packets_[index].from, not_understood_);
   free_packet(index);
 }
 
@@ -261,26 +282,31 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
   scratch_.now = s.clock.read(now_);
   scratch_.rng = &s.rng;
   scratch_.numbers = &s.numbers;
+  scratch_.crypto = crypto_;
   if (!locations().empty()) {
     scratch_.here = locations().of(node);
     scratch_.locations = locations();
   }
   try {
     handler(*s.node, scratch_);
-    for (const auto& send : scratch_.sends) CHECK(send.to != core::kNobody);
+    if (s.transport.node) s.transport.node->on_outgoing(scratch_);
+    for (const auto& send : scratch_.sends) {
+      CHECK(send.to != core::kNobody);
+      links_.prefetch(node, send.to);
+    }
   } catch (const core::CheckFailed& failed) {
     scratch_.clear();
     return stop_node(node, std::string("bug: ") + failed.what());
   }
   const bool writes = !scratch_.writes.empty();
-  const bool at_once = s.pending.empty() && s.slow + scratch_.disk_wait == core::Duration{} &&
+  const bool at_once = s.pending.empty() && s.slow + scratch_.busy_for == core::Duration{} &&
                        !links_.queues().is_sender_blocked(node, now_) &&
                        (!writes || (has_instant_sync() && s.disk.faults == DiskFaults{} &&
                                     system_.disk.sync == core::Duration{}));
   if (!at_once) {
     s.pending.push_back({std::move(scratch_), cause});
     scratch_ = {};
-    return;
+    return update_checker(node);
   }
   if (writes) append_writes(node, scratch_, cause);
   release_effects(node, scratch_, cause);
@@ -334,7 +360,7 @@ void World::commit_pending(core::NodeId node) {
       std::any_of(s.pending.begin(), s.pending.end(),
                   [](const PendingEffects& item) { return !item.effects.writes.empty(); });
   core::Duration takes = s.slow * static_cast<core::Duration::rep>(s.pending.size());
-  for (const PendingEffects& item : s.pending) takes += item.effects.disk_wait;
+  for (const PendingEffects& item : s.pending) takes += item.effects.busy_for;
   if (writes) {
     const NodeEnvironment before = environment_of(node);
     const auto failure = s.disk.roll_write_failure(s.rng);
@@ -433,6 +459,7 @@ void World::start_node(core::NodeId node) {
   const auto cause = emit(record::EventKind::restart, node);
   s.condition = RunState::up;
   s.tallies.clear();
+  s.tally_indexes = {};
   s.shown.clear();
   s.shown_parts.clear();
   s.role_word = nullptr;
@@ -441,7 +468,11 @@ void World::start_node(core::NodeId node) {
   } catch (const std::exception& error) {
     return stop_node(node, std::string("cannot start from its disk: ") + error.what());
   }
-  step(node, cause, [&](AnyNode& hosted, core::Step& step) { hosted.start(step); });
+  make_transport(node);
+  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+    if (s.transport.node) s.transport.node->start(step);
+    hosted.start(step);
+  });
   ByzantineNode(*this, node).restart_twin();
   commit_pending(node);
 }
@@ -453,10 +484,11 @@ void World::stop_node(core::NodeId node, std::string_view why) {
   s.busy = false;
   s.finish_on_resume = false;
   s.node = {};
+  s.transport = {};
   s.liar.second = {};
   ++s.life;
   s.numbers.take();
-  s.timers.clear();
+  s.timers = {};
   for (const auto& waiting : s.inbox)
     if (!waiting.is_timer) drop_packet(waiting.packet, node, packets_[waiting.packet].from, down_);
   s.inbox.clear();
@@ -506,20 +538,43 @@ class World::TrueClocks final : public core::GroundTruth {
   const World& world_;
 };
 
+void World::bind_checkers() {
+  for (NodeSlot& s : slots_)
+    if (const auto& judge = checkers_[s.group])
+      judge->set_node(s.place, s.is_checked ? s.node.get() : nullptr);
+}
+
+void World::update_checker(core::NodeId node) {
+  NodeSlot& s = slot(node);
+  const bool is_checked = s.node && s.pending.empty() && !s.liar.lied;
+  if (std::exchange(s.is_checked, is_checked) != is_checked && checkers_[s.group])
+    checkers_[s.group]->set_node(s.place, is_checked ? s.node.get() : nullptr);
+}
+
 void World::check_invariants(core::NodeId node) {
   NodeSlot& s = slot(node);
   auto& judge = checkers_[s.group];
   if (!judge) return;
-  checked_.clear();
-  for (const core::NodeId peer : s.roster.peers) {
-    const NodeSlot& other = slot(peer);
-    checked_.push_back(other.pending.empty() && !other.liar.lied ? other.node.get() : nullptr);
-  }
-  const std::string broken = judge->after(checked_, s.place, TrueClocks(*this));
+  update_checker(node);
+  const std::string broken = judge->after(s.place, TrueClocks(*this));
   if (broken.empty()) return;
-  ++violations_;
   judge = {};
-  emit_text(record::EventKind::violation, node, broken, 0, intern_name(s.kind->name));
+  report_violation(node, broken);
+}
+
+void World::check_transport(core::NodeId node) {
+  HostedTransport& transport = slot(node).transport;
+  if (!transport.checker) return;
+  transport.checker->set_node(0, transport.node.get());
+  const std::string broken = transport.checker->after(0, TrueClocks(*this));
+  if (broken.empty()) return;
+  transport.checker = {};
+  report_violation(node, broken);
+}
+
+void World::report_violation(core::NodeId node, const std::string& text) {
+  ++violations_;
+  emit_text(record::EventKind::violation, node, text, 0, intern_name(kind(node).name));
 }
 
 }  // namespace world

@@ -7,7 +7,6 @@
 // or the node is slow, the node is busy; input that arrives meanwhile waits in its inbox and is
 // then handled as one batch with one durable write. A crash while it is busy loses the whole batch.
 #pragma once
-#include <array>
 #include <deque>
 #include <map>
 #include <string>
@@ -15,6 +14,7 @@
 
 #include "labs/engine/record/event.h"
 #include "labs/engine/world/any_node.h"
+#include "labs/engine/world/attacker/attacker.h"
 #include "labs/engine/world/byzantine_node.h"
 #include "labs/engine/world/command.h"
 #include "labs/engine/world/disk.h"
@@ -48,6 +48,7 @@ class World {
   // Reseeds all random generators. Pending timers and messages are unaffected.
   void reseed(std::uint64_t seed);
 
+  const System& system() const { return system_; }
   core::Time now() const { return now_; }
   std::uint64_t event_count() const { return events_; }
   const std::vector<record::NodeInfo>& nodes() const { return infos_; }
@@ -68,16 +69,22 @@ class World {
 
  protected:
   World(const World& other);  // Copies no listener: see Listeners.
+  // The checkers of a copy still point to the original's nodes until this is called.
+  void bind_checkers();
 
   // The type of a queue entry.
   enum class EntryKind : std::uint32_t { packet, timer, wake, command };
+
+  // Flags in a packet's type, beside ByzantineNode::kSecond. A forged packet is the attacker's.
+  static constexpr std::uint32_t kEncrypted = 1u << 30, kForged = 1u << 29;
+  static constexpr std::size_t kEncryptionOverhead = 22;  // Of a record in TLS 1.3.
 
   struct Packet {
     core::NodeId from = core::kNobody, to = core::kNobody;
     bool used = false;
     bool corrupt = false;     // To be dropped on arrival: a bit flipped.
     bool reset = false;       // To be dropped on arrival: the connection broke.
-    std::uint32_t type = 0;   // An index into labels_.
+    std::uint32_t type = 0;   // An index into labels_, and flags.
     std::uint64_t send = 0;   // The send event's id,
     std::uint64_t stamp = 0;  // and its stamp.
     core::Bytes bytes;
@@ -157,8 +164,9 @@ class World {
  private:
   friend class CommandExecutor;  // The commands: command_executor.cc.
   friend class ByzantineNode;    // Alters the messages of lying nodes: byzantine_node.cc.
-  class TrueClocks;              // The true time, as given to invariant checkers: world.cc.
-  struct Listeners {             // Not copied with the world.
+  friend class Attacker;
+  class TrueClocks;   // The true time, as given to invariant checkers: world.cc.
+  struct Listeners {  // Not copied with the world.
     std::vector<record::Listener*> all;
     Listeners() = default;
     Listeners(const Listeners&) {}
@@ -172,6 +180,9 @@ class World {
 
   void add_shard(const Group& group, std::size_t cell, std::size_t shard,
                  const core::NodeNames& names);
+
+  const TypeLabel& label_at(std::uint32_t type) const { return labels_[type & (kForged - 1)]; }
+  std::string type_name(std::uint32_t type) const { return names_.lookup(label_at(type).word); }
 
   // Steps (world.cc).
   void start_node(core::NodeId node);
@@ -202,8 +213,8 @@ class World {
                     const core::Effects::TimerChange& change, std::uint64_t cause);
   void schedule_timer(ArmedTimer& timer, core::NodeId node);
   void fire_timer(std::uint32_t timer_index);
-  // end(): the entry is stale.
-  static std::vector<ArmedTimer>::iterator find_timer(NodeSlot& at, const TimerExpiry& due);
+  void purge_cancelled_timers();
+  ArmedTimer* find_timer(const TimerExpiry& due);  // Null: the entry is stale.
   bool take_timer(NodeSlot& at, const TimerExpiry& due);
   void record_sample(core::NodeId node, record::NameId part, const core::Effects::Sample& sample,
                      std::uint64_t cause);
@@ -212,7 +223,10 @@ class World {
   void emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause);
   void emit_state(core::NodeId node);
   void emit_part_state(core::NodeId node, std::string_view part);
+  void update_checker(core::NodeId node);
   void check_invariants(core::NodeId node);
+  void check_transport(core::NodeId node);
+  void report_violation(core::NodeId node, const std::string& text);
   void append_writes(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
   void remove_part(core::NodeId node, record::NameId part, std::uint64_t cause);
   void compact_disk(core::NodeId node);
@@ -222,7 +236,13 @@ class World {
   void meter_traffic(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
   void check_residency(core::NodeId node, const core::Effects& effects);
 
+  // Sidecars and transports (mesh/hosting.cc).
+  void pair_sidecars();
+  void make_transport(core::NodeId node);
+
   System system_;
+  const core::Crypto* crypto_;
+  AttackerState attacker_;
   bool started_ = false;
   bool residency_violated_ = false;  // Only the first copy abroad is reported.
   std::uint64_t events_ = 0;
@@ -234,14 +254,14 @@ class World {
   core::Rng faults_rng_;  // For composites.
   NameTable names_;
   std::vector<TypeLabel> labels_;
-  std::map<std::pair<record::NameId, core::TypeId>, std::uint32_t> label_of_;  // By part and type,
-  std::array<std::uint32_t, 64> recent_labels_{};  // and the most recent lookups.
+  core::HashTable<IndexByPart> label_indexes_;  // By part and type.
   // Why a message is dropped: "loss", ...
   record::NameId lost_, cut_, corrupt_, reset_, down_, malformed_, not_understood_;
   std::vector<record::NodeInfo> infos_;
   std::vector<NodeSlot> slots_;
   Links links_;
   EventQueue queue_;
+  std::size_t purge_above_ = 0;  // The size at which the queue is searched for cancelled timers.
   std::vector<Packet> packets_;
   std::vector<TimerExpiry> timers_due_;
   std::vector<std::uint32_t> free_packets_, free_timers_;
@@ -252,8 +272,6 @@ class World {
   std::vector<Command> undo_;     // What `stop` does.
   // One per group or shard, or null; reset to null after it finds a violation.
   std::vector<ClonePtr<InvariantChecker>> checkers_;
-  // Scratch space for check_invariants(), kept to reuse its memory.
-  std::vector<const AnyNode*> checked_;
   core::Step scratch_;  // Empty between steps; kept to reuse its memory.
   core::Bytes coded_;   // The body of the event being emitted; kept to reuse its memory.
   Listeners listeners_;
@@ -261,7 +279,6 @@ class World {
  protected:
   const EventQueue& queue() const { return queue_; }
   Links& links() { return links_; }
-  const System& system() const { return system_; }
   Packet& packet_at(std::uint32_t index) { return packets_[index]; }
   // The stamp of its last event.
   std::uint64_t lamport_time(core::NodeId node) const { return stamps_[node]; }

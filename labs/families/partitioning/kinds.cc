@@ -5,6 +5,8 @@
 #include "mechanisms/consensus/store/ranges_invariants.h"
 #include "mechanisms/partitioning/cells/descriptors.h"
 #include "mechanisms/partitioning/cells/router.h"
+#include "mechanisms/partitioning/chord/descriptors.h"
+#include "mechanisms/partitioning/chord/peer.h"
 #include "mechanisms/partitioning/ranges/descriptors.h"
 #include "mechanisms/partitioning/ranges/range_store.h"
 #include "mechanisms/partitioning/shards/descriptors.h"
@@ -16,4 +18,5 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<sharding::PlacementDriver>(kinds, descriptors::kPlacement);
   catalog::add<serving::RangeStore>(kinds, descriptors::kRanges);
   catalog::add<cells::Router>(kinds, descriptors::kCellRouter);
+  catalog::add<chord::Peer>(kinds, descriptors::kChord);
 }

@@ -1,6 +1,6 @@
 #include "labs/engine/catalog/family.h"
 #include "mechanisms/serving/descriptors.h"
-#include "mechanisms/serving/proxy.h"
+#include "mechanisms/serving/gateway/proxy.h"
 #include "mechanisms/serving/service/service.h"
 #include "mechanisms/serving/users.h"
 

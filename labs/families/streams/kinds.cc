@@ -3,12 +3,9 @@
 #include "mechanisms/streams/processing/job.h"
 #include "mechanisms/streams/processing/source.h"
 #include "mechanisms/streams/processing/worker.h"
-#include "mechanisms/streams/sampling/collector.h"
-#include "mechanisms/streams/sampling/descriptors.h"
 
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<streams::Source>(kinds, descriptors::kStreamSource);
   catalog::add<streams::Worker>(kinds, descriptors::kStreamWorker);
   catalog::add<streams::Job>(kinds, descriptors::kStreamJob);
-  catalog::add<sampling::Collector, sampling::Tracer>(kinds, descriptors::kTraceCollector);
 }

@@ -1,13 +1,16 @@
 #include "labs/gateways/http/http.h"
 
 #include "labs/gateways/http/http_site.h"
+#include "labs/gateways/http/oauth.h"
 #include "mechanisms/core/fields.h"
+#include "mechanisms/interfaces/endpoint/route.h"
+#include "mechanisms/interfaces/identity.h"
 
 namespace gateways {
 namespace {
 
 constexpr std::size_t kMaxKey = 1024;
-constexpr std::string_view kKeysBeginAt = "/kv/";
+constexpr std::string_view kKeysBeginAt = "/kv/", kEndpointsBeginAt = "/api/";
 
 std::string help_page(const Gateway& gateway) {
   const auto& node = gateway.house.world.nodes()[gateway.asker.node() - 1];
@@ -17,7 +20,8 @@ std::string help_page(const Gateway& gateway) {
          "  curl localhost:PORT/kv/KEY                     read a value\n"
          "  curl -X PUT -d VALUE localhost:PORT/kv/KEY     write it\n"
          "  curl -d MORE localhost:PORT/kv/KEY             append to it\n"
-         "  curl -X DELETE localhost:PORT/kv/KEY           remove it\n\n"
+         "  curl -X DELETE localhost:PORT/kv/KEY           remove it\n"
+         "  curl -d VALUE localhost:PORT/api/ENDPOINT/KEY  call a service\n\n"
          "404: there is no such key. 503: the operation failed. 504: the outcome is unknown.\n";
 }
 
@@ -32,6 +36,9 @@ HttpResponse to_http_response(core::Function asked, const OperationResult& got) 
   using core::Function;
   const std::pair<std::string, std::string> later{"Retry-After", "1"},
       fresh{"Cache-Control", "no-store"};
+  if (got.denial == OperationResult::Denial::forbidden) return {403, got.why + "\n"};
+  if (got.denial == OperationResult::Denial::unauthenticated)
+    return {401, got.why + "\n", {{"WWW-Authenticate", "Bearer realm=\"Faultline\""}}};
   if (got.outcome == core::Outcome::unknown)
     return {504,
             asked == Function::get
@@ -45,7 +52,7 @@ HttpResponse to_http_response(core::Function asked, const OperationResult& got) 
     return {503, (got.why.empty() ? "the cluster rejected the request" : got.why) + "\n", {later}};
   if (asked == Function::get ? !got.value : nothing_there)
     return {404, "there is no such key\n", {fresh}};
-  if (asked != Function::get) return {204, ""};
+  if (asked != Function::get && (asked != Function::call || !got.value)) return {204, ""};
   // Serve as opaque bytes, so that no browser renders them as a page.
   if (!got.siblings.empty())
     return {300,
@@ -63,13 +70,50 @@ core::Function operation_for_method(const std::string& method) {
   return core::Function::get;  // HEAD, too.
 }
 
+// For the cluster's routes and guards. Browsers send the cookies of all sites on localhost, which must not end up in a recording.
+std::map<std::string, std::string> forwarded_headers(const HttpRequest& request) {
+  std::map<std::string, std::string> headers(request.headers.begin(), request.headers.end());
+  for (const char* name : {"cookie", "proxy-authorization", "connection", "content-length",
+                           "expect", "transfer-encoding"})
+    headers.erase(name);
+  headers.erase(std::string(routes::kShadowHeader));  // Only a proxy may have writes skipped.
+  const std::string* const forwarded_host = request.header("x-forwarded-host");
+  headers["host"] =
+      parse_host_header(forwarded_host ? *forwarded_host : request.host).value_or(HttpHost{}).name;
+  headers["path"] = request.path();
+  headers.try_emplace(interfaces::kAuthorization);  // Or the client node would add a user's token.
+  return headers;
+}
+
+void submit_http_operation(Gateway& gateway, const HttpRequest& request,
+                           clients::KvOperation operation, const HttpResponder& say) {
+  const core::Function asked = operation.function;
+  operation.headers = forwarded_headers(request);
+  std::size_t size = request.body.size();
+  for (const auto& [name, value] : operation.headers) size += name.size() + value.size();
+  const bool reads = asked == core::Function::get || asked == core::Function::call;
+  const std::size_t expected = reads ? gateway.asker.estimated_value_size(operation.key) : 0;
+  say.reply.reserve(
+      size, expected, [&gateway, say, asked, waiting = std::move(operation)]() mutable {
+        gateway.asker.submit(std::move(waiting), [asked, say](const OperationResult& got) {
+          say(to_http_response(asked, got));
+        });
+      });
+}
+
+// Returns true if it has responded.
+bool refuse_bad_key(const std::optional<std::string>& key, const HttpResponder& say) {
+  if (key && key->size() <= kMaxKey) return false;
+  if (key) say({414, "the key is longer than " + std::to_string(kMaxKey) + " bytes\n"});
+  else say({400, "a % in the key is not followed by two hexadecimal digits\n"});
+  return true;
+}
+
 void serve_key(Gateway& gateway, const HttpRequest& request, const HttpResponder& say) {
   if (refuse_other_methods(request, "GET, HEAD, PUT, POST, DELETE", say)) return;
   const auto key = percent_decoded(request.path().substr(kKeysBeginAt.size()));
-  if (!key) return say({400, "a % in the key is not followed by two hexadecimal digits\n"});
+  if (refuse_bad_key(key, say)) return;
   if (key->empty()) return say({400, "expected a key after " + std::string(kKeysBeginAt) + "\n"});
-  if (key->size() > kMaxKey)
-    return say({414, "the key is longer than " + std::to_string(kMaxKey) + " bytes\n"});
   const auto function = operation_for_method(request.method);
   // Ignoring these headers would change the request's meaning.
   if (function != core::Function::get)
@@ -80,23 +124,26 @@ void serve_key(Gateway& gateway, const HttpRequest& request, const HttpResponder
   if (!gateway.asker.supports(function))
     return say(
         {501, "the backing store does not support " + std::string(core::name_of(function)) + "\n"});
-  const std::size_t expected =
-      function == core::Function::get ? gateway.asker.estimated_value_size(*key) : 0;
-  say.reply.reserve(request.body.size(), expected,
-                    [&gateway, say,
-                     operation = clients::KvOperation{function, *key, request.body, ""}]() mutable {
-                      const core::Function asked = operation.function;
-                      gateway.asker.submit(std::move(operation),
-                                           [asked, say](const OperationResult& got) {
-                                             say(to_http_response(asked, got));
-                                           });
-                    });
+  submit_http_operation(gateway, request, {function, *key, request.body, ""}, say);
+}
+
+void serve_endpoint(Gateway& gateway, const HttpRequest& request, const HttpResponder& say) {
+  if (refuse_other_methods(request, "GET, POST", say)) return;
+  const std::string_view rest = request.path().substr(kEndpointsBeginAt.size());
+  const std::string endpoint(rest.substr(0, rest.find('/')));
+  const auto key = percent_decoded(rest.substr(std::min(endpoint.size() + 1, rest.size())));
+  if (!gateway.asker.has_endpoint(endpoint)) return say({404, "there is no such endpoint\n"});
+  if (refuse_bad_key(key, say)) return;
+  submit_http_operation(gateway, request, {core::Function::call, *key, request.body, "", endpoint},
+                        say);
 }
 
 RequestHandler make_kv_handler(Gateway& gateway) {
   return [&gateway](const HttpRequest& request, const HttpResponder& say) {
     const std::string_view path = request.path();
     if (path.starts_with(kKeysBeginAt)) return serve_key(gateway, request, say);
+    if (path.starts_with(kEndpointsBeginAt)) return serve_endpoint(gateway, request, say);
+    if (path.starts_with(kOAuthPath)) return serve_oauth(gateway, request, say);
     if (path != "/" && path != "/healthz")
       return say({404, "there is no such page; see / for a list\n"});
     if (refuse_other_methods(request, "GET, HEAD", say)) return;

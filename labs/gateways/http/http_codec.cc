@@ -54,8 +54,12 @@ const char* reason_phrase(int status) {
       return "No Content";
     case 300:
       return "Multiple Choices";
+    case 302:
+      return "Found";
     case 400:
       return "Bad Request";
+    case 401:
+      return "Unauthorized";
     case 403:
       return "Forbidden";
     case 404:

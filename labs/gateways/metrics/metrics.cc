@@ -2,11 +2,10 @@
 
 #include <array>
 #include <chrono>
-#include <cmath>
 #include <map>
 
 #include "labs/gateways/http/http_site.h"
-#include "labs/output/exports/metrics_writer.h"
+#include "labs/output/exports/metric_stream.h"
 
 namespace gateways {
 namespace {
@@ -18,63 +17,51 @@ using MetricKind = core::Metric::Kind;
 // The last value of every metric of every node.
 class LatestMetrics final : public record::Listener {
  public:
-  explicit LatestMetrics(world::LoopbackWorld& world) : world_(world) { world_.add_listener(this); }
+  explicit LatestMetrics(world::LoopbackWorld& world)
+      : world_(world),
+        stream_(
+            world.nodes(), [this](record::NameId id) { return names_[id]; },
+            [this](const Series& series, core::Time, double value) { add_sample(series, value); }) {
+    world_.add_listener(this);
+  }
   ~LatestMetrics() override { world_.remove_listener(this); }
   LatestMetrics(const LatestMetrics&) = delete;
   LatestMetrics& operator=(const LatestMetrics&) = delete;
 
   void on_name(record::NameId id, std::string_view name) override { names_[id] = name; }
   void on_event(const record::Event& event, core::BytesView) override {
+    stream_.on_event(event);
     if (event.kind == record::EventKind::crash)
-      for (auto& [id, entry] : measured_) {
-        entry.values.erase(event.node);
-        entry.histograms.erase(event.node);
-      }
-    if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
-    const auto [it, fresh] = measured_.try_emplace(event.type);
-    MetricSeries& metric_series = it->second;
-    if (fresh)
-      metric_series.family = exports::metric_family(
-          names_[event.type], find_declared_metric(event.node, names_[event.type]));
-    if (metric_series.family.kind == MetricKind::timing)
-      metric_series.histograms[event.node].add(event.value * metric_series.family.scale);
-    else metric_series.values[event.node] = event.value;
+      std::erase_if(latest_, [&](const auto& entry) { return entry.first->node == event.node; });
   }
 
   void write_metrics(MetricsWriter& text) const {
-    std::map<std::string, const MetricSeries*> sorted;
-    for (const auto& [id, entry] : measured_)
-      // The node's own metric has the total.
-      if (!core::is_part_name(names_.at(id))) sorted.emplace(entry.family.name, &entry);
-    for (const auto& [name, entry] : sorted) {
-      if (entry->values.empty() && entry->histograms.empty()) continue;
-      text.begin(entry->family);
-      for (const auto& [node, value] : entry->values) text.put_value(labels(node), value);
-      for (const auto& [node, histogram] : entry->histograms)
-        text.put_histogram(labels(node), histogram);
+    std::string_view family;
+    for (const auto& [series, latest] : latest_) {
+      if (std::exchange(family, series->family.name) != series->family.name)
+        text.begin(series->family);
+      if (series->family.kind == MetricKind::timing)
+        text.put_histogram(series->labels, latest.histogram);
+      else text.put_value(series->labels, latest.value);
     }
   }
 
  private:
-  struct MetricSeries {
-    exports::MetricFamily family;
-    std::map<core::NodeId, double> values;
-    std::map<core::NodeId, exports::Histogram> histograms;
+  using Series = exports::MetricStream::Series;
+  struct Latest {
+    double value = 0;
+    exports::Histogram histogram;
   };
-  const core::Metric* find_declared_metric(core::NodeId node, const std::string& name) const {
-    for (const auto* metric : world_.kind(node).metrics)
-      if (metric->name == name) return metric;
-    for (const auto* metric : world::kNetworkMetrics)
-      if (metric->name == name) return metric;
-    return nullptr;
-  }
-  MetricsWriter::Labels labels(core::NodeId node) const {
-    return MetricsWriter::format_labels(world_.nodes()[node - 1]);
+  void add_sample(const Series& series, double value) {
+    if (series.family.kind == MetricKind::timing)
+      latest_[&series].histogram.add(value * series.family.scale);
+    else latest_[&series].value = value;
   }
 
   world::LoopbackWorld& world_;
   std::map<record::NameId, std::string> names_;
-  std::map<record::NameId, MetricSeries> measured_;
+  exports::MetricStream stream_;
+  std::map<const Series*, Latest, exports::MetricStream::SeriesOrder> latest_;
 };
 
 void write_node_up_metrics(MetricsWriter& text, const world::LoopbackWorld& world) {

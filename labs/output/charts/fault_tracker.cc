@@ -202,7 +202,8 @@ std::vector<MarkGlyph> merge_marks_into_glyphs(const std::vector<Mark>& marks, c
   constexpr std::size_t kLooks = 24;
   const auto worse = [](Mark::Kind a, Mark::Kind b) {
     const auto rank = [](Mark::Kind k) {
-      return k == Mark::Kind::violation ? 4
+      return k == Mark::Kind::violation ? 5
+             : k == Mark::Kind::alert   ? 4
              : k == Mark::Kind::crash   ? 3
              : k == Mark::Kind::command ? 2
                                         : 0;
@@ -236,6 +237,7 @@ std::string glyph_text(const timeline::Timeline& line, const MarkGlyph& glyph,
     std::string fragment;
     switch (mark.kind) {
       case Mark::Kind::command:
+      case Mark::Kind::alert:
         fragment = body;
         break;
       case Mark::Kind::crash:

@@ -259,6 +259,7 @@ Color mark_color(const Theme& theme, timeline::Mark::Kind kind) {
       return theme.good;
     case timeline::Mark::Kind::crash:
     case timeline::Mark::Kind::violation:
+    case timeline::Mark::Kind::alert:
       return theme.bad;
   }
   return theme.warn;

@@ -227,7 +227,7 @@ void paint_crashes_and_restarts(Painter& p, const SpaceTimeChart& chart) {
     // A document lists them all.
     const std::size_t count = p.has_groups ? glyph.count : std::min(glyph.count, kMarksPerGlyph);
     for (const auto& mark : std::span(chart.line.marks()).subspan(glyph.first, count)) {
-      if (mark.kind == Kind::command) continue;
+      if (mark.kind == Kind::command || mark.kind == Kind::alert) continue;
       const core::NodeId node = chart.line.recording().at(mark.row).event.node;
       if (node == core::kNobody) continue;
       const auto marker_kind = mark.kind == Kind::crash     ? EventMarker::Kind::crash
@@ -365,7 +365,7 @@ std::vector<LabeledMark> labeled_marks(const timeline::Timeline& line, const Tim
     const auto marks =
         std::span(line.marks()).subspan(glyph.first, std::min(glyph.count, kMarksPerGlyph));
     const auto command = std::find_if(marks.begin(), marks.end(), [](const auto& mark) {
-      return mark.kind == timeline::Mark::Kind::command;
+      return mark.kind == timeline::Mark::Kind::command || mark.kind == timeline::Mark::Kind::alert;
     });
     if (glyph.kind == timeline::Mark::Kind::violation) {
       out.push_back({glyph, "a guarantee is broken"});

@@ -124,6 +124,9 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
   for (const auto& series : line.series()) {
     const std::string name = run.name(series->name);
     if (core::is_part_name(name)) continue;  // The node's own metric has the total.
+    if (const core::Metric* const known = catalog::find_metric(name);
+        known != nullptr && entry(name).help.empty())
+      declare({&known, 1}, series->node);  // Such as the attacker's.
     MetricInfo& info = entry(name);
     if (std::find(info.nodes.begin(), info.nodes.end(), series->node) == info.nodes.end())
       info.nodes.push_back(series->node);

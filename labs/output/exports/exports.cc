@@ -27,6 +27,10 @@ const std::vector<Format>& formats() {
       {"prometheus", "Prometheus snapshot", ".prom",
        "The final value of every metric. For tools that read Prometheus scrapes.",
        write_prometheus},
+      {"rules", "Prometheus alerts", ".rules.yml",
+       "The burn-rate alerts of the run, and the thresholds of its playbooks. For Prometheus and "
+       "promtool.",
+       write_alerting_rules},
       {"shiviz", "ShiViz log", ".log",
        "What happened at each node, with vector clocks. For ShiViz; a few thousand events at most.",
        write_shiviz},

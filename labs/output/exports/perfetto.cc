@@ -284,6 +284,7 @@ class PerfettoWriter {
         break;
       case Kind::fact:
       case Kind::child:
+      case Kind::capture:
       case Kind::setting:
       case Kind::part:
         break;

@@ -2,12 +2,9 @@
 // tsdb create-blocks-from openmetrics`. And the state at the end of the range in the older text
 // format, as a server would have exposed it, which `promtool check metrics` accepts. Prometheus has
 // millisecond resolution, so the last sample in each millisecond is used.
-#include <cmath>
 #include <map>
 
-#include "labs/engine/catalog/kinds.h"
-#include "labs/engine/world/any_node.h"
-#include "labs/output/exports/metrics_writer.h"
+#include "labs/output/exports/metric_stream.h"
 #include "labs/output/exports/writers.h"
 
 namespace exports {
@@ -21,37 +18,32 @@ struct MetricSample {
 };
 struct MetricSeries {
   MetricFamily family;
-  std::map<core::NodeId, std::vector<MetricSample>> series;
+  std::vector<std::pair<MetricsWriter::Labels, std::vector<MetricSample>>> series;
 };
 
 bool is_timing(const MetricSeries& of) { return of.family.kind == core::Metric::Kind::timing; }
 
 // Sorted by name. Only the last sample in each millisecond is kept, except for timings.
 std::map<std::string, MetricSeries> collect_series(ExportContext& e) {
-  std::map<record::NameId, MetricSeries> by_id;
-  e.for_each_event([&](std::string&, const Event& event, core::BytesView) {
-    if (event.kind != record::EventKind::metric || !std::isfinite(event.value)) return;
-    const auto [it, fresh] = by_id.try_emplace(event.type);
-    if (fresh)
-      it->second.family =
-          metric_family(e.run.name(event.type), catalog::find_metric(e.run.name(event.type)));
-    auto& series = it->second.series[event.node];
-    const std::int64_t ms = event.at.time_since_epoch().count() / 1'000'000;
-    if (!is_timing(it->second) && !series.empty() && series.back().ms == ms)
-      series.back().value = event.value;
-    else series.push_back({ms, event.value});
-  });
+  std::map<const MetricStream::Series*, std::vector<MetricSample>, MetricStream::SeriesOrder> all;
+  const auto name_of = [&](record::NameId id) { return e.run.name(id); };
+  const auto add = [&](const MetricStream::Series& series, core::Time at, double value) {
+    std::vector<MetricSample>& samples = all[&series];
+    const std::int64_t ms = at.time_since_epoch().count() / 1'000'000;
+    if (series.family.kind != core::Metric::Kind::timing && !samples.empty() &&
+        samples.back().ms == ms)
+      samples.pop_back();
+    samples.push_back({ms, value});
+  };
+  MetricStream stream(e.run.header().nodes, name_of, add);
+  e.for_each_event(
+      [&](std::string&, const Event& event, core::BytesView) { stream.on_event(event); });
   std::map<std::string, MetricSeries> sorted;
-  for (auto& [id, entry] : by_id)
-    // The node's own metric has the total.
-    if (!core::is_part_name(e.run.name(id))) sorted.emplace(entry.family.name, std::move(entry));
+  for (auto& [series, samples] : all) {
+    sorted[series->family.name].family = series->family;
+    sorted[series->family.name].series.emplace_back(series->labels, std::move(samples));
+  }
   return sorted;
-}
-
-std::map<core::NodeId, MetricsWriter::Labels> labels_by_node(const record::Recording& run) {
-  std::map<core::NodeId, MetricsWriter::Labels> labels;
-  for (const auto& node : run.header().nodes) labels[node.id] = MetricsWriter::format_labels(node);
-  return labels;
 }
 
 // Writes the cumulative histogram whenever it changes, but at most once per `pause`. 0: only at the
@@ -80,15 +72,14 @@ void write_openmetrics(ExportContext& e) {
                                     : 0;
   std::string out;
   MetricsWriter text(out, MetricFormat::openmetrics);
-  auto labels = labels_by_node(e.run);
   for (const auto& [name, measured] : collect_series(e)) {
     text.begin(measured.family);
-    for (const auto& [node, samples] : measured.series) {
+    for (const auto& [labels, samples] : measured.series) {
       if (is_timing(measured))
-        put_histograms(text, labels[node], measured.family.scale, samples, kPauseMs, began_ms);
+        put_histograms(text, labels, measured.family.scale, samples, kPauseMs, began_ms);
       else
         for (const MetricSample& sample : samples)
-          text.put_value(labels[node], sample.value, began_ms + sample.ms);
+          text.put_value(labels, sample.value, began_ms + sample.ms);
       e.out.write(out);
       out.clear();
     }
@@ -100,12 +91,11 @@ void write_openmetrics(ExportContext& e) {
 void write_prometheus(ExportContext& e) {
   std::string out;
   MetricsWriter text(out, MetricFormat::prometheus);
-  auto labels = labels_by_node(e.run);
   for (const auto& [name, measured] : collect_series(e)) {
     text.begin(measured.family);
-    for (const auto& [node, samples] : measured.series)
-      is_timing(measured) ? put_histograms(text, labels[node], measured.family.scale, samples, 0, 0)
-                          : text.put_value(labels[node], samples.back().value);
+    for (const auto& [labels, samples] : measured.series)
+      is_timing(measured) ? put_histograms(text, labels, measured.family.scale, samples, 0, 0)
+                          : text.put_value(labels, samples.back().value);
   }
   e.out.write(out);
 }

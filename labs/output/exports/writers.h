@@ -143,6 +143,7 @@ void write_edn(ExportContext& e);
 void write_pcapng(ExportContext& e);
 void write_openmetrics(ExportContext& e);
 void write_prometheus(ExportContext& e);
+void write_alerting_rules(ExportContext& e);
 void write_svg(ExportContext& e);
 void write_plot(ExportContext& e);
 void write_html(ExportContext& e);

@@ -6,6 +6,7 @@
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/shadow_writes.h"
 #include "mechanisms/serving/unused_lease.h"
 
 namespace serving {
@@ -146,7 +147,7 @@ void CacheServer::on_upstream_reply(Step& step, const UpstreamCall& errand, cons
     case UpstreamCall::Purpose::write:
       return on_written(step, errand, reply);
     case UpstreamCall::Purpose::pass:
-      return queue_.answer(step, errand.ticket, reply);
+      return answer(step, errand.ticket, reply);
     case UpstreamCall::Purpose::flush:
       return on_flushed(step, errand, reply);
     case UpstreamCall::Purpose::list:
@@ -156,6 +157,10 @@ void CacheServer::on_upstream_reply(Step& step, const UpstreamCall& errand, cons
 
 void CacheServer::process_request(Step& step, Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
+  static const core::Connection kNoStore;
+  if (try_skip_shadow_write(step, queue_, ticket,
+                            store_.empty() ? kNoStore : store_.connections()[0]))
+    return;
   const auto& open = *queue_.find(ticket);
   const Request request = open.request;
   if (!core::is_store_function(request.function)) {
@@ -163,7 +168,7 @@ void CacheServer::process_request(Step& step, Ticket ticket) {
       return send_upstream(step, {UpstreamCall::Purpose::pass, ticket}, request);
     Reply no;
     no.status = Status::failed;
-    return queue_.answer(step, ticket, no);
+    return answer(step, ticket, no);
   }
   note_recent_key(request.key);
   if (request.function == Function::get) {
@@ -180,6 +185,29 @@ void CacheServer::process_request(Step& step, Ticket ticket) {
 
 // --- Display state.
 
+void CacheServer::answer(Step& step, Ticket ticket, Reply reply) {
+  const RequestQueue::OpenRequest& open = *queue_.find(ticket);
+  step.timing(is_write(open.request.function) ? caching::kSetLatency : caching::kGetLatency,
+              core::to_ms(step.now - open.came));
+  callers_[open.from] = step.now;
+  unreported_bytes_ += open.request.key.size() + open.request.value.size() + reply.value.size();
+  queue_.answer(step, ticket, std::move(reply));
+}
+
+void CacheServer::report_usage(Step& step) {
+  constexpr std::chrono::seconds kIdle{10};
+  std::erase_if(callers_, [&](const auto& caller) { return caller.second + kIdle < step.now; });
+  step.gauge(caching::kCallers, static_cast<double>(callers_.size()));
+  if (unreported_bytes_ > 0)
+    step.count(caching::kTraffic, static_cast<double>(std::exchange(unreported_bytes_, 0)));
+  const auto percent = [](std::uint64_t used, std::uint64_t limit) {
+    return limit == 0 ? 0 : 100 * static_cast<double>(used) / static_cast<double>(limit);
+  };
+  step.gauge(caching::kMemoryUsed,
+             std::max(percent(path_.cache().entry_count(), settings_.keep.entries),
+                      percent(path_.cache().bytes(), settings_.keep.bytes)));
+}
+
 void CacheServer::report_metrics(Step& step) {
   queue_.report_metrics(step);
   path_.expire(step.now);
@@ -187,6 +215,7 @@ void CacheServer::report_metrics(Step& step) {
     return entry.second + settings_.read.lock_timeout < step.now;
   });
   report_counters(step);
+  report_usage(step);
   const auto cached_count =
       static_cast<std::size_t>(settings_.hit_rate_window / std::chrono::milliseconds(100));
   before_.emplace_back(hits_, misses_);

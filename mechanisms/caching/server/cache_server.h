@@ -128,15 +128,33 @@ class CacheServer {
   static constexpr std::array kAdminCommands{
       core::AdminCommand{"clear", "Drop all values except dirty ones, leaving the cache cold."},
       core::AdminCommand{"warm N", "Prefetch the first N keys from the store, a few at a time."}};
-  static constexpr auto kMetrics = core::concat_metrics(
-      kQueueMetrics,
-      std::array{&caching::kHits, &caching::kMisses, &caching::kHitRate, &caching::kEntries,
-                 &caching::kBytes, &caching::kEvictions, &caching::kExpired, &caching::kFetches,
-                 &caching::kWaits, &caching::kStale, &caching::kRefreshes, &caching::kFillsRefused,
-                 &caching::kDirtyKeys, &caching::kWritesAtRisk, &caching::kDirtyAge,
-                 &caching::kFlushes, &caching::kCoalesced, &resilience::kIdempotentReplays,
-                 &resilience::kIdempotencyConflicts},
-      kAnnouncingMetrics, metrics_of(kUpstream));
+  static constexpr auto kMetrics =
+      core::concat_metrics(kQueueMetrics,
+                           std::array{&caching::kHits,
+                                      &caching::kMisses,
+                                      &caching::kHitRate,
+                                      &caching::kEntries,
+                                      &caching::kBytes,
+                                      &caching::kEvictions,
+                                      &caching::kExpired,
+                                      &caching::kFetches,
+                                      &caching::kWaits,
+                                      &caching::kStale,
+                                      &caching::kRefreshes,
+                                      &caching::kFillsRefused,
+                                      &caching::kDirtyKeys,
+                                      &caching::kWritesAtRisk,
+                                      &caching::kDirtyAge,
+                                      &caching::kFlushes,
+                                      &caching::kCoalesced,
+                                      &caching::kMemoryUsed,
+                                      &caching::kGetLatency,
+                                      &caching::kSetLatency,
+                                      &caching::kCallers,
+                                      &caching::kTraffic,
+                                      &resilience::kIdempotentReplays,
+                                      &resilience::kIdempotencyConflicts},
+                           kAnnouncingMetrics, metrics_of(kUpstream));
 
   CacheServer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
@@ -159,7 +177,7 @@ class CacheServer {
     drain_upstream_results(step);
   }
   std::string on_admin_command(Step& step, std::string_view command_line);
-  Insides insides() const { return shown_; }
+  const Insides& insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"cache", 0}; }
   const std::string& name() const { return name_; }
   const caching::ReadPath& read_path() const { return path_; }
@@ -196,7 +214,9 @@ class CacheServer {
   void process_request(Step& step, Ticket ticket);
   void send_upstream(Step& step, UpstreamCall errand, Request request);
   void on_upstream_reply(Step& step, const UpstreamCall& errand, const Reply& reply);
+  void answer(Step& step, Ticket ticket, Reply reply);
   void report_metrics(Step& step);
+  void report_usage(Step& step);
   void note_recent_key(const std::string& key);
   std::vector<core::KeyState> recent_key_states(core::Time now) const;
   void report_counters(Step& step);
@@ -257,6 +277,8 @@ class CacheServer {
   caching::ReadPath::Counts reported_reads_;
   caching::Cache<std::string, caching::ReadPath::CachedValue>::Counts reported_cache_;
   caching::WriteBack::Counts reported_write_back_;
+  std::map<core::NodeId, core::Time> callers_;  // When each was last answered.
+  std::uint64_t unreported_bytes_ = 0;
   Insides shown_;
   std::vector<std::string> recent_keys_;  // Recent keys, without duplicates.
 };

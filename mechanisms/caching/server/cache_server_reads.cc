@@ -27,7 +27,7 @@ void CacheServer::serve_get(Step& step, Ticket ticket, bool again) {
     Reply reply;
     reply.value = dirty->value;
     if (dirty->deleted) reply.status = Status::absent;
-    return queue_.answer(step, ticket, std::move(reply));
+    return answer(step, ticket, std::move(reply));
   }
   const auto found = path_.lookup(key, step.now, *step.rng);
   const bool hit = found.kept != nullptr;
@@ -41,7 +41,7 @@ void CacheServer::serve_get(Step& step, Ticket ticket, bool again) {
     Reply reply = hit ? make_hit_reply(*found.kept, step.now) : Reply{};
     if (!hit) reply.status = Status::absent;
     if (is_cache_aside() && found.lease != 0) granted_[reply.lease = found.lease] = step.now;
-    queue_.answer(step, ticket, std::move(reply));
+    answer(step, ticket, std::move(reply));
   }
   if (found.lease != 0 && !is_cache_aside())
     fetch(step, UpstreamCall::Purpose::fetch, hit ? kNobody : ticket, key, found.lease);
@@ -93,7 +93,7 @@ void CacheServer::on_fetched(Step& step, const UpstreamCall& errand, const Reply
                                  step.now - errand.began, step.now, *step.rng, reply.age);
     report_cached_value(step, errand.key);
     flush_evicted_first(step);
-    if (errand.ticket != kNobody && !writes) queue_.answer(step, errand.ticket, reply);
+    if (errand.ticket != kNobody && !writes) answer(step, errand.ticket, reply);
     // A newer value is cached or will be fetched. Waiters may have arrived after it was written.
     if (fill == caching::ReadPath::FillResult::late || fill == caching::ReadPath::FillResult::older)
       retry_waiters(step, errand.key);
@@ -116,7 +116,7 @@ void CacheServer::on_fetch_failed(Step& step, const UpstreamCall& errand, Reply 
       reply = make_hit_reply(*old, step.now);
     }
   if (errand.ticket != kNobody && queue_.find(errand.ticket)->request.function == Function::get)
-    queue_.answer(step, errand.ticket, reply);
+    answer(step, errand.ticket, reply);
   answer_waiting(step, errand.key, errand.lease, reply);
 }
 
@@ -128,7 +128,7 @@ void CacheServer::answer_waiting(Step& step, const std::string& key, caching::Le
   waiting_.erase(it);
   for (const Ticket ticket : waiting.tickets) {
     step.cancel_timer(TimerKind::look, ticket);
-    queue_.answer(step, ticket, reply);
+    answer(step, ticket, reply);
   }
 }
 

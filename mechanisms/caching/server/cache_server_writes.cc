@@ -78,7 +78,7 @@ void CacheServer::handle_aside_write(Step& step, Ticket ticket, const Request& r
       answer_waiting(step, request.key, request.lease, found);
     }
   }
-  queue_.answer(step, ticket, reply);
+  answer(step, ticket, reply);
 }
 
 Reply CacheServer::update_in_place(Step& step, const Request& request, core::NodeId from) {
@@ -97,13 +97,13 @@ Reply CacheServer::update_in_place(Step& step, const Request& request, core::Nod
 
 void CacheServer::send_transaction(Step& step, Ticket ticket, const Request& request) {
   if (settings_.mode == CacheMode::write_back)
-    return queue_.answer(
-        step, ticket, unsupported_reply("a write-back cache cannot store several keys atomically"));
+    return answer(step, ticket,
+                  unsupported_reply("a write-back cache cannot store several keys atomically"));
   Reply later;
   later.status = Status::unavailable;
   // Dirty keys remain for a while after the mode has changed.
   for (const std::string& key : keys_of(request))
-    if (back_.find(key) != nullptr) return queue_.answer(step, ticket, later);
+    if (back_.find(key) != nullptr) return answer(step, ticket, later);
   send_upstream(step, {UpstreamCall::Purpose::write, ticket}, request);
 }
 
@@ -143,7 +143,7 @@ void CacheServer::on_written(Step& step, const UpstreamCall& errand, const Reply
       }
     }
   }
-  queue_.answer(step, errand.ticket, reply);
+  answer(step, errand.ticket, reply);
 }
 
 // --- Back: a write is complete once it is cached.
@@ -184,31 +184,31 @@ void CacheServer::buffer_write(Step& step, Ticket ticket, const Reply* base) {
                    lease != 0 ? lease : path_.issue_lease());
     }
     before = *has_previous;
-    if (!is_answered(before.status)) return queue_.answer(step, ticket, before);
+    if (!is_answered(before.status)) return answer(step, ticket, before);
   }
   if (settings_.idempotent)
     if (const auto again = deduplicator_.begin_write(step, request))
-      return queue_.answer(step, ticket, *again);
+      return answer(step, ticket, *again);
   WriteResult done = compute_writes(request, [&](const std::string&) {
     return before.status == Status::ok ? &before.value : nullptr;
   });
   Reply& reply = done.reply;
   if (done.writes.empty()) {
     if (settings_.idempotent) deduplicator_.finish_write(step, request, reply);
-    return queue_.answer(step, ticket, reply);
+    return answer(step, ticket, reply);
   }
   const caching::WriteBack::Value value{done.writes.front().value.value_or(""), 0,
                                         !done.writes.front().value};
   if (!back_.write(request.key, value, step.now)) {
     if (settings_.idempotent) deduplicator_.abandon_write(request);
     reply.status = Status::overloaded;
-    return queue_.answer(step, ticket, reply);
+    return answer(step, ticket, reply);
   }
   if (settings_.idempotent) deduplicator_.finish_write(step, request, reply);
   if (value.deleted) invalidate_key(step, request.key, 0, from);
   else cache_new_value(step, request.key, value.value, 0, from);
   schedule_flush(step);
-  queue_.answer(step, ticket, reply);
+  answer(step, ticket, reply);
 }
 
 void CacheServer::schedule_flush(Step& step) {

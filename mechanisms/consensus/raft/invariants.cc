@@ -43,6 +43,16 @@ Index update_fingerprints(const ClusterHistory& facts, const Log& log, LogFinger
   return same + 1;
 }
 
+// Entries that every log has compacted long ago are never compared again.
+void forget_compacted(ClusterHistory& facts, const std::vector<LogFingerprints>& logs) {
+  constexpr Index kMargin = 1000;  // A disk may lose its last snapshot.
+  Index base = ~Index{0};
+  for (const LogFingerprints& log : logs)
+    if (!log.prints.empty()) base = std::min(base, log.base);
+  if (base > kMargin)
+    facts.prints.erase(facts.prints.begin(), facts.prints.lower_bound({base - kMargin, 0}));
+}
+
 // --- State invariants.
 
 std::string check_election_safety(ClusterHistory& facts, const Server& server) {
@@ -167,6 +177,7 @@ std::string Invariants::after(std::span<const Server* const> servers, std::size_
 
   LogFingerprints& prints = prints_[stepped];
   const Index first_new = same_log ? log.last() + 1 : update_fingerprints(facts_, log, prints);
+  if (log.base() > before.base) forget_compacted(facts_, prints_);
   std::string broken = check_election_safety(facts_, server);
   if (broken.empty()) broken = check_monotonic(server, before);
   if (broken.empty()) broken = check_leader_append_only(server, before, first_new);

@@ -18,6 +18,7 @@ class Log {
   Index first() const { return base_ + 1; }
   Index last() const { return base_ + entries_.size(); }
   Term last_term() const { return entries_.empty() ? base_term_ : entries_.back().term; }
+  std::size_t bytes() const { return bytes_; }
   bool has_entry(Index i) const { return i > base_ && i <= last(); }
   // The term of the base entry is known too.
   bool knows_term(Index i) const { return i >= base_ && i <= last(); }
@@ -33,6 +34,7 @@ class Log {
   void append(Entry entry) {
     if (const auto* config = std::get_if<Configuration>(&entry.payload))
       configs_.emplace_back(last() + 1, *config);
+    bytes_ += size_of(entry);
     entries_.push_back(std::move(entry));
     ++version_;
   }
@@ -40,6 +42,7 @@ class Log {
   void truncate(Index from) {
     CHECK(from > base_);
     if (from > last()) return;
+    for (Index i = from; i <= last(); ++i) bytes_ -= size_of(at(i));
     entries_.resize(from - base_ - 1);
     while (configs_.back().first >= from) configs_.pop_back();
     ++version_;
@@ -51,11 +54,13 @@ class Log {
     if (index <= base_) return;
     const bool follows = has_entry(index) && this->term(index) == term;
     if (follows) {
+      for (Index i = first(); i <= index; ++i) bytes_ -= size_of(at(i));
       entries_.erase(entries_.begin(),
                      entries_.begin() + static_cast<std::ptrdiff_t>(index - base_));
       std::erase_if(configs_, [&](const auto& c) { return c.first <= index; });
     } else {
       entries_.clear();
+      bytes_ = 0;
       configs_.clear();
       ++version_;
     }
@@ -82,6 +87,7 @@ class Log {
   Index base_ = 0;
   Term base_term_ = 0;
   std::vector<Entry> entries_;
+  std::size_t bytes_ = 0;  // Of the entries.
   // Ascending; the first applies at the base.
   std::vector<std::pair<Index, Configuration>> configs_;
   std::uint64_t version_ = 0;

@@ -88,9 +88,10 @@ class Server {
                          "Continue as a single-server cluster after permanently losing a majority. "
                          "May lose acknowledged writes."}};
   static constexpr std::array kMetrics{
-      &kElectionsWon, &kElectionsStarted, &kLeaderChanges, &kTerm,      &kCommitIndex,
-      &kAppliedIndex, &kLogEntries,       &kLag,           &kSnapshots, &kSnapshotsInstalled,
-      &kProposals,    &kRejected,         &kReads};
+      &kElectionsWon, &kElectionsStarted,   &kLeaderChanges, &kTerm,
+      &kCommitIndex,  &kAppliedIndex,       &kLogEntries,    &kLag,
+      &kSnapshots,    &kSnapshotsInstalled, &kProposals,     &kRejected,
+      &kReads,        &kLogBytes,           &kCommitLatency, &kFailedProposals};
   static constexpr std::string_view kLeadingRole = "leader", kEpochWord = "term";
 
   // `founders`: the initial members, if they are not the whole group. If empty, the server waits to
@@ -161,6 +162,7 @@ class Server {
   void reset_election_timer(Step& step);
   void follow_leader(Step& step, Term term, core::NodeId leader);
   void report_metrics(Step& step);
+  void report_log_size(Step& step) const;
   bool is_voter() const { return log_.config().is_voter(id_); }
   // Thesis, section 4.2.2: a server that its own log has removed must still campaign until that
   // removal is committed. It may be the only server whose log is long enough to win, and then no

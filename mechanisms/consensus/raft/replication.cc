@@ -2,22 +2,21 @@
 #include "mechanisms/consensus/raft/raft.h"
 
 namespace raft {
-namespace {
-
-std::size_t size_of(const Entry& entry) {
-  const auto* command = std::get_if<core::Packed>(&entry.payload);
-  return 16 + (command ? command->bytes().size() : 0);
-}
-
-}  // namespace
 
 // --- The leader's side.
 
 consensus::ProposeResult Server::propose(Step& step, core::Packed command) {
-  const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr || leader->transfer_to != core::kNobody) return redirect(step);
+  auto* leader = std::get_if<Leader>(&role_);
+  if (leader == nullptr || leader->transfer_to != core::kNobody) {
+    step.count(kFailedProposals);
+    return redirect(step);
+  }
   step.count(kProposals);
   const Index index = log_.last() + 1;
+  if (leader->timed == 0) {
+    leader->timed = index;
+    leader->timed_since = step.now;
+  }
   append(step, Entry{term_, std::move(command)});
   return {index};
 }
@@ -29,9 +28,11 @@ consensus::ProposeResult Server::redirect(Step& step) const {
 }
 
 void Server::append(Step& step, Entry entry) {
-  log_.append(entry);
-  step.persist(SaveEntries{.first = log_.last(), .entries = {std::move(entry)}});
-  step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
+  SaveEntries save{.first = log_.last() + 1, .entries = {}};
+  save.entries.push_back(std::move(entry));
+  step.persist(save);
+  log_.append(std::move(save.entries.front()));
+  report_log_size(step);
   auto& leader = std::get<Leader>(role_);
   for (auto& [id, progress] : leader.others)
     if (!progress.probing) replicate(step, id, progress);
@@ -57,6 +58,7 @@ void Server::send_entries(Step& step, core::NodeId to, Progress& progress, std::
                   .commit = commit_,
                   .round = leader.round,
                   .entries = {}};
+  m.entries.reserve(std::min<Index>(at_most, log_.last() - m.prev_index));
   std::size_t bytes = 0;
   for (Index i = progress.next; i <= log_.last(); ++i) {
     if (m.entries.size() >= at_most || bytes >= settings_.max_batch_bytes) break;
@@ -203,6 +205,7 @@ void Server::commit_to(Step& step, Index index) {
 // Delivers committed entries to the owner, in order.
 void Server::apply_committed(Step& step) {
   auto* leader = std::get_if<Leader>(&role_);
+  if (notifications_.empty()) notifications_.reserve(commit_ - applied_);
   while (applied_ < commit_) {
     const Entry& entry = log_.at(++applied_);
     if (const auto* command = std::get_if<core::Packed>(&entry.payload);
@@ -212,6 +215,11 @@ void Server::apply_committed(Step& step) {
       if (leader != nullptr && entry.term == term_) acknowledged_ = applied_;
     }
     if (leader == nullptr) continue;
+    if (leader->timed == applied_) {
+      leader->timed = 0;
+      step.timing(kCommitLatency,
+                  core::to_ms(std::max(step.now - leader->timed_since, core::Duration{})));
+    }
     if (const auto read = leader->logged_reads.extract(applied_))
       notifications_.push_back(consensus::ReadReady{read.mapped()});
   }
@@ -277,9 +285,9 @@ bool Server::append_from_leader(Step& step, const AppendEntries& m) {
   SaveEntries save{
       .first = from,
       .entries = {m.entries.begin() + static_cast<std::ptrdiff_t>(skip), m.entries.end()}};
-  for (const Entry& entry : save.entries) log_.append(entry);
-  step.persist(std::move(save));
-  step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
+  step.persist(save);
+  for (Entry& entry : save.entries) log_.append(std::move(entry));
+  report_log_size(step);
   return true;
 }
 

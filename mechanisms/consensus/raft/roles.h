@@ -63,6 +63,8 @@ struct Leader {
   std::optional<MembershipChange> change;
   core::NodeId transfer_to = core::kNobody;
   bool handed_over = false;  // It has sent TimeoutNow to another server in this term.
+  Index timed = 0;           // The proposal whose commit latency is being measured; 0: none.
+  core::Time timed_since{};
   friend bool operator==(const Leader&, const Leader&) = default;
 };
 

@@ -98,6 +98,8 @@ void Server::become_follower(Step& step, Term term, core::NodeId leader, const c
   const bool led = is_leader();
   if (led) {
     step.log("steps down in term " + std::to_string(term_) + ": " + why);
+    for (Index i = commit_ + 1; log_.has_entry(i); ++i)
+      if (command(i) != nullptr) step.count(kFailedProposals);
     notifications_.push_back(consensus::LeadershipLost{leader});
     step.cancel_timer(TimerKind::heartbeat);
     step.cancel_timer(TimerKind::quorum);
@@ -166,7 +168,14 @@ void Server::report_metrics(Step& step) {
   step.gauge(kTerm, static_cast<double>(term_));
   step.gauge(kCommitIndex, static_cast<double>(commit_));
   step.gauge(kAppliedIndex, static_cast<double>(applied_));
+  step.count(kFailedProposals, 0);
+  report_log_size(step);
+}
+
+void Server::report_log_size(Step& step) const {
+  constexpr std::size_t kBlock = 4096;
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
+  step.gauge(kLogBytes, static_cast<double>((log_.bytes() + kBlock - 1) / kBlock * kBlock));
 }
 
 std::string Server::on_admin_command(Step& step, std::string_view line) {

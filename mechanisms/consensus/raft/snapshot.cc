@@ -17,7 +17,7 @@ void Server::compact(Step& step, core::Bytes state) {
   applied_bytes_ = 0;
   step.persist(snapshot_);
   step.count(kSnapshots);
-  step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
+  report_log_size(step);
   step.log("snapshot up to " + std::to_string(snapshot_.index) + ", " +
            std::to_string(snapshot_.state.size()) + " bytes");
 }

@@ -67,4 +67,9 @@ struct Entry {
   FIELDS(Entry, term, payload)
 };
 
+inline std::size_t size_of(const Entry& entry) {
+  const auto* command = std::get_if<core::Packed>(&entry.payload);
+  return 16 + (command ? command->bytes().size() : 0);
+}
+
 }  // namespace raft

@@ -1,5 +1,6 @@
 // The guarantees of the replicated store (server.h), checked after every step of any server.
 #pragma once
+#include <algorithm>
 #include <map>
 #include <span>
 #include <string>
@@ -55,6 +56,7 @@ class StoreInvariants {
         it->second != server->store().digest())
       return "State Machine Safety: the store of " + name() + " after entry " +
              std::to_string(applied) + " differs from another server's";
+    forget_compacted(nodes);
     // From a forged snapshot: too many entries to count.
     if (applied > facts_.commands.size() + 1'000'000) return {};
     facts_.count_commands(server->server(), server->store().applied_count());
@@ -68,6 +70,17 @@ class StoreInvariants {
   const StoreHistory& cluster_history() const { return facts_; }
 
  private:
+  // No server applies an entry again that all have compacted.
+  void forget_compacted(std::span<const StoreServer<Server>* const> nodes) {
+    compacted_.resize(nodes.size(), ~Index{0});
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      if (nodes[i] != nullptr) compacted_[i] = nodes[i]->server().compacted();
+    const Index oldest = *std::min_element(compacted_.begin(), compacted_.end());
+    while (facts_.stores.size() > 1 && facts_.stores.begin()->first < oldest)
+      facts_.stores.erase(facts_.stores.begin());
+  }
+
+  std::vector<Index> compacted_;  // By each server, when it was last up.
   StoreHistory facts_;
   std::vector<std::uint64_t> last_digests_;  // Each server's store fingerprint at its last check.
 };

@@ -1,5 +1,6 @@
 #include "mechanisms/consensus/store/placement.h"
 
+#include <algorithm>
 #include <deque>
 #include <limits>
 
@@ -66,23 +67,47 @@ std::vector<core::NodeId> unfit_nodes(const NodeWeights& nodes, std::vector<core
   return unfit;
 }
 
+// Those with more copies than the mean, and at least two more than another. Ascending.
+std::vector<core::NodeId> overfull_nodes(const NodeWeights& copies) {
+  double total = 0, least = std::numeric_limits<double>::max();
+  for (const auto& [node, count] : copies) {
+    total += count;
+    least = std::min(least, count);
+  }
+  std::vector<core::NodeId> nodes;
+  for (const auto& [node, count] : copies)
+    if (count > least + 1 && count > total / static_cast<double>(copies.size()))
+      nodes.push_back(node);
+  return nodes;
+}
+
 // All nodes pick the same move, and the range's leader orders it. A follower's copy is preferred,
 // because its range keeps serving during the move.
 void plan_move(const RangeDirectory& directory, const NodeWeights& copies, core::NodeId node,
                const core::Locations& locations, std::vector<RangeOrder>& orders) {
+  const std::vector<core::NodeId> overfull = overfull_nodes(copies);
+  const auto is_overfull = [&](core::NodeId holder) {
+    return std::binary_search(overfull.begin(), overfull.end(), holder);
+  };
+  const auto may_order = [&](const auto& entry) {
+    return entry.second.leader == node &&
+           std::ranges::any_of(entry.second.report.nodes, is_overfull);
+  };
+  if (overfull.empty() || std::ranges::none_of(directory.ranges(), may_order)) return;
   std::deque<std::vector<core::NodeId>> unfit;  // The candidates refer to these.
-  std::vector<partitioning::MovableCopy> candidates;
-  for (const bool leads : {false, true})
-    for (const auto& [id, range] : directory.ranges()) {
-      if (directory.was_merged(id)) continue;
-      for (const core::NodeId holder : range.report.nodes)
-        if ((holder == range.leader) == leads)
-          candidates.push_back({.piece = id,
-                                .node = holder,
-                                .weight = 1,
-                                .copies = unfit.emplace_back(
-                                    unfit_nodes(copies, range.report.nodes, holder, locations))});
+  std::vector<partitioning::MovableCopy> candidates, of_leaders;
+  for (const auto& [id, range] : directory.ranges()) {
+    const std::vector<core::NodeId>& holders = range.report.nodes;
+    if (std::ranges::none_of(holders, is_overfull) || directory.was_merged(id)) continue;
+    for (const core::NodeId holder : holders) {
+      if (!is_overfull(holder)) continue;
+      partitioning::MovableCopy copy{.piece = id, .node = holder, .weight = 1, .copies = holders};
+      if (!locations.empty())
+        copy.copies = unfit.emplace_back(unfit_nodes(copies, holders, holder, locations));
+      (holder == range.leader ? of_leaders : candidates).push_back(copy);
     }
+  }
+  candidates.insert(candidates.end(), of_leaders.begin(), of_leaders.end());
   const auto best = partitioning::best_move(copies, candidates, 0,
                                             [](core::NodeId, core::NodeId) { return true; });
   if (!best) return;

@@ -28,17 +28,26 @@ bool RangeDirectory::is_valid(const RangeReport& report) const {
          std::all_of(report.nodes.begin(), report.nodes.end(), is_member);
 }
 
-void RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeReport& report) {
+bool RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeReport& report) {
   const auto node = node_reports_.find(from);
-  if (node == node_reports_.end()) return;
-  node->second = {now, report.copies};
+  if (node == node_reports_.end()) return false;
+  node->second.heard = now;
+  node->second.copies = report.copies;
+  bool is_reshaped = false;
   for (const RangeReport& range_report : report.led) {
     if (!is_valid(range_report)) continue;
     RangeInfo& info = ranges_[range_report.id];
     if (report_version(range_report) < report_version(info.report)) continue;
-    if (range_report.version != info.report.version) info.changed = now;
-    info.report = range_report;
     info.leader = from;
+    if (report_version(range_report) == report_version(info.report)) {
+      info.report.load = range_report.load;
+      info.report.keys = range_report.keys;
+      continue;
+    }
+    if (range_report.version != info.report.version) info.changed = now;
+    is_reshaped = is_reshaped || range_report.config != info.report.config ||
+                  range_report.version > std::max<std::uint64_t>(info.report.version, 1);
+    info.report = range_report;
     partitioning::Shard shard{range_report.id,
                               range_report.span,
                               from,
@@ -47,13 +56,13 @@ void RangeDirectory::on_report(core::Time now, core::NodeId from, const NodeRepo
     std::erase(shard.replicas, from);
     update_route(shard);
   }
+  return is_reshaped;
 }
 
 const partitioning::Shard* RangeDirectory::range_ending_at(const std::string& point) const {
-  const partitioning::Shard* found = nullptr;
-  for (const auto& shard : table_.shards)
-    if (shard.range.from < point) found = &shard;
-  return found;
+  const auto next = std::ranges::partition_point(
+      table_.shards, [&](const partitioning::Shard& shard) { return shard.range.from < point; });
+  return next == table_.shards.begin() ? nullptr : &*(next - 1);
 }
 
 bool RangeDirectory::was_merged(RangeId id, const std::string& from, std::uint64_t version) const {
@@ -74,7 +83,7 @@ bool RangeDirectory::has_reported_since(core::NodeId node, core::Time since) con
 
 bool RangeDirectory::has_copy(core::NodeId node, RangeId id) const {
   const auto it = node_reports_.find(node);
-  return it != node_reports_.end() && it->second.copies.count(id) > 0;
+  return it != node_reports_.end() && std::ranges::count(it->second.copies, id) > 0;
 }
 
 std::map<core::NodeId, std::size_t> RangeDirectory::copies_per_node(core::Time since) const {
@@ -82,7 +91,7 @@ std::map<core::NodeId, std::size_t> RangeDirectory::copies_per_node(core::Time s
   for (const auto& [node, is] : node_reports_)
     if (is.heard >= since) counts[node] = 0;
   for (const auto& [id, info] : ranges_)
-    if (!was_merged(id))
+    if (!was_merged(id, info.report.span.from, info.report.version))
       for (const core::NodeId node : info.report.nodes)
         if (const auto it = counts.find(node); it != counts.end()) ++it->second;
   return counts;

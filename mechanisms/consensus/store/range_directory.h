@@ -5,7 +5,6 @@
 // placement.h uses the directory to decide what to split, merge and move.
 #pragma once
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -27,8 +26,8 @@ struct RangeReport {
 };
 // Sent by each node to all others.
 struct NodeReport {
-  std::vector<RangeReport> led;
-  std::set<RangeId> copies;  // All ranges of which it has a copy.
+  std::vector<RangeReport> led;  // After an election, only the range that it has won.
+  std::vector<RangeId> copies;   // All ranges of which it has a copy.
   FIELDS(NodeReport, led, copies)
 };
 
@@ -46,10 +45,14 @@ class RangeDirectory {
 
   // Treats every node as heard from at `now`.
   void start(core::Time now);
-  void on_report(core::Time now, core::NodeId from, const NodeReport& report);
-  bool update_route(const partitioning::Shard& shard) { return table_.merge_newer(shard); }
+  // Returns whether it has learned that a range has new bounds or members.
+  bool on_report(core::Time now, core::NodeId from, const NodeReport& report);
+  void update_route(const partitioning::Shard& shard) {
+    route_changes_ += table_.merge_newer(shard);
+  }
 
   const partitioning::Table& table() const { return table_; }
+  std::uint64_t route_change_count() const { return route_changes_; }
   const std::map<RangeId, RangeInfo>& ranges() const { return ranges_; }
   // The range that ends at this point; null if there is none.
   const partitioning::Shard* range_ending_at(const std::string& point) const;
@@ -69,12 +72,13 @@ class RangeDirectory {
  private:
   struct Node {
     core::Time heard{};
-    std::set<RangeId> copies;
+    std::vector<RangeId> copies;
     friend bool operator==(const Node&, const Node&) = default;
   };
   bool is_valid(const RangeReport& report) const;
 
   partitioning::Table table_;
+  std::uint64_t route_changes_ = 0;
   std::vector<core::NodeId> nodes_;
   std::map<RangeId, RangeInfo> ranges_;
   std::map<core::NodeId, Node> node_reports_;

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/consensus/store/copy_summary.h"
 #include "mechanisms/consensus/store/leader.h"
 #include "mechanisms/consensus/store/placement.h"
 #include "mechanisms/consensus/store/range_records.h"
@@ -60,6 +61,7 @@ class Ranges {
 
  public:
   static constexpr std::tuple kParts{&Ranges::copies_};
+  static constexpr bool kHasSparseParts = true;
   struct Durable : RangeRecords {
     core::DurableParts<Replica, "range"> copies;
     static constexpr std::tuple kParts{&Durable::copies};
@@ -107,13 +109,20 @@ class Ranges {
   std::optional<partitioning::Shard> leader_of(RangeId range) const;
   std::uint64_t shape_change_count() const { return changes_; }  // Of any shape.
   const std::vector<ZoneChoice>& zone_choices() const { return zone_choices_; }
-  std::vector<core::ShardCopy> placement() const;
+  const CopySummary& summary() const { return summary_; }
 
-  Insides insides() const { return {copies_.numbers().size(), led_.size()}; }
+  Insides insides() const { return {summary_.size(), led_.size()}; }
   core::RoleInfo role_info() const { return {led_.empty() ? "follower" : "leader", 0}; }
   friend bool operator==(const Ranges&, const Ranges&) = default;
 
  private:
+  struct LastSeen {  // Of a copy.
+    bool leads = false;
+    std::uint64_t version = 0;    // Of its shape.
+    std::uint64_t announced = 0;  // The term in which it announced its leadership.
+    friend bool operator==(const LastSeen&, const LastSeen&) = default;
+  };
+
   const partitioning::Shard* initial_shard(RangeId range) const;
   Replica make_replica(RangeId range, typename Replica::Durable durable) const;
   void add_replica(Step& step, RangeId range, AnyServer::Durable log);
@@ -121,13 +130,14 @@ class Ranges {
   void drop_replica(Step& step, RangeId range);
   void drop_stale_copies(Step& step);
   void process_range_changes(Step& step, RangeId range);
+  void summarize(RangeId range, const Replica& copy);
   void on_shape_changed(Step& step, RangeId range);
   void propose_reshape(Step& step, RangeId range, const core::Packed& command);
   std::string run_admin_command(Step& step, RangeId range, const std::string& command_line);
   void execute_order(Step& step, const RangeOrder& order);
   void move_copy(Step& step, const RangeOrder& order);
   void request_merge(Step& step, RangeId range);
-  void broadcast_report(Step& step);
+  void broadcast_report(Step& step, const std::vector<RangeId>& ranges);
   std::optional<RangeReport> make_range_report(Step& step, RangeId range);
   void rebalance_leaders(Step& step);
   void rebalance(Step& step);
@@ -142,9 +152,9 @@ class Ranges {
   partitioning::Table first_;  // The store's initial layout.
   RangeRecords records_;
   RangeDirectory directory_;
+  CopySummary summary_;
   std::map<RangeId, partitioning::LoadSample> loads_;  // For the ranges that it leads.
-  std::map<RangeId, std::uint64_t> versions_;          // The last seen version of each shape.
-  std::map<RangeId, std::uint64_t> announced_;  // The term in which it announced its leadership.
+  std::map<RangeId, LastSeen> seen_;
   std::set<RangeId> led_, touched_;
   std::vector<ZoneChoice> zone_choices_;  // Of the latest plan.
   std::uint64_t changes_ = 0;

@@ -21,6 +21,7 @@ std::optional<RangeReport> Ranges<Replica>::make_range_report(Step& step, RangeI
     return std::nullopt;
   if (const auto load = loads_.find(range); load != loads_.end()) {
     load->second.roll_window(step.now);
+    summarize(range, copy);
     report.load = static_cast<std::uint64_t>(load->second.rate());
   }
   report.keys = copy.key_count();
@@ -28,13 +29,11 @@ std::optional<RangeReport> Ranges<Replica>::make_range_report(Step& step, RangeI
 }
 
 template <class Replica>
-void Ranges<Replica>::broadcast_report(Step& step) {
+void Ranges<Replica>::broadcast_report(Step& step, const std::vector<RangeId>& ranges) {
   if (settings_.rebalance == core::Duration{}) return;
-  NodeReport node_report;
-  for (const RangeId range : copies_.numbers()) {
-    node_report.copies.insert(range);
+  NodeReport node_report{.led = {}, .copies = range_ids()};
+  for (const RangeId range : ranges)
     if (auto item = make_range_report(step, range)) node_report.led.push_back(std::move(*item));
-  }
   directory_.on_report(step.now, id_, node_report);
   for (const core::NodeId peer : peers_)
     if (peer != id_) step.send(peer, node_report);
@@ -42,8 +41,7 @@ void Ranges<Replica>::broadcast_report(Step& step) {
 
 template <class Replica>
 void Ranges<Replica>::on_message(Step& step, core::NodeId from, const NodeReport& m) {
-  directory_.on_report(step.now, from, m);
-  drop_stale_copies(step);
+  if (directory_.on_report(step.now, from, m)) drop_stale_copies(step);
 }
 
 template <class Replica>
@@ -60,7 +58,7 @@ void Ranges<Replica>::on_timer(Step& step, core::Timer<RangeTimer> timer) {
 
 template <class Replica>
 void Ranges<Replica>::rebalance(Step& step) {
-  broadcast_report(step);
+  broadcast_report(step, range_ids());
   drop_stale_copies(step);
   for (const RangeId range : copies_.numbers()) {
     const Replica& copy = *copies_.find(range);

@@ -114,6 +114,7 @@ void Ranges<Replica>::add_replica(Step& step, RangeId range, AnyServer::Durable 
   typename Replica::Durable durable = Replica::durable_from_log(std::move(log));
   step.as(core::part_name(Copies::kWord, range), [&] { core::write_snapshot(durable, step); });
   copies_.add(step, range, make_replica(range, std::move(durable)));
+  summarize(range, *copies_.find(range));
   step.gauge(metrics::kRangeCopies, static_cast<double>(copies_.numbers().size()));
 }
 
@@ -155,7 +156,8 @@ void Ranges<Replica>::drop_replica(Step& step, RangeId range) {
   if (led_.erase(range) > 0) step.count(metrics::kMerges);
   touched_.insert(range);
   loads_.erase(range);
-  versions_.erase(range);
+  seen_.erase(range);
+  summary_.erase(range);
   step.gauge(metrics::kRangesLed, static_cast<double>(led_.size()));
   step.gauge(metrics::kRangeCopies, static_cast<double>(copies_.numbers().size()));
 }
@@ -195,18 +197,22 @@ void Ranges<Replica>::process_range_changes(Step& step, RangeId range) {
     if (copy.server().is_leader()) step.count(metrics::kSplits);
     add_split_range(step, range, made);
   }
-  if (copy.server().is_leader() ? led_.insert(range).second : led_.erase(range) != 0) {
+  LastSeen& seen = seen_[range];
+  if (const bool leads = copy.server().is_leader(); std::exchange(seen.leads, leads) != leads) {
+    if (leads) led_.insert(range);
+    else led_.erase(range);
     loads_.erase(range);
     step.gauge(metrics::kRangesLed, static_cast<double>(led_.size()));
   }
-  if (std::exchange(versions_[range], copy.shape().version + copy.shape().frozen) !=
+  if (std::exchange(seen.version, copy.shape().version + copy.shape().frozen) !=
       copy.shape().version + copy.shape().frozen)
     on_shape_changed(step, range);
   // Nodes without a copy cannot know the range's new leader, but clients may ask them for it.
   const AnyServer& server = copy.server();
   if (server.is_established_leader() &&
-      std::exchange(announced_[range], server.term()) != server.term())
-    broadcast_report(step);
+      std::exchange(seen.announced, server.term()) != server.term())
+    broadcast_report(step, {range});
+  summarize(range, copy);
 }
 
 template <class Replica>
@@ -218,7 +224,7 @@ void Ranges<Replica>::on_shape_changed(Step& step, RangeId range) {
   if (!copy.server().is_leader()) return;
   loads_.erase(range);
   if (copy.shape().frozen) request_merge(step, range);
-  else if (copy.shape().version > 1) broadcast_report(step);
+  else if (copy.shape().version > 1) broadcast_report(step, range_ids());
 }
 
 template <class Replica>
@@ -229,21 +235,20 @@ std::optional<partitioning::Shard> Ranges<Replica>::leader_of(RangeId range) con
 }
 
 template <class Replica>
-std::vector<core::ShardCopy> Ranges<Replica>::placement() const {
+void Ranges<Replica>::summarize(RangeId range, const Replica& copy) {
   using enum core::CopyRole;
-  std::vector<core::ShardCopy> shown;
-  for (const RangeId range : copies_.numbers()) {
-    if (shown.size() == core::ShardCopy::kMaxShown) break;
-    const Replica& replica = *copies_.find(range);
-    core::ShardCopy copy{.id = range, .role = led_.contains(range) ? leader : follower};
-    if (replica.server().leader() == core::kNobody) copy.role = leaderless;
-    if (replica.shape().version == 0) copy.role = arriving;
-    if (first_.order == partitioning::KeyOrder::key) copy.first_key = replica.shape().span.from;
-    if (const auto load = loads_.find(range); load != loads_.end() && copy.role == leader)
-      copy.load = static_cast<std::uint32_t>(load->second.rate());
-    shown.push_back(std::move(copy));
-  }
-  return shown;
+  const AnyServer& server = copy.server();
+  CopySummary::Entry entry{.range = range,
+                           .role = server.is_leader() ? leader : follower,
+                           .leader = server.leader(),
+                           .epoch = {copy.shape().version, server.term() + 1},
+                           .keys = copy.key_count()};
+  if (entry.leader == core::kNobody) entry.role = leaderless;
+  if (copy.shape().version == 0) entry.role = arriving;
+  if (const auto load = entry.role == leader ? loads_.find(range) : loads_.end();
+      load != loads_.end())
+    entry.load = static_cast<std::uint32_t>(load->second.rate());
+  summary_.update(entry);
 }
 
 template <class Replica>
@@ -254,6 +259,7 @@ void Ranges<Replica>::count_load(Step& step, const std::string& key, bool reads)
   if (led_.count(range) == 0) return;
   const auto sample = loads_.try_emplace(range, 2 * settings_.rebalance).first;
   sample->second.record_request(step.now, point, *step.rng, reads);
+  summarize(range, *copies_.find(range));
 }
 
 }  // namespace consensus

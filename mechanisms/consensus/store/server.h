@@ -167,7 +167,7 @@ class StoreServer {
     ProposeResult taken;
     command.max_sessions = settings_.max_sessions;
     server_.with_part(step, 0, [&](Server& server) { taken = server.propose(step, command); });
-    if (taken) waiting_[taken.index] = client;
+    if (taken) waiting_.insert_or_assign(waiting_.end(), taken.index, client);
     return taken;
   }
 
@@ -179,7 +179,7 @@ class StoreServer {
       LogLine& line = lines_[i % kLines];
       if (line.index == i && line.epoch == server().epoch(i)) continue;
       const core::Packed* const entry = server().command(i);
-      const auto command = entry != nullptr ? unpack_command(*entry) : std::nullopt;
+      const Command* const command = entry != nullptr ? unpacker_.unpack(*entry) : nullptr;
       line = {
           i, server().epoch(i),
           command ? clients::format_write(command->function, command->key, command->value) : ""};
@@ -201,9 +201,13 @@ class StoreServer {
   }
   void on_notification(Step& step, const DecidedCommand& news) {
     Result result{Status::expired, {}};
-    if (const auto command = unpack_command(news.command)) {
+    if (const Command* const command = unpacker_.unpack(news.command)) {
+      const std::uint64_t applied = store_.applied_count();
       result = store_.apply(*command, settings_.flaws.no_sessions);
-      clients::report_applied(step, *command, store_.data(), news.index);
+      // A put that was no retry needs no lookup.
+      if (command->function == Function::put && store_.applied_count() > applied)
+        step.report_stored(command->key, command->value, news.index);
+      else clients::report_applied(step, *command, store_.data(), news.index);
     } else if (try_apply_reshape(news)) {
       reshaped_ = true;
     } else {  // An undecodable entry is the same on all servers, and they all skip it.
@@ -261,6 +265,7 @@ class StoreServer {
   core::NodeId id_;
   StoreSettings settings_;
   Store store_;
+  CommandUnpacker unpacker_;
   std::map<Index, Client> waiting_;  // By the log index of their command.
   std::map<std::uint64_t, PendingRead> reads_;
   std::uint64_t last_read_ = 0;

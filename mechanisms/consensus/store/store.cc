@@ -9,10 +9,18 @@
 namespace consensus {
 
 std::optional<Command> unpack_command(const core::Packed& packed) {
+  CommandUnpacker unpacker;
+  const Command* const command = unpacker.unpack(packed);
+  return command != nullptr ? std::optional(*command) : std::nullopt;
+}
+
+const Command* CommandUnpacker::unpack(const core::Packed& packed) {
+  if (packed.type() != core::type_id<Command>) return nullptr;
   try {
-    return packed.as<Command>();
+    core::decode_into(command_, packed.bytes());
+    return &command_;
   } catch (const core::Malformed&) {
-    return std::nullopt;
+    return nullptr;
   }
 }
 

@@ -17,6 +17,18 @@ namespace consensus {
 // Nullopt if it is not a command of this store.
 std::optional<Command> unpack_command(const core::Packed& packed);
 
+// The same without an allocation for each command.
+class CommandUnpacker {
+ public:
+  // Valid until the next call. Null if it is not a command of this store.
+  const Command* unpack(const core::Packed& packed);
+  // It is no part of its owner's state.
+  friend bool operator==(const CommandUnpacker&, const CommandUnpacker&) { return true; }
+
+ private:
+  Command command_;
+};
+
 class Store {
  public:
   Store() = default;

@@ -140,6 +140,12 @@ std::string substitute(std::string_view text, const Bindings& bindings) {
   return result;
 }
 
+std::string_view without_version(std::string_view setting) {
+  constexpr std::string_view kVersions = "versions.";
+  return setting.starts_with(kVersions) ? setting.substr(setting.find('.', kVersions.size()) + 1)
+                                        : setting;
+}
+
 core::Duration Action::work_time() const {
   core::Duration time{};
   if (!arguments.empty()) core::parse(arguments[0], time);

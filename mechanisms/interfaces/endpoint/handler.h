@@ -57,6 +57,8 @@ std::string substitute(std::string_view text, const Bindings& bindings);
 
 // A handler is a setting of its service: `on.checkout`.
 inline constexpr std::string_view kSettingPrefix = "on.";
+// A later version of the service may replace it: `versions.2.on.checkout`.
+std::string_view without_version(std::string_view setting);
 inline constexpr std::string_view kMemory = "memory", kOutbox = "outbox";
 // The operations that are not those of a store, and not the name of an endpoint.
 inline constexpr std::string_view kWork = "work", kForward = "forward", kPublish = "publish",

@@ -1,6 +1,7 @@
 // A client's operation on a key-value store, regardless of the replication protocol. perform.h
 // applies it to the data.
 #pragma once
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@ struct KvOperation {
   std::string key, value;
   std::string expected;    // For a cas.
   std::string endpoint{};  // For Function::call, which is not a store's; or the topic of a `send`.
+  std::map<std::string, std::string> headers{};  // As in HTTP, with names in lower case.
   friend bool operator==(const KvOperation&, const KvOperation&) = default;
 };
 

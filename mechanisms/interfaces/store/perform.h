@@ -25,9 +25,7 @@ struct MapData {
     const auto it = all.find(key);
     return it == all.end() ? nullptr : &it->second;
   }
-  void put(const std::string& key, std::string value) {
-    all.insert_or_assign(key, std::move(value));
-  }
+  void put(const std::string& key, const std::string& value) { all[key] = value; }
   void erase(const std::string& key) { all.erase(key); }
 };
 
@@ -36,7 +34,8 @@ struct MapData {
 template <class Result, class Data, class Command>
 Result perform(Data& data, const Command& command) {
   using Status = decltype(Result::status);
-  const std::string* const there = data.find(command.key);
+  const std::string* const there =
+      command.function == core::Function::put ? nullptr : data.find(command.key);
   switch (command.function) {
     case core::Function::get:
       return {Status::ok, there != nullptr ? std::optional(*there) : std::nullopt};

@@ -14,7 +14,7 @@ inline constexpr core::Descriptor kCellRouter{
                    "A key with a region stays in that region"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::endpoint},
-    .uses = {core::Interface::store, core::Interface::endpoint},
+    .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::identity},
     .routes_to_cells = true,
 };
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "mechanisms/partitioning/cells/router.h"
+#include "mechanisms/serving/operations.h"
 
 namespace cells {
 
@@ -105,6 +106,7 @@ void Router::call_for_move(Step& step, Move::Phase phase, Function function, std
   request.function = function;
   request.key = move_->key;
   request.value = std::move(value);
+  serving::add_token(request, own_token_);
   cells_[phase == Move::Phase::writing ? move_->to : move_->from].call(step, kMoveTag, request,
                                                                        move_->deadline);
 }
@@ -113,9 +115,11 @@ void Router::on_move_result(Step& step, const serving::Reply& reply) {
   using Phase = Move::Phase;
   const Move move = *move_;
   if (!is_answered(reply.status) || !reply.siblings.empty()) {
+    const bool needs_token = is_denied(reply.status) && identity_ == core::kNobody;
     step.refuse(
         (move.phase == Phase::deleting ? "cannot delete the old copy of " : "cannot move ") +
-        move.key + ": " + (reply.siblings.empty() ? reply.reason : "it has several values"));
+        move.key + ": " + (reply.siblings.empty() ? reply.reason : "it has several values") +
+        (needs_token ? ". Connect the router to the authorization server" : ""));
     return end_move(step,
                     move.phase != Phase::reading && reply.status == serving::Status::timed_out);
   }

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "mechanisms/serving/shadow_writes.h"
+
 namespace cells {
 namespace {
 
@@ -40,11 +42,14 @@ core::Contract RouterSettings::contract(const core::GroupContext& group) const {
   else if (!group.connections.empty() && result.offer.operations.empty())
     result.error = "`" + group.connections[0].group +
                    "` serves no requests for a single key. Put a service in front of it";
+  else if (group.identity_providers.size() > 1)
+    result.error = "it can use only one authorization server. Remove the other connections";
   return result;
 }
 
 Router::Router(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
+      identity_(roster.identity),
       peers_(roster.peers),
       names_(roster.names),
       settings_(settings),
@@ -58,6 +63,8 @@ Router::Router(const core::Roster& roster, const Settings& settings, Durable dur
 void Router::start(Step& step) {
   queue_.start(step);
   cells_.start(step);
+  if (is_first() && identity_ != core::kNobody)
+    step.send(identity_, interfaces::StartChecking{.needs_own_token = true});
   // It may have crashed during a move.
   if (is_first() && map_.version > 0) end_move(step, map_.may_write);
 }
@@ -115,6 +122,7 @@ void Router::route(Step& step, serving::Ticket ticket) {
   const serving::RequestQueue::OpenRequest& open = *queue_.find(ticket);
   const std::string& key = open.request.key;
   if (const std::optional<Cell> cell = serving_cell(key)) {
+    if (try_skip_shadow_write(step, queue_, ticket, cells_.connections()[*cell])) return;
     open_keys_.insert(key);
     return cells_[*cell].call(step, ticket, open.request, open.until);
   }

@@ -14,6 +14,7 @@
 #pragma once
 #include <set>
 
+#include "mechanisms/interfaces/identity.h"
 #include "mechanisms/partitioning/cells/cell_map.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/routing.h"
@@ -80,8 +81,9 @@ class Router {
    private:
     serving::PathInvariants<Router> path_;
   };
-  using Messages = serving::WithUpstreamMessages<serving::Request, serving::Probe,
-                                                 serving::Invalidate, CellMap, CellMapApplied>;
+  using Messages =
+      serving::WithUpstreamMessages<serving::Request, serving::Probe, serving::Invalidate, CellMap,
+                                    CellMapApplied, interfaces::OwnToken>;
   using ConnectionSettings = serving::ConnectionSettings;
   using Requests = core::Types<serving::Request>;
   using Timers = core::Types<TimerKind, serving::QueueTimer, serving::UpstreamTimer>;
@@ -109,6 +111,9 @@ class Router {
   void on_message(Step&, core::NodeId, const serving::Invalidate&) {}
   void on_message(Step& step, core::NodeId from, const CellMap& m);
   void on_message(Step& step, core::NodeId from, const CellMapApplied& m);
+  void on_message(Step&, core::NodeId from, const interfaces::OwnToken& m) {
+    if (from == identity_) own_token_ = m.authorization;
+  }
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, core::Timer<serving::QueueTimer> timer);
   void on_timer(Step& step, serving::UpstreamClient::Timer timer);
@@ -116,7 +121,7 @@ class Router {
   void on_connection_setting(Step& step, std::size_t, std::string_view setting,
                              std::string_view value);
   std::string on_admin_command(Step& step, std::string_view line);
-  Insides insides() const { return shown_; }
+  const Insides& insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"router", 0}; }
 
   // For serving::PathInvariants.
@@ -160,6 +165,7 @@ class Router {
   void end_move(Step& step, bool may_write);
 
   core::NodeId id_;
+  core::NodeId identity_;  // The identity provider's library, if any.
   std::vector<core::NodeId> peers_;
   core::NodeNames names_;
   Settings settings_;
@@ -171,6 +177,7 @@ class Router {
   std::vector<serving::Ticket> held_;     // Requests for the frozen key.
   // Only in the first router.
   std::optional<Move> move_;
+  std::string own_token_;               // For moves, never for the requests of others.
   std::set<core::NodeId> unconfirmed_;  // The routers that have not applied the map.
   Insides shown_;
 };

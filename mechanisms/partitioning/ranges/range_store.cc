@@ -21,6 +21,7 @@ void RangeStore::start(Step& step) {
 }
 
 void RangeStore::on_settings(Step& step, const Settings& settings) {
+  ++own_changes_;
   queue_.set(step, settings.front.requests);
   ranges_.with_part(step, 0, [&](Ranges& host) {
     host.on_settings(step, settings.ranges, settings.front.copy_settings());
@@ -39,12 +40,14 @@ void RangeStore::drain_replies(Step& step) {
   for (const auto range : ranges_.find(0)->take_changed_ranges()) {
     StoreCopy* const copy = ranges_.find(0)->find(range);
     if (copy == nullptr) {
+      ++own_changes_;
       abandon_commands_of_range(step, range);
       continue;
     }
     for (const auto& answer : copy->drain_replies()) {
       const Request* const request = request_of(answer);
       if (request == nullptr) continue;
+      ++own_changes_;
       if (answer.result.status == consensus::Status::elsewhere)
         finish_command(step, *copy, answer, owner_of(request->key));
       else finish_command(step, *copy, answer, ranges().leader_of(range));
@@ -73,6 +76,7 @@ partitioning::Shard RangeStore::owner_of(const std::string& key) const {
 // Rejected requests count too, since they are the load that a split should relieve.
 void RangeStore::on_message(Step& step, core::NodeId from, const Request& m) {
   ranges_.find(0)->count_load(step, m.key, m.function == Function::get);
+  ++own_changes_;
   queue_.on_request(step, from, m);
 }
 
@@ -86,10 +90,12 @@ void RangeStore::on_message(Step& step, core::NodeId from, const Probe& m) {
   const bool reachable = std::any_of(range_ids.begin(), range_ids.end(), [&](auto range) {
     return ranges().leader_of(range).has_value();
   });
+  ++own_changes_;
   queue_.on_probe(step, from, m, reachable);
 }
 
 void RangeStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
+  ++own_changes_;
   if (timer.kind == QueueTimer::measure) report_leaders();
   const Request* const request = ready_request(step, timer);
   if (request == nullptr) return;
@@ -105,6 +111,9 @@ void RangeStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
 }
 
 void RangeStore::report_leaders() {
+  const std::uint64_t routes =
+      ranges().directory().route_change_count() + ranges().summary().route_change_count();
+  if (std::exchange(shown_routes_, routes) == routes) return;
   partitioning::Table led = table();
   for (auto& shard : led.shards)
     if (ranges().find(shard.id) != nullptr && !ranges().leader_of(shard.id))
@@ -113,18 +122,20 @@ void RangeStore::report_leaders() {
 }
 
 RangeStore::Insides RangeStore::insides() const {
-  const auto copies = ranges().range_ids();
-  Insides shown{copies.size(),       ranges().led_ranges().size(), 0,
-                queue_.open_count(), queue_.worker_stats(),        leaders_,
-                ranges().placement()};
-  for (const auto range : copies) shown.keys += ranges().find(range)->store().key_count();
-  return shown;
+  const consensus::CopySummary& copies = ranges().summary();
+  return {.ranges = copies.size(),
+          .led = ranges().led_ranges().size(),
+          .keys = copies.key_count(),
+          .open = queue_.open_count(),
+          .work = queue_.worker_stats(),
+          .leaders = leaders_,
+          .copies = copies.placement()};
 }
 
 // A node counts as a leader if it leads at least one range.
 core::RoleInfo RangeStore::role_info() const {
-  const auto copies = ranges().range_ids();
-  return copies.size() == 1 ? ranges().find(copies[0])->role_info() : ranges().role_info();
+  if (ranges().summary().size() != 1) return ranges().role_info();
+  return ranges().find(ranges().range_ids().front())->role_info();
 }
 
 }  // namespace serving

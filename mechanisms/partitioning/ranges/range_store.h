@@ -46,6 +46,7 @@ class RangeStore : public StoreFrontend {
   // A command for one range (consensus::kRangeCommands), or one passed to every range's server.
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
+  std::uint64_t insides_version() const { return own_changes_ + ranges().summary().change_count(); }
   core::RoleInfo role_info() const;
   friend bool operator==(const RangeStore&, const RangeStore&) = default;
 
@@ -58,6 +59,10 @@ class RangeStore : public StoreFrontend {
   partitioning::Table table() const;
   const partitioning::Shard& range_of(const std::string& key) const;
   partitioning::Shard owner_of(const std::string& key) const;
+
+  std::uint64_t own_changes_ = 0;  // Counts whatever may change its queue or `leaders_`.
+  std::optional<std::uint64_t>
+      shown_routes_;  // The number of route changes that `leaders_` reflects.
 };
 
 }  // namespace serving

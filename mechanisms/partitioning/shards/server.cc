@@ -112,6 +112,8 @@ Reply Server::write(Step& step, const Request& request, const std::string& point
     step.count(resilience::kIdempotentReplays);
     return replay_reply(request, cell, *done);
   }
+  if (is_full_ && request.function != Function::del)
+    return serving::make_reply(Status::failed, names_.display_name(id_) + " is out of memory");
   std::map<std::string, Cell> cells;
   cells.emplace(request.key, std::move(cell));
   for (const std::string& key : serving::keys_of(request)) {
@@ -452,6 +454,8 @@ void Server::report_metrics(Step& step) {
   for (const auto& [id, owned] : shard_state().held)
     bytes += static_cast<double>(owned.store.bytes());
   step.gauge(kShardBytes, bytes);
+  step.gauge(kShardMemory, 100 * bytes / static_cast<double>(settings_.memory));
+  is_full_ = bytes >= static_cast<double>(settings_.memory);
   step.gauge(kReplicasOwned, static_cast<double>(copies_.complete_count()));
   if (!copies_.all().empty())
     step.gauge(kReplicaLag, static_cast<double>(copies_.lag(step.now).count()) / 1e6);

@@ -43,6 +43,9 @@ inline constexpr core::Metric kShardRows{"shard_rows", core::Metric::Kind::gauge
                                          "Keys that this node owns."};
 inline constexpr core::Metric kShardBytes{"shard_bytes", core::Metric::Kind::gauge, "bytes",
                                           "Total size of this node's shards."};
+inline constexpr core::Metric kShardMemory{"shard_memory_percent", core::Metric::Kind::gauge,
+                                           "percent",
+                                           "How much of its memory this node's shards take."};
 inline constexpr core::Metric kShardBusy{
     "shard_busy_total", core::Metric::Kind::counter, "requests",
     "Requests that arrived during their shard's handoff and must be retried.",
@@ -62,15 +65,19 @@ struct ServerSettings {
   std::uint32_t max_write_ids = 16;
   core::Duration busy_retry = std::chrono::milliseconds(5);
   core::Duration load_window = std::chrono::seconds(10);
+  std::uint64_t memory = std::uint64_t{1} << 30;
   MoveSettings move;
   ReadReplicaSettings copy;
-  FIELDS(ServerSettings, requests, idempotent, max_write_ids, busy_retry, load_window, move, copy)
+  FIELDS(ServerSettings, requests, idempotent, max_write_ids, busy_retry, load_window, memory, move,
+         copy)
   static constexpr auto kDeclared = std::array{
       core::Setting{"idempotent", "", "", "",
                     "A retried write is applied only once: its ID is stored with the key."},
       core::Setting{"max_write_ids", "1", "10000", "numbers", "Write IDs stored per key."},
       core::Setting{"busy_retry", "0", "1h", "",
                     "Retry delay given to callers during a shard handoff."},
+      core::Setting{"memory", "1KiB", "1024GiB", "bytes",
+                    "Once its shards are this large, it refuses every write but a delete."},
       core::Setting{"load_window", "10ms", "24h", "", "Time window for measuring a shard's load."}};
   core::LoadModel load_model(std::size_t) const {
     return {.service = requests.work.service_model()};
@@ -138,9 +145,9 @@ class Server {
   using Invariants = ServerInvariants;
   static constexpr auto kMetrics = core::concat_metrics(
       serving::kQueueMetrics,
-      std::array{&kShardsOwned, &kShardRows, &kShardBytes, &kShardBusy, &kMoves, &kMovesFailed,
-                 &kMoveBytes, &kWritePause, &kSplits, &kMerges, &kRedirects, &kHottest,
-                 &resilience::kIdempotentReplays},
+      std::array{&kShardsOwned, &kShardRows, &kShardBytes, &kShardMemory, &kShardBusy, &kMoves,
+                 &kMovesFailed, &kMoveBytes, &kWritePause, &kSplits, &kMerges, &kRedirects,
+                 &kHottest, &resilience::kIdempotentReplays},
       kCopyMetrics);
 
   Server(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -224,6 +231,7 @@ class Server {
   HeavyHitters wanted_;  // Hot keys in recent load windows; each counts half as much as the next.
   core::Time wanted_since_{};
   std::string hottest_;
+  bool is_full_ = false;  // As of the last measurement.
   partitioning::KeyOwnership owners_;
   LastWrite answered_;
   LastReplicaRead from_copy_;

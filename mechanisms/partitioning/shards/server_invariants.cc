@@ -29,16 +29,13 @@ std::string ServerInvariants::after(std::span<const Server* const> servers, std:
     last.up = false;
     return "";
   }
-  const LastState before = last;
-  std::vector<Shard> owned = owned_by(*node);
-  const bool changed = owned != before.owned || !before.up;
-  last.up = true;
-  last.owned = std::move(owned);
-  if (before.known.shards != node->shard_state().known.shards) {
-    if (before.known.shards.size() > 0)
-      if (const auto why = check_table_monotonic(before.known, node->shard_state().known);
-          !why.empty())
-        return "node " + node->names().of(node->id()) + ": " + why;
+  const Ownership before{.up = std::exchange(last.up, true),
+                         .answered = last.answered,
+                         .owned = std::exchange(last.owned, owned_by(*node))};
+  const bool changed = last.owned != before.owned || !before.up;
+  if (last.known.shards != node->shard_state().known.shards) {
+    if (const auto why = check_table_monotonic(last.known, node->shard_state().known); !why.empty())
+      return "node " + node->names().of(node->id()) + ": " + why;
     last.known = node->shard_state().known;
   }
   if (const auto why = check_replies(*node, before); !why.empty()) return why;
@@ -75,7 +72,7 @@ std::string ServerInvariants::check_owners(std::span<const Server* const> server
 
 // A node that was unobservable for a while may have acknowledged several writes, so nothing is
 // known about its current or former shards.
-std::string ServerInvariants::check_replies(const Server& node, const LastState& before) {
+std::string ServerInvariants::check_replies(const Server& node, const Ownership& before) {
   const Server::LastWrite& last = node.last_write();
   // A lower count means that it restarted.
   const std::uint64_t since = last.count >= before.answered ? before.answered : 0;

@@ -28,17 +28,19 @@ class ServerInvariants {
 
  private:
   // A node's state when it was last observed.
-  struct LastState {
+  struct Ownership {
     bool up = false;
     std::uint64_t answered = 0;
     std::vector<Shard> owned;
+  };
+  struct LastState : Ownership {
     Table known;
     std::uint64_t copy_reads = 0;
     // Complete replicas, by shard and range version.
     std::map<std::pair<ShardId, std::uint64_t>, std::uint64_t> places;
   };
   std::string check_owners(std::span<const Server* const> servers) const;
-  std::string check_replies(const Server& node, const LastState& before);
+  std::string check_replies(const Server& node, const Ownership& before);
   std::string check_no_lost_writes(const Server& node, const Shard& shard) const;
   std::string check_replicas(std::span<const Server* const> servers, const Server& node,
                              LastState& last) const;

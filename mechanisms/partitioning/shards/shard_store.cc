@@ -152,8 +152,7 @@ std::string ShardStore::execute_order(const SetReadReplicas& copy, StoreOutput& 
 }
 
 void ShardStore::update_route(const Shard& shard, StoreOutput& out) {
-  Table with_it = durable_.kept.known;
-  if (!with_it.merge_newer(shard)) return;
+  if (!durable_.kept.known.is_behind(shard)) return;
   persist(SaveRoute{shard}, out);
   // A shard that was moving here but is now elsewhere at a later epoch will never be handed off.
   std::vector<ShardId> worthless;

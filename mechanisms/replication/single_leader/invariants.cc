@@ -48,6 +48,17 @@ Index update_fingerprints(ClusterHistory& facts, const Log& log, LogFingerprints
   return same + 1;
 }
 
+// Entries that every log has compacted long ago are never compared again.
+void forget_compacted(ClusterHistory& facts, const std::vector<LogFingerprints>& logs) {
+  constexpr Index kMargin = 1000;  // A disk may lose its last snapshot.
+  Index base = ~Index{0};
+  for (const LogFingerprints& log : logs)
+    if (!log.prints.empty()) base = std::min(base, log.base);
+  for (auto* const known : {&facts.prints, &facts.data})
+    while (!known->empty() && known->begin()->first.index + kMargin < base)
+      known->erase(known->begin());
+}
+
 // --- State invariants.
 
 std::string check_single_primary(ClusterHistory& facts, const Replica& node) {
@@ -192,6 +203,7 @@ std::string Invariants::after(std::span<const Replica* const> replicas, std::siz
   if (same_log_as_before && now == before) return "";
   const Index first_new =
       same_log_as_before ? node.log().last() + 1 : update_fingerprints(facts_, node.log(), prints);
+  if (!same_log_as_before) forget_compacted(facts_, prints_);
   std::string broken = check_single_primary(facts_, node);
   if (broken.empty()) broken = check_fencing(node);
   if (broken.empty()) broken = check_monotonic(node, before);

@@ -18,23 +18,25 @@ Request derive_request(const Request& original, Function function) {
 
 }  // namespace
 
-void ActionCalls::begin(const Context& context, Job job) {
-  const Request request = job.request;
-  if (job.fencing_token)
-    return call(context, {std::move(job)}, Phase::stored_token,
-                derive_request(request, Function::get));
+void ActionCalls::begin(const Context& context, Job&& job) {
+  Request request = job.request;
+  if (job.fencing_token) {
+    Request read = derive_request(request, Function::get);
+    read.headers = request.headers;
+    return call(context, {std::move(job)}, Phase::stored_token, std::move(read));
+  }
   const bool is_cached_read = job.cache && request.function == Function::get;
-  call(context, {std::move(job)}, is_cached_read ? Phase::cache : Phase::store, request);
+  call(context, {std::move(job)}, is_cached_read ? Phase::cache : Phase::store, std::move(request));
 }
 
-void ActionCalls::call(const Context& context, OpenJob job, Phase phase, Request request) {
+void ActionCalls::call(const Context& context, OpenJob&& job, Phase phase, Request request) {
   const bool to_cache = phase == Phase::cache || phase == Phase::invalidation;
-  UpstreamClient& upstream = context.upstreams[to_cache ? *job.cache : job.connection];
+  const std::size_t connection = to_cache ? *job.cache : job.connection;
   // A write stands even if its user has given up, so the cache must still be told.
   const auto until = phase == Phase::invalidation ? std::nullopt : job.until;
   job.phase = phase;
-  jobs_.emplace(++last_tag_, std::move(job));
-  upstream.call(context.step, last_tag_, std::move(request), until);
+  jobs_.insert(++last_tag_, std::move(job));
+  context.upstreams[connection].call(context.step, last_tag_, std::move(request), until);
 }
 
 // Without waiting for its reply.
@@ -45,9 +47,9 @@ void ActionCalls::tell_cache(const Context& context, const OpenJob& job, Request
 
 std::optional<ActionCalls::Outcome> ActionCalls::on_result(const Context& context,
                                                            const UpstreamClient::Result& result) {
-  auto entry = jobs_.extract(result.tag);
+  const auto entry = jobs_.remove(result.tag);
   if (!entry) return std::nullopt;
-  OpenJob& job = entry.mapped();
+  OpenJob& job = entry->second;
   if (job.phase != Phase::cache) return_unused_lease(context.step, job.request.key, result);
   Outcome outcome{.ticket = job.ticket, .task = job.task, .reply = {}};
   std::optional<Reply> reply;
@@ -72,7 +74,7 @@ std::optional<ActionCalls::Outcome> ActionCalls::on_result(const Context& contex
   return outcome;
 }
 
-std::optional<Reply> ActionCalls::on_cache_reply(const Context& context, OpenJob job,
+std::optional<Reply> ActionCalls::on_cache_reply(const Context& context, OpenJob&& job,
                                                  const Reply& reply) {
   const bool hit = reply.status == Status::ok;
   context.step.count(hit ? kCacheHits : kCacheMisses);
@@ -83,12 +85,12 @@ std::optional<Reply> ActionCalls::on_cache_reply(const Context& context, OpenJob
   }
   job.lease = reply.lease;
   job.fills = is_answered(reply.status);
-  const Request request = job.request;
-  call(context, std::move(job), Phase::store, request);
+  Request request = job.request;
+  call(context, std::move(job), Phase::store, std::move(request));
   return hit ? std::optional(reply) : std::nullopt;
 }
 
-std::optional<Reply> ActionCalls::on_store_reply(const Context& context, OpenJob job,
+std::optional<Reply> ActionCalls::on_store_reply(const Context& context, OpenJob&& job,
                                                  const Reply& reply) {
   const Request& request = job.request;
   // A cache holds one value, so siblings are not kept.
@@ -111,7 +113,7 @@ std::optional<Reply> ActionCalls::on_store_reply(const Context& context, OpenJob
   return invalidate_next_key(context, std::move(job));
 }
 
-std::optional<Reply> ActionCalls::invalidate_next_key(const Context& context, OpenJob job) {
+std::optional<Reply> ActionCalls::invalidate_next_key(const Context& context, OpenJob&& job) {
   if (job.untold.empty()) return job.reply;
   const auto value = context.on_write == CacheWritePolicy::update
                          ? value_after(job.request, job.reply)
@@ -126,7 +128,7 @@ std::optional<Reply> ActionCalls::invalidate_next_key(const Context& context, Op
 }
 
 // A fenced value is stored as `TOKEN:VALUE`. If the swap fails, another holder has written since.
-std::optional<Reply> ActionCalls::on_stored_token(const Context& context, OpenJob job,
+std::optional<Reply> ActionCalls::on_stored_token(const Context& context, OpenJob&& job,
                                                   const Reply& reply) {
   if (!is_answered(reply.status)) return reply;
   std::uint64_t stored = 0;

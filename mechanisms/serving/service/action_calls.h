@@ -59,7 +59,7 @@ class ActionCalls {
     CacheWritePolicy on_write;
   };
 
-  void begin(const Context& context, Job job);
+  void begin(const Context& context, Job&& job);
   // For a result with one of its tags, which are below 2^63.
   std::optional<Outcome> on_result(const Context& context, const UpstreamClient::Result& result);
   friend bool operator==(const ActionCalls&, const ActionCalls&) = default;
@@ -76,15 +76,15 @@ class ActionCalls {
     friend bool operator==(const OpenJob&, const OpenJob&) = default;
   };
 
-  void call(const Context& context, OpenJob job, Phase phase, Request request);
+  void call(const Context& context, OpenJob&& job, Phase phase, Request request);
   void tell_cache(const Context& context, const OpenJob& job, Request request);
   // Each returns the job's reply if it has ended.
-  std::optional<Reply> on_cache_reply(const Context& context, OpenJob job, const Reply& reply);
-  std::optional<Reply> on_store_reply(const Context& context, OpenJob job, const Reply& reply);
-  std::optional<Reply> invalidate_next_key(const Context& context, OpenJob job);
-  std::optional<Reply> on_stored_token(const Context& context, OpenJob job, const Reply& reply);
+  std::optional<Reply> on_cache_reply(const Context& context, OpenJob&& job, const Reply& reply);
+  std::optional<Reply> on_store_reply(const Context& context, OpenJob&& job, const Reply& reply);
+  std::optional<Reply> invalidate_next_key(const Context& context, OpenJob&& job);
+  std::optional<Reply> on_stored_token(const Context& context, OpenJob&& job, const Reply& reply);
 
-  std::map<UpstreamClient::Tag, OpenJob> jobs_;
+  core::IdMap<OpenJob> jobs_;
   UpstreamClient::Tag last_tag_ = 0;
 };
 

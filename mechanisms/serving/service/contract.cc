@@ -45,24 +45,6 @@ std::vector<core::Contract::Reference> references_of(const HandlerTexts& texts,
   return references;
 }
 
-std::string unused_connection_error(const core::Contract& contract,
-                                    const core::GroupContext& group) {
-  if (group.connections.size() > kMaxConnections) return check_connection_count(group);
-  for (const core::Connection& connection : group.connections) {
-    const auto calls_it = [&](const auto& reference) {
-      return reference.group == connection.group && !reference.subscribes;
-    };
-    if (connection.calls && std::ranges::none_of(contract.references, calls_it))
-      return "it is connected to `" + connection.group +
-             "`, but no handler uses that. Add a step that does, or remove the connection";
-    if (connection.offer.has_one_topic && connection.offer.topics.size() > 1)
-      return "`" + connection.group + "` is a single queue, but is used for both `" +
-             connection.offer.topics[0] + "` and `" + connection.offer.topics[1] +
-             "`. Use one queue for each, or a log";
-  }
-  return "";
-}
-
 class GuaranteeRules {
  public:
   GuaranteeRules(const core::GroupContext& group, std::string endpoint, Actions actions)
@@ -177,7 +159,7 @@ core::Operations store_operations(const Plan& read, const Plan& write,
 
 }  // namespace
 
-core::Contract ServiceSettings::contract(const core::GroupContext& group) const {
+core::Contract ServiceSettings::handlers_contract(const core::GroupContext& group) const {
   Plans plans;
   core::Contract result{.error = make_plans(on, group.connections, plans),
                         .references = references_of(on, true)};
@@ -212,7 +194,7 @@ core::Contract ServiceSettings::contract(const core::GroupContext& group) const 
   if (scaling.minimum(group.nodes) == 1)
     revoke_guarantee(result.offer, Property::available,
                      "`" + group.name + "` may have only one node in service");
-  if (result.error.empty()) result.error = unused_connection_error(result, group);
+  access.add_to_contract(result, group);
   return result;
 }
 

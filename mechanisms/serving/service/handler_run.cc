@@ -1,6 +1,7 @@
 #include "mechanisms/serving/service/handler_run.h"
 
 #include "mechanisms/interfaces/store/transaction.h"
+#include "mechanisms/serving/gateway/body.h"
 
 namespace serving {
 
@@ -76,6 +77,10 @@ Request HandlerRun::request_for(const PlannedCall& call, const std::string& item
   request.criticality = request_.criticality;
   request.function = call.function;
   request.endpoint = call.endpoint;
+  request.headers = request_.headers;
+  request.headers.erase("path");  // It named this endpoint, not the next.
+  const bool passes_value_on = request_.function == Function::call && call.value == "{value}";
+  if (call.function == Function::call && !passes_value_on) declare_body(request.headers);
   request.key = handlers::substitute(call.key, bindings);
   if (call.function == Function::acquire) {
     request.value = holder_;
@@ -151,6 +156,7 @@ void HandlerRun::end_step() {
     if (reply.status == Status::mismatch) unmet = reply;
     if (action.call.forwards) forwarded_ = reply;
     if (action.source.is_work()) continue;
+    has_read_ = has_read_ || action.call.function == Function::get;
     if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
     else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;
     else if (action.call.function == Function::get || !reply.value.empty()) result = reply.value;
@@ -163,6 +169,8 @@ Reply HandlerRun::final_reply() const {
   if (!stopped_ && forwarded_) return *forwarded_;
   Reply reply = stopped_.value_or(Reply{});
   if (!stopped_) reply.value = bindings_[static_cast<std::size_t>(Placeholder::result)];
+  if (!stopped_ && request_.function == Function::get && has_read_ && reply.value.empty())
+    reply.status = Status::absent;
   // Any other failure would tell the caller that its write has not happened.
   if (!is_answered(reply.status) && may_have_written_) reply.status = Status::timed_out;
   return reply;

@@ -75,6 +75,7 @@ class HandlerRun {
   std::optional<Reply> stopped_;    // The reply that ended it early.
   std::optional<Reply> forwarded_;  // The last reply to the request itself.
   bool may_have_written_ = false;   // The forwarded request may have taken effect somewhere.
+  bool has_read_ = false;           // One of its actions was a get.
   std::vector<FollowUp> undo_, releases_;
 };
 

@@ -1,5 +1,6 @@
 // Carries out the steps of a handler, and ends it.
 #include "mechanisms/serving/operations.h"
+#include "mechanisms/serving/routing.h"
 #include "mechanisms/serving/service/service.h"
 
 namespace serving {
@@ -25,6 +26,10 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (action.uses_outbox())
     return finish_task(step, ticket, index, {});  // The step before has put it there.
   Request request = open.run.request_for(action.call, task.item);
+  if (is_shadow(queue_.find(ticket)->request) && has_effect(action.call, request)) {
+    if (is_dry_run(ticket)) return finish_task(step, ticket, index, {});
+    shadow_write_ = request.key;
+  }
   // Stores recognize a repeated write by this number, so no two writes may share it.
   if (!action.call.forwards) request.operation = new_operation(step);
   if (!action.call.connection)
@@ -32,6 +37,9 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (!hold_messages(step, open, action.call))
     return finish_task(step, ticket, index,
                        make_reply(Status::overloaded, "the outbox of `" + group_ + "` is full"));
+  if (settings_.propagate_trace) propagate_context(queue_.find(ticket)->request, request);
+  else drop_context(request);
+  add_token(request, guard_.own_token());
   expect_message(open.run, action, request);
   ActionCalls::Job job{.ticket = ticket,
                        .task = index,
@@ -39,6 +47,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
                        .connection = *action.call.connection,
                        .cache = action.cache,
                        .until = queue_.find(ticket)->until};
+  if (is_dry_run(ticket)) job.cache.reset();  // A miss would take a lease, and fill the cache.
   if (action.call.function == Function::acquire) {
     open.awaited_lock = job.request.key;
     set_lock_state(open, LockState::waiting);
@@ -55,6 +64,7 @@ bool Service::hold_messages(Step& step, OpenRun& open, const PlannedCall& write)
   for (const PlannedAction* action : actions) {
     Request message = open.run.request_for(action->call);
     message.operation = new_operation(step);
+    if (!settings_.propagate_trace) drop_context(message);
     open.held_messages.push_back(
         outbox_.add(step, {.group = connections[*action->call.connection].group,
                            .request = std::move(message),
@@ -116,6 +126,8 @@ void Service::on_message(Step& step, core::NodeId, const interfaces::LockLost& m
 void Service::finish_handler(Step& step, Ticket ticket) {
   const auto entry = runs_.extract(ticket);
   const HandlerRun& run = entry.mapped().run;
+  set_lock_state(entry.mapped(), LockState::none);
+  if (is_dry_run(ticket)) return answer(step, ticket, run.final_reply());
   for (HandlerRun::FollowUp& undo : run.compensations()) {
     const std::string& group = upstreams_.connections()[undo.connection].group;
     if (outbox_.is_full()) {
@@ -123,24 +135,16 @@ void Service::finish_handler(Step& step, Ticket ticket) {
       continue;
     }
     step.count(kCompensations);
+    if (!settings_.propagate_trace) drop_context(undo.request);
     undo.request.operation = new_operation(step);
     outbox_.add(step, {.group = group, .request = std::move(undo.request)});
   }
   for (const HandlerRun::FollowUp& release : run.lock_releases())
     calls_.begin(call_context(step),
                  {.request = release.request, .connection = release.connection});
-  set_lock_state(entry.mapped(), LockState::none);
   const Reply reply = run.final_reply();
-  report_span(step, *queue_.find(ticket));
   announce_changes(step, *queue_.find(ticket), reply);
-  queue_.answer(step, ticket, reply);
-}
-
-void Service::report_span(Step& step, const RequestQueue::OpenRequest& open) const {
-  if (open.from == core::kNobody && !deliveries_.contains(open.request.id)) return;  // A timer.
-  for (const core::Connection& connection : upstreams_.connections())
-    if (connection.reports_traces)
-      step.send(connection.libraries.front(), interfaces::Span{.latency = step.now - open.came});
+  answer(step, ticket, reply);
 }
 
 // Others may hold the old value, and the caller now has the new one.

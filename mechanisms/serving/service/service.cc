@@ -24,14 +24,18 @@ Service::Service(const core::Roster& roster, const Settings& settings, Durable d
     : swim_(roster, std::move(durable.swim)),
       id_(roster.self),
       group_(roster.group),
-      settings_(settings),
-      queue_(settings.requests),
-      upstreams_(roster, {.has_cache_metrics = true, .flaws = settings.flaws}),
+      release_agent_(durable.installed),
+      release_controller_(roster, std::move(durable.release)),
+      given_settings_(settings),
+      settings_(settings.in_version(durable.installed.version)),
+      queue_(settings_.requests, SpanReporter(roster)),
+      upstreams_(roster, {.has_cache_metrics = true, .flaws = settings_.flaws}),
       outbox_({std::move(durable.entries)}),
-      deduplicator_(settings.remember),
-      invalidations_(settings.track),
-      scaler_(roster, settings.scaling) {
-  make_plans(settings.on, roster.upstream, plans_);
+      deduplicator_(settings_.remember),
+      invalidations_(settings_.track),
+      scaler_(roster, settings.scaling),
+      guard_(roster, settings_.access) {
+  make_plans(settings_.on, roster.upstream, plans_);
 }
 
 void Service::start(Step& step) {
@@ -39,6 +43,8 @@ void Service::start(Step& step) {
   upstreams_.start(step);
   outbox_.start(step);
   scaler_.start(step);
+  guard_.start(step, {.needs_own_token = !upstreams_.empty()});
+  release_controller_.set(step, settings_.versioning.version, settings_.versioning.release);
   for (const auto& [name, plan] : plans_)
     if (plan->trigger.type == handlers::Trigger::Type::timer)
       schedule_period(step, plan->trigger.period);
@@ -46,11 +52,15 @@ void Service::start(Step& step) {
   drain_results(step);
 }
 
-void Service::on_settings(Step& step, const Settings& settings) {
+void Service::on_settings(Step& step, const Settings& given) {
+  given_settings_ = given;
+  const Settings settings = given.in_version(release_agent_.version().running);
+  release_controller_.set(step, settings.versioning.version, settings.versioning.release);
   if (settings.remember != settings_.remember) deduplicator_ = WriteDeduplicator(settings.remember);
   if (settings.on != settings_.on) make_plans(settings.on, upstreams_.connections(), plans_);
   settings_ = settings;
   queue_.set(step, settings_.requests);
+  guard_.set(settings_.access);
   invalidations_.set(step, settings_.track);
   upstreams_.set_flaws(step, settings_.flaws);
   scaler_.set(step, settings_.scaling, work_so_far(step.now));
@@ -79,7 +89,7 @@ std::uint64_t Service::new_operation(Step& step) const {
 // --- Calls, messages and timers all wait in the same queue.
 
 void Service::update_subscriptions(Step& step) {
-  if (std::exchange(is_subscribed_, scaler_.is_serving()) == scaler_.is_serving()) return;
+  if (std::exchange(is_subscribed_, is_serving()) == is_serving()) return;
   for (const auto& [name, plan] : plans_) {
     const handlers::Trigger& trigger = plan->trigger;
     if (trigger.type != handlers::Trigger::Type::message) continue;
@@ -93,7 +103,10 @@ void Service::update_subscriptions(Step& step) {
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Request& m) {
-  if (!scaler_.is_serving()) return queue_.turn_away(step, from, m);
+  if (!is_serving()) {
+    release_agent_.on_turned_away(from, m.id);
+    return queue_.turn_away(step, from, m);
+  }
   queue_.on_request(step, from, m);
   drain_results(step);  // It may have displaced a message from the queue.
 }
@@ -119,8 +132,7 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
 void Service::start_periodic_handlers(Step& step, core::Duration period) {
   schedule_period(step, period);
   for (const auto& [name, plan] : plans_) {
-    if (plan->trigger.period != period || !scaler_.is_serving() || timer_runs_.contains(name))
-      continue;
+    if (plan->trigger.period != period || !is_serving() || timer_runs_.contains(name)) continue;
     Request request;
     request.id = request.operation = new_operation(step);
     request.function = Function::call;
@@ -131,13 +143,27 @@ void Service::start_periodic_handlers(Step& step, core::Duration period) {
   }
 }
 
+// The guard itself answers the requests that it refuses. They count against a canary too.
+void Service::begin_if_admitted(Step& step, Ticket ticket, const auto& ask_guard) {
+  const RequestQueue::OpenRequest* const open = queue_.find(ticket);
+  if (open == nullptr) return;
+  const core::Duration latency = step.now - open->came;
+  if (ask_guard()) begin_handler(step, ticket);
+  else if (queue_.find(ticket) == nullptr) release_agent_.on_answer(latency, Status::forbidden);
+}
+
+void Service::on_message(Step& step, core::NodeId from, const interfaces::TokenChecked& m) {
+  begin_if_admitted(step, m.id, [&] { return guard_.on_checked(step, queue_, from, m); });
+  drain_results(step);
+}
+
 // A worker has done the service's own work.
 void Service::begin_handler(Step& step, Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
   const RequestQueue::OpenRequest& open = *queue_.find(ticket);
   const Request& request = open.request;
   if (step.rng->chance(settings_.errors) || is_poison(request, settings_.poison))
-    return queue_.answer(step, ticket, make_reply(Status::failed));
+    return answer(step, ticket, make_reply(Status::failed));
   const bool is_own = open.from == core::kNobody;
   const bool is_named = is_own || request.function == Function::call;
   const auto plan = plans_.find(is_named                     ? std::string_view(request.endpoint)
@@ -181,8 +207,10 @@ void Service::drain_results(Step& step) {
         advance(step, outcome->ticket);
       }
     }
-  } while (outbox_.send_due(step, upstreams_));
+  } while (outbox_.send_due(step, upstreams_, guard_.own_token()));
   for (const Reply& reply : queue_.take_own_replies()) on_own_reply(step, reply);
+  release_agent_.on_refused(queue_.take_refused_count());
+  show_locks();
 }
 
 // --- Timers, health and display state.
@@ -190,7 +218,7 @@ void Service::drain_results(Step& step) {
 void Service::on_timer(Step& step, core::Timer<QueueTimer> timer) {
   switch (timer.kind) {
     case QueueTimer::served:
-      begin_handler(step, timer.key);
+      begin_if_admitted(step, timer.key, [&] { return guard_.admit(step, queue_, timer.key); });
       break;
     case QueueTimer::turn:
       queue_.on_delay_elapsed(step, timer.key);
@@ -229,31 +257,33 @@ void Service::on_timer(Step& step, UpstreamClient::Timer timer) {
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Probe& m) {
-  if (!scaler_.is_serving()) return step.send(from, ProbeReply{.id = m.id, .standby = true});
+  if (!is_serving()) {
+    release_agent_.on_turned_away(from, m.id);
+    return step.send(from, ProbeReply{.id = m.id, .standby = true});
+  }
   queue_.on_probe(step, from, m, upstreams_.reachable(step.now));
   drain_results(step);
 }
 
-Service::Insides Service::insides() const {
+void Service::show_locks() {
   constexpr std::size_t kLocksShown = 8;
-  Insides shown = shown_;
-  if (lock_holders_ + lock_waiters_ == 0) return shown;
+  shown_.locks.clear();
+  if (lock_holders_ + lock_waiters_ == 0) return;
   for (const auto& [ticket, open] : runs_) {
-    if (shown.locks.size() >= kLocksShown) break;
+    if (shown_.locks.size() >= kLocksShown) break;
     if (open.lock == LockState::none) continue;
     for (const HandlerRun::FollowUp& release : open.run.lock_releases())
-      shown.locks.push_back({.key = release.request.key, .held = {""}, .waiting = {}});
+      shown_.locks.push_back({.key = release.request.key, .held = {""}, .waiting = {}});
     if (open.lock == LockState::waiting)
-      shown.locks.push_back({.key = open.awaited_lock, .held = {}, .waiting = {""}});
+      shown_.locks.push_back({.key = open.awaited_lock, .held = {}, .waiting = {""}});
   }
-  return shown;
 }
 
 core::RoleInfo Service::role_info() const {
   if (lock_holders_ > 0) return {"holder", 0};
   if (lock_waiters_ > 0) return {"waiting", 0};
-  if (scaler_.is_serving()) return {"service", 0};
-  return {scaler_.phase() == Scaler::Phase::starting ? "starting" : "standby", 0};
+  if (is_serving()) return {"service", 0};
+  return {scaler_.phase() == Scaler::Phase::standby ? "standby" : "starting", 0};
 }
 
 void Service::report_metrics(Step& step) {
@@ -266,6 +296,7 @@ void Service::report_metrics(Step& step) {
             .calls = {}};
   queue_.add_limits_to_picture(shown_.calls.gates);
   upstreams_.add_to_insides(step.now, shown_.breakers, shown_.calls);
+  report_version(step);
 }
 
 }  // namespace serving

@@ -14,14 +14,18 @@
 //      once.
 //   3. If a handler fails, each action that did or may have happened is compensated at least once,
 //      unless the node crashes before the handler ends.
+//   4. A mirrored request (gateway/mirror.h) changes nothing: it reads, and calls other services, but its writes, messages and locks are skipped.
 #pragma once
 #include <map>
 #include <string>
 #include <vector>
 
 #include "mechanisms/membership/swim_agent.h"
+#include "mechanisms/serving/access/guard.h"
 #include "mechanisms/serving/invariants.h"
 #include "mechanisms/serving/outbox.h"
+#include "mechanisms/serving/releases/agent.h"
+#include "mechanisms/serving/releases/controller.h"
 #include "mechanisms/serving/service/action_calls.h"
 #include "mechanisms/serving/service/handler_run.h"
 #include "mechanisms/serving/service/memory_store.h"
@@ -62,13 +66,17 @@ class Service {
     std::vector<core::BreakerView> breakers;
     UpstreamInsides calls;
     std::vector<core::LockRow> locks{};  // As it believes: a lease may have run out.
-    FIELDS(Insides, busy, queued, open, work, breakers, calls, locks)
+    std::optional<core::SoftwareVersion> version{};
+    std::vector<core::Comparison> canary{};
+    FIELDS(Insides, busy, queued, open, work, breakers, calls, locks, version, canary)
     friend core::Picture picture(const Insides& shown) {
       return {.workers = shown.work,
               .switches = shown.breakers,
               .results = shown.calls.results,
               .gates = shown.calls.gates,
-              .locks = shown.locks};
+              .locks = shown.locks,
+              .version = shown.version,
+              .comparisons = shown.canary};
     }
     friend core::Ring ring(const Insides& shown) {
       return partitioning::make_ring_picture(shown.calls.owners);
@@ -84,13 +92,24 @@ class Service {
   struct Durable : DurableOutbox {
     membership::SwimAgent::DurableMembers swim;
     static constexpr std::tuple kParts{&Durable::swim};
+    releases::InstalledVersion installed{};
+    releases::ReleaseState release{};
+    using Writes = core::Types<OutboxEntry, RemoveOutboxEntry, releases::InstalledVersion,
+                               releases::ReleaseState>;
+    using DurableOutbox::apply;
+    void apply(const releases::InstalledVersion& write) { installed = write; }
+    void apply(const releases::ReleaseState& write) { release = write; }
+    void write_snapshot(core::Step& step) const;
   };
   using Messages =
       WithUpstreamMessages<Request, Probe, Invalidate, interfaces::Delivery, interfaces::LockLost,
-                           membership::JoinSwim, LoadReport, WantedNodes>;
+                           interfaces::TokenChecked, interfaces::OwnToken, membership::JoinSwim,
+                           LoadReport, WantedNodes, releases::ReleaseOrder,
+                           releases::ReleaseReport>;
   using Requests = core::Types<Request>;
   static constexpr bool kUpstreamIsOptional = true;  // Without a store, it keeps the data itself.
-  using Timers = core::Types<QueueTimer, UpstreamTimer, TimerKind, OutboxTimer, ScalerTimer>;
+  using Timers = core::Types<QueueTimer, UpstreamTimer, TimerKind, OutboxTimer, ScalerTimer,
+                             releases::ReleaseTimer>;
   using Settings = ServiceSettings;
   using ConnectionSettings = serving::ConnectionSettings;
   using Step = core::Step;
@@ -99,7 +118,8 @@ class Service {
       kQueueMetrics,
       std::array{&kCacheHits, &kCacheMisses, &kInvalidationsLost, &kMessagesProcessed, &kTimerRuns,
                  &kFallbacks, &kCompensations, &kOutboxLength, &kWantedNodes, &kMissingNodes,
-                 &resilience::kIdempotentReplays, &resilience::kIdempotencyConflicts},
+                 &releases::kRunningVersion, &releases::kRollbacks, &resilience::kIdempotentReplays,
+                 &resilience::kIdempotencyConflicts},
       kAnnouncingMetrics, metrics_of(kUpstream), metrics_of(kCacheUpstream), kScatterMetrics);
 
   Service(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -107,6 +127,10 @@ class Service {
   void on_message(Step& step, core::NodeId from, const Request& m);
   void on_message(Step& step, core::NodeId from, const interfaces::Delivery& m);
   void on_message(Step& step, core::NodeId, const interfaces::LockLost& m);
+  void on_message(Step& step, core::NodeId from, const interfaces::TokenChecked& m);
+  void on_message(Step&, core::NodeId from, const interfaces::OwnToken& m) {
+    guard_.on_own_token(from, m);
+  }
   void on_message(Step& step, core::NodeId from, const Probe& m);
   void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
     upstreams_.on_message(step, from, m);
@@ -126,11 +150,16 @@ class Service {
     scaler_.on_message(step, from, m);
     update_subscriptions(step);
   }
+  void on_message(Step& step, core::NodeId from, const releases::ReleaseOrder& m);
+  void on_message(Step&, core::NodeId from, const releases::ReleaseReport& m) {
+    release_controller_.on_report(from, m);
+  }
   void on_part(Step&, membership::SwimAgent&, std::uint64_t) {}
   void on_timer(Step& step, core::Timer<QueueTimer> timer);
   void on_timer(Step& step, core::Timer<TimerKind> timer);
   void on_timer(Step& step, core::Timer<OutboxTimer> timer);
   void on_timer(Step& step, core::Timer<ScalerTimer> timer);
+  void on_timer(Step& step, core::Timer<releases::ReleaseTimer> timer);
   void on_timer(Step& step, UpstreamClient::Timer timer);
   void on_settings(Step& step, const Settings& settings);
   void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
@@ -138,10 +167,16 @@ class Service {
   std::string on_admin_command(Step& step, std::string_view line) {
     return upstreams_.on_admin_command(step, line);
   }
-  Insides insides() const;
+  const Insides& insides() const { return shown_; }
   core::RoleInfo role_info() const;
 
-  using Invariants = PathInvariants<Service>;
+  class Invariants : PathInvariants<Service> {
+   public:
+    std::string after(std::span<const Service* const> all, std::size_t stepped);
+
+   private:
+    std::uint32_t largest_batch_ = 0;  // Lowering it takes back no order.
+  };
   const RequestQueue* request_queue() const { return &queue_; }
   const Upstreams& upstreams() const { return upstreams_; }
   OpenConnections connections() const { return {}; }
@@ -168,12 +203,21 @@ class Service {
   // Starting handlers (service.cc).
   void update_subscriptions(Step& step);
   void start_periodic_handlers(Step& step, core::Duration period);
+  void begin_if_admitted(Step& step, Ticket ticket, const auto& ask_guard);
   void begin_handler(Step& step, Ticket ticket);
   void on_own_reply(Step& step, const Reply& reply);
   void drain_results(Step& step);
+  void show_locks();
   void report_metrics(Step& step);
   std::uint64_t new_operation(Step& step) const;
   Scaler::Work work_so_far(core::Time now) const;
+
+  // Releases and shadows (releasing.cc).
+  bool is_serving() const { return scaler_.is_serving() && !release_agent_.is_restarting(); }
+  void answer(Step& step, Ticket ticket, Reply reply);
+  void report_version(Step& step);
+  bool is_dry_run(Ticket ticket) const;
+  bool has_effect(const PlannedCall& call, const Request& request) const;
 
   // Running them (running.cc).
   void advance(Step& step, Ticket ticket);
@@ -183,14 +227,16 @@ class Service {
   void finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply);
   void set_lock_state(OpenRun& open, LockState state);
   void finish_handler(Step& step, Ticket ticket);
-  void report_span(Step& step, const RequestQueue::OpenRequest& open) const;
   void announce_changes(Step& step, const RequestQueue::OpenRequest& open, const Reply& reply);
   Reply execute_in_memory(Step& step, const Request& request);
   ActionCalls::Context call_context(Step& step) { return {step, upstreams_, settings_.on_write}; }
 
   core::NodeId id_;
   std::string group_;  // Its nodes share the messages of a topic.
-  Settings settings_;
+  releases::Agent release_agent_;
+  releases::Controller release_controller_;
+  Settings given_settings_;
+  Settings settings_;  // In the version that it runs.
   RequestQueue queue_;
   Upstreams upstreams_;
   Plans plans_;
@@ -203,6 +249,8 @@ class Service {
   WriteDeduplicator deduplicator_;
   InvalidationPublisher invalidations_;
   Scaler scaler_;
+  Guard guard_;
+  std::optional<std::string> shadow_write_;  // The key that a mirrored request has written.
   bool is_subscribed_ = false;
   std::size_t lock_waiters_ = 0, lock_holders_ = 0;  // Among its runs.
   std::map<std::string, std::uint64_t> timer_runs_;  // By handler: the ID of its open request.

@@ -16,6 +16,7 @@ inline constexpr core::Descriptor kBackup{
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
     .uses = {core::Interface::store},
+    .sees_all_writes = true,
 };
 
 }  // namespace descriptors

@@ -2,6 +2,7 @@
 
 #include "mechanisms/core/text.h"
 #include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/shadow_writes.h"
 
 namespace backup {
 namespace {
@@ -81,6 +82,7 @@ void Server::on_timer(Step& step, core::Timer<serving::UpstreamTimer> timer) {
 
 void Server::forward_request(Step& step, serving::Ticket ticket) {
   if (queue_.try_answer_probe(step, ticket)) return;
+  if (try_skip_shadow_write(step, queue_, ticket, upstreams_.connections()[0])) return;
   const serving::RequestQueue::OpenRequest open = *queue_.find(ticket);
   queue_.release_worker(step, ticket);
   if (keys_written_by(open.request).empty())

@@ -3,7 +3,7 @@
 // incremental snapshots (archive.h). A restore writes the old values back through the store's own
 // protocol, so they reach every replica, and the restore can itself be undone.
 //
-// Guarantees, if the store is linearizable and all its writes pass through this node:
+// Guarantees, if the store is linearizable (a system in which writes bypass this node is refused):
 //   1. A restore returns the data as it was archived at that moment, for any moment since the oldest
 //      intact full snapshot. A write is archived before it is acknowledged, unless its result cannot
 //      be read back at that time.

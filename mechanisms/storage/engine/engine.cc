@@ -124,7 +124,7 @@ void Engine::summarize_levels() {
 
 void Engine::wait_for_pages(core::Step& step, std::uint64_t pages) const {
   if (pages == 0) return;
-  step.disk_wait += context_.settings.read_time * static_cast<core::Duration::rep>(pages);
+  step.busy_for += context_.settings.read_time * static_cast<core::Duration::rep>(pages);
   step.count(kPagesRead, static_cast<double>(pages));
 }
 

@@ -32,7 +32,7 @@ inline constexpr core::Descriptor kStreamJob{
     .purpose = core::NodeCategory::streams,
     .guarantees = {"With checkpoints, every event that is not late counts exactly once"},
     .usual_role = "running",
-    .uses = {core::Interface::store, core::Interface::topic},
+    .uses = {core::Interface::store, core::Interface::topic, core::Interface::identity},
     .companion = {.kind = "stream-worker", .is_called = true},
 };
 

@@ -21,6 +21,7 @@ void Job::Durable::write_snapshot(Step& step) const {
 
 Job::Job(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
+      identity_(roster.identity),
       group_(roster.group),
       names_(roster.names),
       settings_(settings),
@@ -38,6 +39,8 @@ void Job::start(Step& step) {
   polled_at_ = step.now;
   start_new_attempt(step, "the job was down");
   upstreams_.start(step);
+  if (identity_ != core::kNobody)
+    step.send(identity_, interfaces::StartChecking{.needs_own_token = true});
   results_.start(step);
   subscribe(step);
   send_results(step);

@@ -17,6 +17,7 @@
 // single machine computes from the same input. Only the first node of a group runs the job.
 #pragma once
 #include "mechanisms/core/contract.h"
+#include "mechanisms/interfaces/identity.h"
 #include "mechanisms/serving/outbox.h"
 #include "mechanisms/streams/processing/checkpoint.h"
 #include "mechanisms/streams/processing/partition_reader.h"
@@ -71,7 +72,7 @@ constexpr auto names(JobTimer) { return std::array<std::string_view, 1>{"poll"};
 class Job {
  public:
   using Messages = serving::WithUpstreamMessages<WindowResults, AttemptFailed, FetchEvents,
-                                                 interfaces::Delivery>;
+                                                 interfaces::Delivery, interfaces::OwnToken>;
   using Requests = core::Types<PollResults>;
   using OtherRequests = core::Types<serving::Request>;
   using Timers = core::Types<JobTimer, serving::UpstreamTimer, serving::OutboxTimer>;
@@ -128,6 +129,9 @@ class Job {
   // Topics and stores (job_connections.cc).
   void on_message(Step& step, core::NodeId from, const interfaces::Delivery& m);
   void on_message(Step& step, core::NodeId from, const FetchEvents& m);
+  void on_message(Step&, core::NodeId from, const interfaces::OwnToken& m) {
+    if (from == identity_) own_token_ = m.authorization;
+  }
   void on_message(Step& step, core::NodeId from, const serving::UpstreamMessage auto& m) {
     upstreams_.on_message(step, from, m);
     send_results(step);
@@ -170,6 +174,8 @@ class Job {
   }
 
   core::NodeId id_;
+  core::NodeId identity_;
+  std::string own_token_;  // For stores that ask for one.
   std::string group_;
   core::NodeNames names_;
   Settings settings_;

@@ -1,4 +1,5 @@
 // Where a job's events come from, and where its results go.
+#include "mechanisms/serving/access/policy.h"
 #include "mechanisms/serving/routing.h"
 #include "mechanisms/streams/processing/job.h"
 
@@ -47,6 +48,7 @@ core::Contract JobSettings::contract(const core::GroupContext& group) const {
   if (!has_topic) result.error = "nothing publishes `" + topic + "` to a group that it reads";
   if (!has_input)
     result.error = "it has no input. Draw a line from a log, a queue or a topic to it";
+  serving::depend_on_identity_provider(result, group);
   return result;
 }
 
@@ -147,7 +149,7 @@ void Job::queue_result(Step& step, const core::Connection& connection, std::stri
 void Job::send_results(Step& step) {
   do {
     while (const auto result = upstreams_.take_result()) results_.on_result(step, *result);
-  } while (results_.send_due(step, upstreams_));
+  } while (results_.send_due(step, upstreams_, own_token_));
 }
 
 void Job::on_timer(Step& step, core::Timer<serving::UpstreamTimer> timer) {

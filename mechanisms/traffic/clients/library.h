@@ -61,9 +61,9 @@ class Library {
     if (!refusal.empty())
       return answer(step, m, {.status = CallStatus::unsupported, .reason = std::move(refusal)});
     if (waiting_.size() >= kMaxWaiting) return answer(step, m, no_session_result());
-    waiting_.emplace(++last_call_, m);
-    step.set_timer(LibraryTimer::deadline, last_call_, m.timeout);
-    start_waiting_calls(step);
+    step.set_timer(LibraryTimer::deadline, ++last_call_, m.timeout);
+    if (open_calls() < settings_.max_sessions) start_call(step, last_call_, m);
+    else waiting_.emplace(last_call_, m);
   }
 
   void on_message(Step& step, core::NodeId from, const typename Protocol::Reply& m) {
@@ -122,20 +122,24 @@ class Library {
 
   void start_waiting_calls(Step& step) {
     while (!waiting_.empty() && open_calls() < settings_.max_sessions) {
-      if (idle_.empty()) {
-        idle_.push_back(slots_.size());
-        slots_.emplace_back();
-      }
-      Slot& slot = slots_[idle_.back()];
-      auto oldest = waiting_.extract(waiting_.begin());
-      slot.call = oldest.key();
-      slot.session.slot = idle_.back();
-      slot.session.call = std::move(oldest.mapped());
-      slot.session.open = true;
-      idle_.pop_back();
-      protocol_.start_call(slot.session);
-      begin_operation(step, slot.session);
+      const auto oldest = waiting_.extract(waiting_.begin());
+      start_call(step, oldest.key(), oldest.mapped());
     }
+  }
+
+  void start_call(Step& step, std::uint64_t number, const interfaces::Call& call) {
+    if (idle_.empty()) {
+      idle_.push_back(slots_.size());
+      slots_.emplace_back();
+    }
+    Slot& slot = slots_[idle_.back()];
+    slot.call = number;
+    slot.session.slot = idle_.back();
+    slot.session.call = call;
+    slot.session.open = true;
+    idle_.pop_back();
+    protocol_.start_call(slot.session);
+    begin_operation(step, slot.session);
   }
 
   void begin_operation(Step& step, Session& session) {
@@ -155,13 +159,14 @@ class Library {
     } else {
       core::NodeId target = suggested != core::kNobody ? suggested : pinned_server(session);
       if (target == core::kNobody) target = protocol_.target(step, session);
-      std::vector<core::NodeId> targets = protocol_.extra_targets(session, target);
-      targets.insert(targets.begin(), target);
+      const std::vector<core::NodeId> others = protocol_.extra_targets(session, target);
       session.target = target;
-      for (const core::NodeId to : targets) {
+      const auto send_to = [&](core::NodeId to) {
         step.send(to, protocol_.request(session));
         step.sends.back().traffic = traffic;
-      }
+      };
+      send_to(target);
+      std::ranges::for_each(others, send_to);
       step.set_timer(LibraryTimer::attempt, session.slot, settings_.attempt_timeout);
     }
   }

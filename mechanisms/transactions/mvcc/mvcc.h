@@ -98,7 +98,7 @@ class Mvcc {
   // Drops versions that no snapshot needs.
   void collect_garbage();
 
-  const VersionStore& store() const { return store_; }
+  const IndexedVersionStore& store() const { return store_; }
   Timestamp last_commit_timestamp() const { return last_; }
   // As of which commit each running transaction reads; none below snapshot isolation.
   std::map<Id, Timestamp> snapshots() const;
@@ -127,7 +127,7 @@ class Mvcc {
 
   Isolation isolation_;
   MvccFlaws flaws_;
-  VersionStore store_;
+  IndexedVersionStore store_;
   Timestamp last_ = 0;
   std::uint64_t moments_ = 0;
   std::map<Id, Transaction> active_;

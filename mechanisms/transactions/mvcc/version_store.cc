@@ -23,21 +23,25 @@ const Version* VersionStore::read(const std::string& key, Timestamp at) const {
 }
 
 void VersionStore::write(const std::string& key, Version version) {
-  std::vector<Version>& versions = keys_[key];
-  if (versions.empty()) index_.insert(key);
-  versions.push_back(std::move(version));
+  keys_[key].push_back(std::move(version));
   ++versions_;
+}
+
+void IndexedVersionStore::write(const std::string& key, Version version) {
+  const std::size_t known = keys().size();
+  VersionStore::write(key, std::move(version));
+  if (keys().size() > known) index_.insert(key);
   constexpr std::size_t kRecent = 6;
   if (std::find(recent_.begin(), recent_.end(), key) != recent_.end()) return;
   if (recent_.size() == kRecent) recent_.erase(recent_.begin());
   recent_.push_back(key);
 }
 
-std::vector<core::KeyState> VersionStore::version_chains() const {
+std::vector<core::KeyState> IndexedVersionStore::version_chains() const {
   constexpr std::size_t kShown = 3, kLetters = 8;
   std::vector<core::KeyState> chains;
   for (const std::string& key : recent_) {
-    const std::vector<Version>& versions = keys_.at(key);
+    const std::vector<Version>& versions = keys().at(key);
     std::string chain;
     const std::size_t shown = versions.size() > kShown ? kShown - 1 : versions.size();
     for (std::size_t i = 0; i < shown; ++i)
@@ -50,7 +54,7 @@ std::vector<core::KeyState> VersionStore::version_chains() const {
   return chains;
 }
 
-std::vector<std::string> VersionStore::keys_with_prefix(const std::string& prefix) const {
+std::vector<std::string> IndexedVersionStore::keys_with_prefix(const std::string& prefix) const {
   std::string behind = prefix;  // The smallest string past this prefix.
   if (!behind.empty()) ++behind.back();
   return index_.keys_in_range(prefix, behind);

@@ -31,22 +31,32 @@ class VersionStore {
   // Drops versions that are invisible to reads as of `oldest` or later.
   void collect_garbage(Timestamp oldest);
 
-  // All keys with this prefix, regardless of their versions.
-  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
-
-  // The keys that were written last, each with its newest versions in a row: `90 <- 95 <- 100`.
-  std::vector<core::KeyState> version_chains() const;
-
   std::size_t version_count() const { return versions_; }
-  const BPlusTree& index() const { return index_; }
   // Each with its versions, oldest first.
   const std::map<std::string, std::vector<Version>>& keys() const { return keys_; }
   friend bool operator==(const VersionStore&, const VersionStore&) = default;
 
  private:
   std::map<std::string, std::vector<Version>> keys_;
-  BPlusTree index_;  // The keys, for range scans.
   std::size_t versions_ = 0;
+};
+
+// With an index for scans, and with what a database shows of its versions.
+class IndexedVersionStore : VersionStore {
+ public:
+  using VersionStore::collect_garbage, VersionStore::keys, VersionStore::newest, VersionStore::read,
+      VersionStore::version_count;
+  void write(const std::string& key, Version version);
+
+  // All keys with this prefix, regardless of their versions.
+  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
+  // The keys that were written last, each with its newest versions in a row: `90 <- 95 <- 100`.
+  std::vector<core::KeyState> version_chains() const;
+  const BPlusTree& index() const { return index_; }
+  bool operator==(const IndexedVersionStore&) const = default;
+
+ private:
+  BPlusTree index_;
   std::vector<std::string> recent_;  // The few keys that were written last.
 };
 

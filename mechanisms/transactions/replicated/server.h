@@ -172,7 +172,7 @@ class Server {
     return refused;
   }
   Insides insides() const {
-    Insides shown{ranges().placement(), {}};
+    Insides shown{ranges().summary().placement(), {}};
     for (const RangeId shard : shards_.numbers()) {
       const consensus::AnyServer& log = ranges().find(shard)->server();
       shown.shards.push_back(

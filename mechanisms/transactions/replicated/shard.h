@@ -81,7 +81,7 @@ class Shard {
     if (step.writes.size() > writes && !batch_) batch_.emplace();
     for (std::size_t i = writes; i < step.writes.size(); ++i) batch_->add(step, step.writes[i]);
     for (std::size_t i = sends; i < step.sends.size(); ++i) {
-      const auto& [to, message, traffic] = step.sends[i];
+      const auto& [to, message, traffic, is_encrypted] = step.sends[i];
       const core::BytesView bytes = step.view(message);
       unsynced_.push_back({to, message.type, message.name, traffic, {bytes.begin(), bytes.end()}});
     }

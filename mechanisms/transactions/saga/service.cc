@@ -11,6 +11,10 @@ using transactions::Op;
 using transactions::TransactionReply;
 using transactions::TransactionStatus;
 
+static bool is_sound(const SagaProgress& p) {
+  return p.seen.size() <= p.accesses.size() && p.tried <= p.accesses.size() && p.left <= p.tried;
+}
+
 Service::Service(const core::Roster& roster, const Settings& settings, Durable durable)
     : roster_(roster), settings_(settings), state_(std::move(durable)) {
   for (std::uint32_t i = 1; i <= settings.accounts; ++i)
@@ -181,7 +185,8 @@ std::set<core::NodeId> Service::other_participants(const SagaProgress& p) const 
 // Takes the next step, or repeats an unanswered request.
 void Service::advance_saga(Step& step, SagaId id) {
   const auto it = state_.led.find(id);
-  if (it == state_.led.end()) return;
+  // A replicated service may have its state from a lying node's snapshot.
+  if (it == state_.led.end() || !is_sound(it->second.progress)) return;
   CoordinatedSaga& saga = it->second;
   if (saga.stage == CoordinationStage::handed) return;
   if (saga.stage == CoordinationStage::ended) {
@@ -259,8 +264,6 @@ bool Service::try_hand_over(Step& step, CoordinatedSaga& saga, core::NodeId to) 
 
 void Service::handle(Step& step, core::NodeId from, const HandOver& m) {
   const SagaProgress& p = m.progress;
-  const bool sound =
-      p.seen.size() <= p.accesses.size() && p.tried <= p.accesses.size() && p.left <= p.tried;
   const auto it = state_.led.find(p.id);
   const bool duplicate = is_late_message(p.id, p.ticket) ||
                          (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
@@ -269,7 +272,7 @@ void Service::handle(Step& step, core::NodeId from, const HandOver& m) {
   const bool to_peer =
       std::find(roster_.peers.begin(), roster_.peers.end(), p.first) != roster_.peers.end();
   const bool asked_here = it != state_.led.end() && it->second.progress.client == p.client;
-  if (!sound || !to_peer || (p.first == roster_.self && !asked_here && !duplicate)) return;
+  if (!is_sound(p) || !to_peer || (p.first == roster_.self && !asked_here && !duplicate)) return;
   step.send(from, TakenOver{.id = p.id, .handovers = p.handovers});
   if (duplicate) return;
   save(step, CoordinatedSaga{.progress = p, .stage = CoordinationStage::leading});

@@ -43,9 +43,9 @@ void Spanner::broadcast_resolved(Step& step) {
 }
 
 void Spanner::handle(Step&, core::NodeId, const ResolvedTimestamp& m) {
-  std::erase_if(complete_, [&](const auto& entry) {
-    return m.span.from < entry.first && (m.span.until.empty() || entry.first < m.span.until);
-  });
+  auto inside = complete_.upper_bound(m.span.from);
+  while (inside != complete_.end() && m.span.contains(inside->first))
+    inside = complete_.erase(inside);
   complete_[m.span.from] = m;
 }
 

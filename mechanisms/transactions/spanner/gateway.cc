@@ -198,13 +198,13 @@ void Spanner::handle(Step& step, core::NodeId, const Committed& m) {
   const auto it = running_.find(m.id);
   if (it == running_.end() || it->second.phase != Phase::committing) return;
   hybrid_ = std::max(hybrid_, m.outcome.at);
-  const ActiveTransaction t = it->second;
-  const TransactionRequest& asked = t.request;
-  if (m.earlier.serial < asked.serial) {
+  if (m.earlier.serial < it->second.request.serial) {
     it->second.phase = Phase::locking;
     return abort_attempt(step, m.id, "its coordinator has aborted it");
   }
-  running_.erase(it);
+  const auto finished = running_.extract(it);
+  const ActiveTransaction& t = finished.mapped();
+  const TransactionRequest& asked = t.request;
   step.cancel_timer(TimerKind::patience, m.id);
   finish_transaction(step, m.id, t, m.outcome);
   if (m.earlier.serial == CachedReply::kExpired)

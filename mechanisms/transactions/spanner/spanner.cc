@@ -72,12 +72,14 @@ void Spanner::on_timer(Step& step, core::Timer<TimerKind> timer) {
 void Spanner::drain_local_work(Step& step) {
   for (;;) {
     const auto touched = ranges_.find(0)->take_changed_ranges();
-    const auto messages = std::exchange(local_messages_, {});
-    if (touched.empty() && messages.empty()) return;
+    std::size_t messages = local_messages_.size();
+    if (touched.empty() && messages == 0) return;
     for (const RangeId range : touched) on_range_changed(step, range);
-    for (const core::Packed& packed : messages)
-      Messages::find(packed.type(),
-                     [&]<class M>(std::type_identity<M>) { handle(step, id_, *packed.as<M>()); });
+    for (; messages > 0; --messages) {
+      const LocalMessage message = std::move(local_messages_.front());
+      local_messages_.pop_front();
+      std::visit([&](const auto& m) { handle(step, id_, m); }, message);
+    }
   }
 }
 
@@ -105,7 +107,10 @@ RangeId Spanner::range_of(const std::string& key) const {
 
 core::NodeId Spanner::leader_of(const std::string& key) const {
   const RangeId range = range_of(key);
-  if (const auto leader = ranges().leader_of(range)) return leader->owner;
+  if (const Tablet* const tablet = find_tablet(range); tablet != nullptr &&
+                                                       tablet->shape().version > 0 &&
+                                                       tablet->server().leader() != core::kNobody)
+    return tablet->server().leader();
   const auto reported = ranges().directory().ranges().find(range);
   return reported == ranges().directory().ranges().end() ? core::kNobody : reported->second.leader;
 }
@@ -143,10 +148,10 @@ Spanner::Insides Spanner::insides() const {
   }
   if (settings_.flaws.understate_error) shown.clock_error = {};
   shown.commit_wait = last_commit_wait_;
-  shown.copies = ranges().placement();
-  shown.ranges = ranges().range_ids().size();
+  shown.copies = ranges().summary().placement();
+  shown.ranges = ranges().summary().size();
   shown.led = ranges().led_ranges().size();
-  for (const RangeId range : ranges().range_ids()) shown.keys += find_tablet(range)->key_count();
+  shown.keys = ranges().summary().key_count();
   shown.running = running_.size() + reading_.size();
   for (const auto& [range, led] : leads_) {
     shown.prepared += led.open.size();

@@ -19,11 +19,13 @@
 // snapshots.cc reads without locks, reshaping.cc splits and merges, collection.cc drops old
 // versions.
 #pragma once
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "mechanisms/consensus/store/ranges.h"
@@ -147,6 +149,10 @@ class Spanner {
   std::map<RangeId, Timestamp> resolved_timestamps() const;
 
  private:
+  template <class... M>
+  static std::variant<M...> any_of(core::Types<M...>);
+  using LocalMessage = decltype(any_of(Messages{}));
+
   // --- The gateway's.
   void handle(Step& step, core::NodeId from, const TransactionRequest& m);
   void handle(Step& step, core::NodeId from, const serving::AskTable&) {
@@ -210,8 +216,8 @@ class Spanner {
 
   void drain_local_work(Step& step);
   template <class M>
-  void send_to(Step& step, core::NodeId to, const M& message) {
-    if (to == id_) local_messages_.push_back(message);
+  void send_to(Step& step, core::NodeId to, M&& message) {
+    if (to == id_) local_messages_.emplace_back(std::forward<M>(message));
     else if (to != core::kNobody) step.send(to, message);
   }
   std::optional<TrueTimeInterval> true_time_now(const Step& step) const;
@@ -238,7 +244,7 @@ class Spanner {
   std::map<std::string, ResolvedTimestamp> complete_;  // As reported, by the start of the span.
   core::Time reported_{};                              // When this node last reported its own.
   Timestamp hybrid_ = 0;                               // The latest timestamp that it has seen.
-  std::vector<core::Packed> local_messages_;           // Messages to itself.
+  std::deque<LocalMessage> local_messages_;            // Messages to itself.
 };
 
 }  // namespace spanner

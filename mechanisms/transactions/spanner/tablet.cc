@@ -96,7 +96,7 @@ void Tablet::drain_notifications(Step& step) {
       if (decided->command.type() == core::type_id<CollectGarbage>)
         step.count(metrics::kCollected,
                    static_cast<double>(versions - state_.version_store().version_count()));
-      applied_.push_back(decided->command);
+      applied_.push_back(std::move(decided->command));
     } catch (const core::Malformed&) {
       step.refuse("entry " + std::to_string(decided->index) + " cannot be read");
     }

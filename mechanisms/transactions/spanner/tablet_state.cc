@@ -53,15 +53,15 @@ void TabletState::apply(const PrepareCommand& command) {
 void TabletState::apply(const DecideCommand& command) {
   Outcome outcome = command.outcome;
   const bool answers = command.session != 0;
-  const bool again = answers && cached_reply(command.session).serial >= command.answer.serial;
+  const bool again = answers && (answers_.last_serial(command.session) >= command.answer.serial ||
+                                 answers_.may_be_evicted(command.session));
   if (again) outcome.commit = false;
   // The leader may have proposed a second decision already. No Collect before it in the log reaches
   // the end of the lease.
-  if (!outcomes_
-           .emplace(command.id,
-                    Decision{.outcome = outcome, .until = std::max(outcome.at, lease_.until)})
-           .second)
-    return;
+  const std::size_t known = outcomes_.size();
+  outcomes_.try_emplace(outcomes_.end(), command.id,
+                        Decision{.outcome = outcome, .until = std::max(outcome.at, lease_.until)});
+  if (outcomes_.size() == known) return;
   // A late request about a forgotten transaction has lost its locks, so it is aborted. No range is
   // left to act on that.
   if (outcome.commit || command.id > forgotten_)

@@ -119,7 +119,7 @@ class TabletState {
   void apply(const ReleaseLease& command);
   void apply(const CollectGarbage& command);
   void apply(const DecideDepositCommand& command) {
-    deposits_.emplace(command.id, command.amount);
+    deposits_.emplace_hint(deposits_.end(), command.id, command.amount);
     apply(command.decide);
   }
 

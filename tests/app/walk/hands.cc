@@ -39,6 +39,10 @@ class Hands {
     open_menu(select(disk.who), "Disk");
     give_with("menu:" + rows.at(disk.fault));
   }
+  void operator()(const world::StealCommand& steal) {
+    open_menu(select(steal.who), "Disk");
+    give_with("menu:Steal: " + steal.what);
+  }
   void operator()(const world::LieCommand& lie) {
     const std::map<world::ByzantineMode, std::string> rows{
         {world::ByzantineMode::silent, "Stay silent"},
@@ -89,6 +93,8 @@ class Hands {
   }
   void operator()(const world::LinkFaultCommand& link) {
     open_links(select(link.where.from), select(link.where.to), link.where.both);
+    if (link.fault == world::LinkFault::attack)
+      return give_with("attack:" + core::text(static_cast<world::LinkAttack>(link.amount)));
     if (world::command_text(link).ends_with(" off"))
       return give_with("off:" + label_of(link.fault));
     if (link.probability > 0) return slide(label_of(link.fault), link.probability);

@@ -101,7 +101,7 @@ TEST_P(Legible, EveryLetterOfEachPanelAndDialog) {
     EXPECT_EQ(faults_in(screen.stage()), "") << panel << ", " << GetParam();
   }
   const std::vector<TestProbe> below = screen.stage().probes();
-  for (const char* dialog : {"palette", "help", "preferences", "export", "what if"}) {
+  for (const char* dialog : {"palette", "help", "preferences", "export", "what if", "sweep"}) {
     screen.shell().enqueue(OpenDialog{dialog});
     screen.draw_until_idle();
     EXPECT_EQ(faults_in(screen.stage(), below), "") << dialog << ", " << GetParam();

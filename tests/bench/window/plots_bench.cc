@@ -127,7 +127,7 @@ Window twelve(const Run& run) {
 }
 
 // Percentiles over a hundred nodes, combined and per node, compared with a gauge over all of them.
-void percentiles_of_many(window::HeadlessUi& stage, std::vector<Figure>& figures) {
+void percentiles_of_many(window::HeadlessUi& stage, Report& report) {
   const Run run(100, 20'000, 100);
   Window percentiles(run, {"metric wait_ms"}), greatest(run, {"metric depth nodes=max"});
   constexpr std::pair<Window::Hand, const char*> kHands[] = {
@@ -140,16 +140,14 @@ void percentiles_of_many(window::HeadlessUi& stage, std::vector<Figure>& figures
       ours.push_back(percentiles.frames(stage, hand));
       theirs.push_back(greatest.frames(stage, hand));
     }
-    figures.push_back(
-        {"percentiles of 100 nodes, " + std::string(words), median(ours), "us/frame", ""});
-    figures.push_back(
-        {"maximum of 100 nodes, " + std::string(words), median(theirs), "us/frame", ""});
+    report.add({"percentiles of 100 nodes, " + std::string(words), median(ours), "us/frame", ""});
+    report.add({"maximum of 100 nodes, " + std::string(words), median(theirs), "us/frame", ""});
   }
 }
 
 }  // namespace
 
-std::vector<Figure> plots_bench() {
+void plots_bench(Report& report) {
   // Tall enough to show all twelve. Twelve series of ten million samples would take gigabytes, so
   // that case and its baseline use two nodes with six plots each.
   window::HeadlessUi stage(800, 1700);
@@ -162,19 +160,16 @@ std::vector<Figure> plots_bench() {
   for (int round = 0; round < kPlotRounds; ++round)
     for (std::size_t i = 0; i < 4; ++i)
       for (std::size_t h = 0; h < 3; ++h) took[i][h].push_back(windows[i].frames(stage, kHands[h]));
-  std::vector<Figure> figures;
   const char* const words[] = {"paused", "following", "zooming"};
   for (std::size_t h = 0; h < 3; ++h) {
     const std::string hand = words[h];
-    figures.push_back(
-        {"12 plots of 2,000 samples each, " + hand, median(took[0][h]), "us/frame", ""});
-    figures.push_back({"1 million each / 2,000 each, " + hand,
-                       median(took[1][h]) / median(took[0][h]), "", "<= 1.5"});
-    figures.push_back({"10 million each / 1 million each, " + hand,
-                       median(took[3][h]) / median(took[2][h]), "", "<= 1.2"});
+    report.add({"12 plots of 2,000 samples each, " + hand, median(took[0][h]), "us/frame", ""});
+    report.add({"1 million each / 2,000 each, " + hand, median(took[1][h]) / median(took[0][h]), "",
+                "<= 1.5"});
+    report.add({"10 million each / 1 million each, " + hand,
+                median(took[3][h]) / median(took[2][h]), "", "<= 1.2"});
   }
-  percentiles_of_many(stage, figures);
-  return figures;
+  percentiles_of_many(stage, report);
 }
 
 }  // namespace bench

@@ -51,7 +51,7 @@ double frame_seconds(window::HeadlessShell& screen, int frames, const Before& be
   return median(std::move(all));
 }
 
-void scrubbing(std::vector<Figure>& figures) {
+void scrubbing(Report& report) {
   constexpr std::size_t kEvents = 10'000'000;
   auto owned = made(std::size_t{6} << 30);
   Session& session = *owned;
@@ -80,9 +80,9 @@ void scrubbing(std::vector<Figure>& figures) {
     scrubbed.push_back(drawn + std::max(0.0, wanted - before));
   }
   const double still = median(std::move(standing)), scrub = median(std::move(scrubbed));
-  figures.push_back({"frame, paused in 10 M events", still * 1e3, "ms", ""});
-  figures.push_back({"frame, scrubbed anywhere in 10 M events", scrub * 1e3, "ms", ""});
-  figures.push_back({"scrubbing / paused", scrub / still, "", "<= 1.5"});
+  report.add({"frame, paused in 10 M events", still * 1e3, "ms", ""});
+  report.add({"frame, scrubbed anywhere in 10 M events", scrub * 1e3, "ms", ""});
+  report.add({"scrubbing / paused", scrub / still, "", "<= 1.5"});
 }
 
 // A hundred services in five groups, serving `rate` requests per second in total.
@@ -164,15 +164,15 @@ double speed_with_window() {
 
 // Interleave the rounds and take the best of each, since machine noise can only slow the world
 // down.
-void throughput(std::vector<Figure>& figures) {
+void throughput(Report& report) {
   double headless = 0, open = 0;
   for (int round = 0; round < 8; ++round) {
     headless = std::max(headless, headless_speed());
     open = std::max(open, speed_with_window());
   }
-  figures.push_back({"world at full speed, headless", headless / 1e6, "M events/s", ""});
-  figures.push_back({"world at full speed, window open", open / 1e6, "M events/s", ""});
-  figures.push_back({"window open / headless", open / headless, "", ">= 0.8"});
+  report.add({"world at full speed, headless", headless / 1e6, "M events/s", ""});
+  report.add({"world at full speed, window open", open / 1e6, "M events/s", ""});
+  report.add({"window open / headless", open / headless, "", ">= 0.8"});
 }
 
 // A server without -noreset resets after its last window closes, and refuses connections meanwhile.
@@ -206,10 +206,10 @@ double window_seconds(bool ours) {
   return std::chrono::duration<double>(Wall::now() - began).count();
 }
 
-void first_frame(std::vector<Figure>& figures) {
+void first_frame(Report& report) {
   const Display display;
   const auto none = [&](const std::string& why) {
-    figures.push_back(
+    report.add(
         {"first frame: not measured, " + why, std::numeric_limits<double>::quiet_NaN(), "", ""});
   };
   if (!display.missing().empty()) return none(display.missing());
@@ -227,40 +227,36 @@ void first_frame(std::vector<Figure>& figures) {
   // server.
   const double least = *std::min_element(bare.begin(), bare.end()),
                gallery = *std::min_element(ours.begin(), ours.end());
-  figures.push_back({"first frame of a bare window", least * 1e3, "ms", ""});
-  figures.push_back({"first frame of the gallery", gallery * 1e3, "ms", ""});
-  figures.push_back({"first frame, ours / bare", gallery / least, "", "<= 1.5"});
+  report.add({"first frame of a bare window", least * 1e3, "ms", ""});
+  report.add({"first frame of the gallery", gallery * 1e3, "ms", ""});
+  report.add({"first frame, ours / bare", gallery / least, "", "<= 1.5"});
   for (int i = 0; i < 5; ++i) {
     let_it_forget();
     opening.push_back(opening_ms());
   }
   if (median(opening) > 0)
-    figures.push_back({"from process start to first frame", median(opening), "ms", "<= 1000"});
+    report.add({"from process start to first frame", median(opening), "ms", "<= 1000"});
 }
 
 }  // namespace
 
-std::vector<Figure> traffic_bench() {
+void traffic_bench(Report& report) {
   const Playback quiet = play_back(hundred_services(500)),
                  busy = play_back(hundred_services(50'000));
-  std::vector<Figure> figures;
   const auto compare = [&](const std::string& what, double Playback::*ms) {
-    figures.push_back({what + ", 500 requests/s", quiet.*ms, "ms", ""});
-    figures.push_back({what + ", 50,000 requests/s", busy.*ms, "ms", "<= 16"});
-    figures.push_back({what + ", 50,000 / 500", busy.*ms / quiet.*ms, "", ""});
+    report.add({what + ", 500 requests/s", quiet.*ms, "ms", ""});
+    report.add({what + ", 50,000 requests/s", busy.*ms, "ms", "<= 16"});
+    report.add({what + ", 50,000 / 500", busy.*ms / quiet.*ms, "", ""});
   };
   compare("frame of the window with 100 nodes", &Playback::window);
   compare("frame of the stage with their insides", &Playback::stage);
   compare("frame of the Requests tab after 20 s", &Playback::requests);
-  return figures;
 }
 
-std::vector<Figure> shell_bench() {
-  std::vector<Figure> figures;
-  first_frame(figures);
-  throughput(figures);
-  scrubbing(figures);
-  return figures;
+void shell_bench(Report& report) {
+  first_frame(report);
+  throughput(report);
+  scrubbing(report);
 }
 
 }  // namespace bench

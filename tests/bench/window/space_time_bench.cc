@@ -77,7 +77,7 @@ double best_ms(window::HeadlessUi& stage, const std::function<void(ImDrawList&)>
 
 }  // namespace
 
-std::vector<Figure> space_time_bench() {
+void space_time_bench(Report& report) {
   record::RunHeader header;
   for (core::NodeId node = 1; node <= kNodes; ++node)
     header.nodes.push_back({node, "S" + std::to_string(node), "raft", "servers"});
@@ -104,10 +104,10 @@ std::vector<Figure> space_time_bench() {
     for (const window::Arrow& a : shapes.arrows)
       list.AddLine({a.x0, a.y0}, {a.x1, a.y1}, 0x80ffffffu);
   });
-  return {{"arrows", static_cast<double>(shapes.arrows.size()), "", ""},
-          {"fold and submit", whole, "ms", ""},
-          {"bare loop of the same lines", bare, "ms", ""},
-          {"fold and submit / bare", whole / bare, "", "<= 2"}};
+  report.add({"arrows", static_cast<double>(shapes.arrows.size()), "", ""});
+  report.add({"fold and submit", whole, "ms", ""});
+  report.add({"bare loop of the same lines", bare, "ms", ""});
+  report.add({"fold and submit / bare", whole / bare, "", "<= 2"});
 }
 
 }  // namespace bench

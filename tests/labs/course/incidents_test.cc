@@ -4,9 +4,12 @@
 
 #include <set>
 
+#include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/libraries.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/challenge_attempt.h"
+#include "labs/guide/playbook.h"
 #include "labs/text/strings.h"
 #include "tests/support/trials.h"
 
@@ -43,6 +46,26 @@ TEST_P(CatalogIncident, TheFirstTriesNeedThreeDifferentRemedies) {
   for (const std::uint64_t seed : seeds()) remedies.insert(cause(seed).remedy);
   EXPECT_GE(remedies.size(), 3u);
   EXPECT_LT(incident.commands, remedies.size()) << "trying them all must not work";
+}
+
+TEST_P(CatalogIncident, ItsAlertsAreThoseOfThePlaybooks) {
+  for (const guide::Condition& alert : incident.alerts)
+    EXPECT_NE(lab.text.find("\nuse \"" + alert.goal + "\""), lab.text.npos)
+        << alert.text << ": move it to labs/course/playbooks.toml";
+}
+
+TEST(Playbooks, EveryFamilyHasAlertsOnMetricsThatExist) {
+  for (const guide::PlaybookEntry& entry : guide::playbooks()) {
+    SCOPED_TRACE(entry.alert.goal);
+    EXPECT_EQ(guide::find_playbook_entry(entry.alert.goal), &entry);
+    EXPECT_NE(catalog::find_metric(entry.alert.left.what), nullptr);
+    EXPECT_EQ(entry.alert.right.term, guide::Condition::Term::number);
+    EXPECT_FALSE(entry.steps.empty());
+  }
+  for (const catalog::Library& family : catalog::libraries())
+    EXPECT_TRUE(family.kinds.empty() || std::ranges::count(guide::playbooks(), family.name,
+                                                           &guide::PlaybookEntry::family) > 0)
+        << family.name;
 }
 
 TEST_P(CatalogIncident, LeftAloneACauseShowsItsOwnEvidenceAndNeverEnds) {
@@ -103,6 +126,7 @@ TEST_P(CatalogIncident, AMistakeInItsFileIsRefused) {
   for (const auto& [right, wrong] : {std::pair{"    fix ", "    fix Never "},
                                      {"[at ", "[at noon "},
                                      {"```alerts", "```never"},
+                                     {"\nuse \"", "\nuse \"No "},
                                      {"```actions", "```hint"},
                                      {"\nplot ", "\nplot no_"}}) {
     const std::string text = strings::replace_all(lab.text, right, wrong);

@@ -16,7 +16,7 @@ bool has_a_word(const core::Picture& p) {
   return p.workers || p.log || p.clock || p.keys || p.tree || p.windows || p.estimate ||
          p.document || (p.ring && !p.ring->shares.empty()) ||
          p.switches.size() + p.members.size() + p.results.size() + p.gates.size() + p.locks.size() +
-                 p.strips.size() >
+                 p.strips.size() + p.files.size() >
              0;
 }
 

@@ -39,6 +39,8 @@ class Typist {
         {"corrupt", links() + "20%"},
         {"bandwidth", links() + "16KiB"},
         {"clog", links() + one_of({"", "off"})},
+        {"attack", links() + one_of({"listen", "replay", "alter", "off"})},
+        {"steal", nodes() + one_of({" disk", " token"})},
         {"crash", nodes()},
         {"restart", nodes() + one_of({"", " wipe"})},
         {"pause", node().name},

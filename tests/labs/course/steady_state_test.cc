@@ -23,6 +23,7 @@ const std::map<std::string, std::string> kSmallLimits{{"keys", "8"},
                                                       {"snapshot_every", "500ms"},
                                                       {"keep_entries", "50"},
                                                       {"retention", "500ms"},
+                                                      {"records", "50"},
                                                       {"segment_bytes", "1KiB"},
                                                       {"retention_bytes", "4KiB"},
                                                       {"history", "50"},
@@ -128,7 +129,11 @@ struct Trial {
 constexpr std::uint64_t kFillsSessions = 3'000'000;
 
 const std::vector<Trial> kTrials{
-    {"a-sample-that-lies", 1'200'000},
+    // Without its stalls: whether a sample falls into one would decide the size of the users.
+    {.lab = "a-sample-that-lies",
+     .events = 1'200'000,
+     .settings = {{"on.every-500ms", "work 100us"}}},
+    {"broken-trace"},
     {"acks-and-loss", kFillsSessions},
     {"actors"},
     {"address-that-was-gone"},
@@ -150,6 +155,8 @@ const std::vector<Trial> kTrials{
     {"late-events"},
     {"lost-update", kFillsSessions},
     {"many-ranges", kFillsSessions},
+    {"raft-cluster", kFillsSessions, "raft", "chord"},
+    {"sidecar-cost", kFillsSessions},
     {"nobody-wins"},
     {"one-decree"},
     {.lab = "outbox",
@@ -164,6 +171,8 @@ const std::vector<Trial> kTrials{
     {"restore-to-1432", kFillsSessions},
     {.lab = "crash-and-replay",
      .settings = {{"storage.engine", "lsm"}, {"storage.log_size", "500"}}},
+    {"rotate-the-key"},
+    {"stolen-token"},
     {"rumors-spread"},
     {"saga-half-done", kFillsSessions},
     {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},

@@ -48,16 +48,30 @@ world::System around_connection(const world::Kind* from, const world::Kind* to) 
   world::System system{{group_of("from", from), group_of("to", to)}, {}, {}, {}};
   system.groups[0].to = {"to"};
   system.link.delay = std::chrono::milliseconds(2);
-  if (const auto caller =
-          first_kind([&](auto kind) { return kind->needs_upstream && can_connect(kind, from); }))
-    helper_of(system, caller).to = {"from"};
+  const bool stands_beside = from->descriptor.is_sidecar;
+  if (const auto caller = first_kind([&](auto kind) {
+        return kind->needs_upstream && can_connect(kind, stands_beside ? to : from);
+      }))
+    helper_of(system, caller).to = {stands_beside ? "to" : "from"};
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const world::Group group = system.groups[i];
-    if (group.kind->needs_upstream && group.to.empty()) {
+    // These lines carry none of the requests that a caller of interfaces must pass on.
+    const core::Companion& companion = group.kind->descriptor.companion;
+    const bool brings_companion =
+        group.kind->calls_interfaces() &&
+        group.kind->descriptor.provides.contains(core::Interface::store) && companion.is_called;
+    const bool has_companion = i == 0 && brings_companion && to->name == companion.kind;
+    const bool lacks_server =
+        group.to.empty() || has_companion || (i == 0 && to->descriptor.is_auxiliary());
+    if (group.kind->needs_upstream && lacks_server) {
       const auto server = first_kind(
           [&](auto kind) { return !kind->needs_upstream && can_connect(group.kind, kind); });
       helper_of(system, server);
-      system.groups[i].to = {server->name};
+      system.groups[i].to.push_back(server->name);
+    }
+    if (brings_companion && !has_companion) {
+      helper_of(system, catalog::find_kind(companion.kind));
+      system.groups[i].to.emplace_back(companion.kind);
     }
     for (const auto& awaited : group.kind->awaits) {
       const auto tells = [&](const world::Group& other) {
@@ -68,6 +82,10 @@ world::System around_connection(const world::Kind* from, const world::Kind* to) 
             .to.push_back(group.name);
     }
   }
+  // Where tokens are checked, the users must sign in.
+  for (world::Group& group : std::span(system.groups).subspan(2))
+    if (group.kind->takes_operations && to->descriptor.provides.contains(core::Interface::identity))
+      group.to.emplace_back("to");
   world::connect_groups(system);
   return system;
 }
@@ -87,6 +105,8 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       if (!can_connect(from, to)) continue;
       // A job needs a publisher of its topic as well: tests/labs/systems/stream_jobs_test.cc.
       if (from->name == "stream-job" || to->name == "stream-job") continue;
+      // It goes under whole systems: tests/labs/mesh/tls_test.cc.
+      if (from->transport != nullptr) continue;
       // Sagas have no get and put, so only users call them by default.
       const core::Operations offered = to->descriptor.operations;
       if (offered == core::Operations{core::Function::statements} && !from->takes_operations)
@@ -123,6 +143,12 @@ TEST(Kinds, AreFewAndMostOfThemJoinOthers) {
   const std::set<std::string> later{
       "multi-leader",  // Every node has every key, and no request waits for another node.
       "editor",        // A person types into it.
+      "ca",            // It runs TLS inside the nodes of other kinds.
+      "sidecar",       // Unlike a proxy, it has no lines of its own, and serves one node.
+      "chord",         // No node knows all the others.
+      "auth-server",   // Its client library runs inside users, proxies and services.
+      "encryptor",     // It changes the values, and has keys on its disk.
+      "key-service",   // Its disk must not be stolen with the data.
       "backup",        // Its disk must outlive the store.
       "cell-router"};  // Unlike a proxy, it keeps a map on disk, and moves data.
   EXPECT_LE(
@@ -132,6 +158,7 @@ TEST(Kinds, AreFewAndMostOfThemJoinOthers) {
   int alone = 0;
   for (const world::Kind* kind : catalog::kinds()) {
     const auto joins = [&](const world::Kind* other) {
+      if (other->transport != nullptr) return false;  // It runs under any protocol.
       return other != kind && (can_connect(kind, other) || can_connect(other, kind));
     };
     EXPECT_NE(std::ranges::any_of(catalog::kinds(), joins), kind->descriptor.stands_alone)

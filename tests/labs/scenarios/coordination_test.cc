@@ -83,11 +83,11 @@ TEST(ForcedRecovery, FromAServerThatWasBehindLosesCommittedEntries) {
 }
 
 // ZooKeeper (Hunt and others, 2010), section 4.4: a local read is fast but may be stale; sync fixes
-// that.
+// that. Each user comes seldom, since a follower makes a user wait who has seen more than it has.
 TEST(FollowerReads, AreAsStaleAsTheFollowerLagsUnlessTheySync) {
   for (const std::string sync : {"off", "on"}) {
     Scenario service({"servers coordination 3 election_timeout=1s..2s",
-                      "clients users 1 >servers rate=0 sessions=6 think=10ms keys.count=2 "
+                      "clients users 1 >servers rate=1000 users=500 keys.count=2 "
                       "mix.reads=0.9 deadline=5s to.servers.attempt_timeout=1s to.servers.sync=" +
                           sync});
     service.run("send S1 campaign; wait 2s");

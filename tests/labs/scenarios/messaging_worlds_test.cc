@@ -129,7 +129,7 @@ TYPED_TEST(BothWorlds, ATailSampleIsBiasedUntilItIsWeighted) {
   ScenarioIn<TypeParam> s({"users users 1 >services rate=400",
                            "services service 1 >collector workers=50 time=2ms shape=constant "
                            "slow_share=0.1 slow_factor=100",
-                           "collector trace-collector 1 method=tail weighted=off"});
+                           "collector collector 1 method=tail weighted=off"});
   ASSERT_TRUE(s.reaches("sampling_error_ms of C1 > 50"));
   EXPECT_TRUE(
       s.run("set collector weighted=on")

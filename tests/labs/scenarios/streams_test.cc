@@ -97,7 +97,7 @@ const std::string kSometimesSlow =
 
 TEST(Sampling, TailSamplingKeepsEverySlowTraceAndIsBiasedWithoutWeights) {
   Scenario s({"users users 1 >services rate=400", "services" + kSometimesSlow + "0.1",
-              "collector trace-collector 1 method=tail"});
+              "collector collector 1 method=tail"});
   EXPECT_TRUE(s.run("wait 3s").shows(
       "gained(sampling_slow_missed_total) == 0; sampling_error_ms of C1 < 2; no violation"));
   EXPECT_NEAR(s.value("sampling_true_mean_ms of C1"), 0.9 * 2 + 0.1 * 200, 10);
@@ -109,7 +109,7 @@ TEST(Sampling, TailSamplingKeepsEverySlowTraceAndIsBiasedWithoutWeights) {
 TEST(Sampling, EqualReservoirsOverrepresentAQuietService) {
   Scenario s({"many users 1 >busy rate=600", "few users 1 >quiet rate=60",
               "busy" + kSometimesSlow + "0", "quiet" + kSometimesSlow + "1",
-              "collector trace-collector 1 method=reservoir reservoir=20 weighted=off"});
+              "collector collector 1 method=reservoir reservoir=20 weighted=off"});
   EXPECT_TRUE(s.run("wait 4s").shows("sampling_biased of C1 == 1"));
   EXPECT_TRUE(s.run("set collector.weighted=on; wait 2s")
                   .shows("sampling_biased of C1 == 0; no violation"));

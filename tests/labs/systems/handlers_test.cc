@@ -28,6 +28,12 @@ std::string result_of(SystemRun& run, const std::string& request) {
   return run.stats.last_value_read();
 }
 
+TEST(Selectors, AGroupsNameWinsOverARoleAndAKind) {
+  SystemRun run(group("service", "service", 2) + group("service2", "service", 2));
+  run.run_for(1ms);
+  EXPECT_EQ(run.world.select({"service"}), (std::vector<core::NodeId>{1, 2}));
+}
+
 TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
   for (const char* broken : {"inventory", "payment", "db"}) {
     SystemRun run(

@@ -84,6 +84,11 @@ TEST(Backup, SaysWhichKeysStayInAStoreThatCannotDelete) {
   EXPECT_EQ(run.metric("backup", "backup_restores_total"), 1);
 }
 
+TEST(Backup, RefusesALineThatGoesAroundIt) {
+  const std::string why = refusal(backed_up("raft") + group("jobs", "users", 1, R"(to = ["db"])"));
+  EXPECT_NE(why.find("Connect `jobs` to `backup` instead"), why.npos) << why;
+}
+
 TEST(Backup, SaysWhatToDoIfItCannotRestore) {
   SystemRun run(backed_up("raft"));
   const auto refuses_with = [&](const std::string& command, const std::string& advice) {

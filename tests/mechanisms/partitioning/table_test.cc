@@ -119,6 +119,18 @@ TEST(Table, APieceThatIsNewerReplacesOnlyWhatItHolds) {
       << "as old as what is known of a part, older than the rest";
 }
 
+TEST(Table, ANewOwnerIsMergedWithoutCopyingTheOtherShards) {
+  Table table = even_table(KeyOrder::hash, 100, kThree);
+  const Shard* const storage = table.shards.data();
+  Shard moved = table.shards[40];
+  EXPECT_EQ(table.overlapping(moved.range).size(), 1u);
+  EXPECT_FALSE(table.is_behind(moved));
+  ++moved.epoch.conf_version;
+  EXPECT_TRUE(table.merge_newer(moved));
+  EXPECT_EQ(table.shards[40], moved);
+  EXPECT_EQ(table.shards.data(), storage);
+}
+
 TEST(Table, AnEmptyOneDoesNotBeginWithAPiece) {
   Table table;
   EXPECT_FALSE(table.merge_newer(Shard{1, {"", "g"}, 1, {}, {1, 1}}));

@@ -11,7 +11,7 @@
 #include "mechanisms/partitioning/ranges/range_store.h"
 #include "mechanisms/partitioning/shards/placement_driver.h"
 #include "mechanisms/partitioning/shards/server_invariants.h"
-#include "mechanisms/serving/proxy.h"
+#include "mechanisms/serving/gateway/proxy.h"
 #include "mechanisms/serving/service/service.h"
 #include "mechanisms/serving/users.h"
 #include "tests/mechanisms/any_node.h"

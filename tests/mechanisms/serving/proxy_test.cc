@@ -1,6 +1,6 @@
 // Users, a proxy and its backends: balancing at each layer, draining and weights, health checks
 // through real queues, and what each flaw does to a whole path.
-#include "mechanisms/serving/proxy.h"
+#include "mechanisms/serving/gateway/proxy.h"
 
 #include <gtest/gtest.h>
 

@@ -45,7 +45,7 @@ struct EngineRig {
   core::Duration time_to_get(const std::string& key) {
     step.clear();
     engine.get(step, key);
-    return step.disk_wait;
+    return step.busy_for;
   }
 
   Engine engine;

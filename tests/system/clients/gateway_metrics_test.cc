@@ -1,11 +1,8 @@
 // `faultline run --gateway metrics`, read by the real promtool and scraped by the real Prometheus.
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "open_gateways.h"
+#include "tests/support/free_port.h"
 #include "tests/support/wait.h"
 
 namespace {
@@ -15,20 +12,6 @@ using program::OpenGateways;
 
 std::string page(const std::string& url) {
   return program::run({"curl", "-s", "-m", "10", url}).out;
-}
-
-// A port that is currently free.
-std::string free_port() {
-  const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in where{};
-  where.sin_family = AF_INET;
-  where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof where;
-  if (::bind(socket, reinterpret_cast<sockaddr*>(&where), size) != 0 ||
-      ::getsockname(socket, reinterpret_cast<sockaddr*>(&where), &size) != 0)
-    ADD_FAILURE();
-  ::close(socket);
-  return std::to_string(ntohs(where.sin_port));
 }
 
 std::string busy_raft() {

@@ -34,7 +34,7 @@ TEST(FullDisk, OfTwentyMegabytesIsNeverFilledAndTheRunGoesOnWhenThereIsRoom) {
       Recording recording(made_header());
       RunStore store(recording, folder / "a.run");
       tell_names(recording);
-      tell(recording, 0, 200'000);
+      tell(recording, 0, 800'000);
       if (!eventually([&] { return !store.error_message().empty(); }))
         wrong += "it never says that the disk is nearly full; ";
       if (disk_space(folder / "a.run").free < 200'000) wrong += "it has filled the disk; ";
@@ -45,7 +45,7 @@ TEST(FullDisk, OfTwentyMegabytesIsNeverFilledAndTheRunGoesOnWhenThereIsRoom) {
       if (!eventually([&] { return store.stored_rows() > before; })) wrong += "it does not go on; ";
       store.finish();
       const auto opened = open_run(folder / "a.run");
-      if (store.error_message().empty() ? opened->size() != 200'000 : opened->gaps().empty())
+      if (store.error_message().empty() ? opened->size() != 800'000 : opened->gaps().empty())
         wrong += "what it lacks is not marked; ";
     }
     std::fprintf(stderr, "%s\n", wrong.c_str());

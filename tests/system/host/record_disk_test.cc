@@ -30,7 +30,7 @@ TEST(RecordOnAFullDisk, PausesBeforeItIsFullWarnsAndRecordsTheGap) {
   const Ran ran = shell(folder,
                         "unshare -m true || exit 77\n"
                         "unshare -m sh -c 'mount -t tmpfs -o size=6m small \"$1\" || exit 77\n"
-                        "\"$2\" run raft-elections --for 40s --record \"$1/a.run\"; code=$?\n"
+                        "\"$2\" run raft-elections --for 400s --record \"$1/a.run\"; code=$?\n"
                         "\"$2\" show \"$1/a.run\"; exit $code' - \"$F\" '" +
                             faultline_path() + "'");
   if (ran.code == 77) GTEST_SKIP() << "this machine lets nobody mount a disk";
@@ -45,16 +45,16 @@ TEST(RecordOnAFullDisk, PausesBeforeItIsFullWarnsAndRecordsTheGap) {
 TEST(RecordWithALimit, KeepsTheNewestPartWithinTheLimit) {
   const Folder folder;
   const Ran ran = shell(folder,
-                        "faultline run raft-elections --for 90s --record-limit 16MiB --record "
+                        "faultline run raft-elections --for 400s --record-limit 4MiB --record "
                         "$F/a.run && faultline show $F/a.run");
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "are missing: the file had reached its size limit")) << ran.out;
-  EXPECT_LE(std::filesystem::file_size(folder / "a.run"), 16u << 20);
+  EXPECT_LE(std::filesystem::file_size(folder / "a.run"), 4u << 20);
 }
 
 // Applies `$1` to the files as soon as the log holds part of the run.
 const std::string kDisturb =
-    "disturb() { faultline run raft-elections --for 120s --record $F/a.run & run=$!\n"
+    "disturb() { faultline run raft-elections --for 120s --speed 50 --record $F/a.run & run=$!\n"
     "while [ ! -s $F/a.run-wal ]; do sleep 0.01; done; sleep 0.1; eval \"$1\"; wait $run; }\n";
 
 TEST(RecordWhileOthers, RemoveTheFileSaysThatTheRunIsNotSaved) {

@@ -117,6 +117,7 @@ void SystemCanvas::analyze_draft() {
   thought_of_ = content_fingerprint(draft);
   troubles_ = diagnose_system(draft.system);
   wrong_ = validation_error(draft);
+  if (troubles_.empty() && wrong_.empty()) troubles_ = diagnose_unused(draft);
   drops_steps_ = would_drop_lab_steps(draft);
   estimate_ = catalog::estimate_capacity(draft.system);
   restart_ = running_ && needs_restart(*running_, draft.system);
@@ -358,15 +359,16 @@ void SystemCanvas::draw_diagnostic() {
   const ImVec2 least = region_min(), greatest = region_max();
   const float width = std::min(px(360), greatest.x - least.x - px(24));
   const ImVec2 at = diagnostic_position(trouble.to, {width, diagnostic_height_});
-  const OverlayCard plate("trouble", at, {width, std::max(px(60), diagnostic_height_)},
-                          theme().bad);
-  text(ellipsize_to_width(trouble.title, ImGui::GetContentRegionAvail().x, ui().fonts.strong),
-       theme().bad, ui().fonts.strong);
+  const Color ink = trouble.is_warning ? theme().warn : theme().bad;
+  const OverlayCard plate("trouble", at, {width, std::max(px(60), diagnostic_height_)}, ink);
+  text(ellipsize_to_width(trouble.title, ImGui::GetContentRegionAvail().x, ui().fonts.strong), ink,
+       ui().fonts.strong);
   paragraph(trouble.words, theme().text);
   gap(4);
   bool first = true;
   for (const auto& help : trouble.helps) {
-    if (button(help.words, {.primary = std::exchange(first, false)}, help.kind->help))
+    if (button(help.words, {.primary = std::exchange(first, false)},
+               help.kind != nullptr ? help.kind->help : help.explanation))
       diagram_.chosen = {apply_fix(draft, trouble, help)};
     ImGui::SameLine(0, px(8));
     if (ImGui::GetContentRegionAvail().x < px(130)) ImGui::NewLine();
@@ -407,7 +409,8 @@ void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
 void SystemCanvas::apply_live_changes(const RunView& run, ActionQueue& actions) {
   const auto changes = setting_change_commands(*running_, draft.system);
   // The run knows only its own connections and handlers.
-  if (changes.empty() || restart_ || !troubles_.empty()) return;
+  if (changes.empty() || restart_ || !std::ranges::all_of(troubles_, &Diagnostic::is_warning))
+    return;
   if (!run.status.live) return void(restart_ = true);
   actions.issue_command(changes);
   copy_settings(draft.system, *running_);

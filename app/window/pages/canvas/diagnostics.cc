@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "app/window/pages/canvas/handler_edits.h"
+#include "app/window/panels/settings/values.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
@@ -11,6 +13,7 @@ namespace window {
 namespace {
 
 constexpr std::size_t kMaxHelps = 2;
+constexpr const char* kPathSetting = "header.path";
 
 // The `misfit` message without its backticks and the list of kinds, which are offered as buttons
 // instead.
@@ -26,7 +29,7 @@ Diagnostic connection_diagnostic(const world::System& system, std::size_t from, 
   Diagnostic trouble{from, to, "These two cannot talk to each other", simplify_message(why), {}};
   const auto purpose = called.descriptor.purpose;
   for (const world::Kind* const offered : catalog::kinds())
-    if (trouble.helps.empty() &&
+    if (trouble.helps.empty() && !only_attaches(*offered) &&
         offered->descriptor.generates_load() == caller.descriptor.generates_load() &&
         can_connect(*offered, called))
       trouble.helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
@@ -58,6 +61,17 @@ bool has_connections(const world::System& system, std::size_t which) {
   for (std::size_t other = 0; other < system.groups.size(); ++other)
     if (is_connected(system, which, other) || is_connected(system, other, which)) return true;
   return false;
+}
+
+bool has_callers(const world::System& system, std::size_t which) {
+  for (std::size_t from = 0; from < system.groups.size(); ++from)
+    if (is_connected(system, from, which) && !only_attaches(*system.groups[from].kind)) return true;
+  return false;
+}
+
+// Not so a kind that stands in front of a store.
+bool needs_only_its_companion(const core::Descriptor& kind) {
+  return kind.companion.is_called && !(kind.provides & kind.uses).contains(core::Interface::store);
 }
 
 // Offers groups that work without further additions, where there are any.
@@ -92,10 +106,72 @@ std::vector<Diagnostic::Fix> missing_inputs(const world::System& system, std::si
   return helps;
 }
 
+// The first users who call the group, or kNoGroup.
+std::size_t users_of(const world::System& system, std::size_t which) {
+  for (std::size_t i = 0; i < system.groups.size(); ++i)
+    if (const world::Kind& kind = *system.groups[i].kind; kind.descriptor.generates_load() &&
+                                                          kind.calls_interfaces() &&
+                                                          is_connected(system, i, which))
+      return i;
+  return kNoGroup;
+}
+
+void add_users_of_path(Draft& draft, std::size_t proxy, const std::string& path) {
+  const std::size_t copy = copy_group(draft, users_of(draft.system, proxy));
+  world::SettingValues& settings = draft.system.groups[copy].settings;
+  std::erase_if(settings, [](const auto& entry) { return entry.first == kPathSetting; });
+  settings.emplace_back(kPathSetting, path);
+}
+
+// One more switch turned on, or a path for each callee but the first.
+std::vector<Diagnostic::Fix> settings_to_try(const world::System& system, std::size_t which) {
+  const world::Group& group = system.groups[which];
+  std::vector<Diagnostic::Fix> fixes;
+  for (const core::SettingInfo& info : group.kind->settings) {
+    if (info.type != core::SettingInfo::Type::toggle || info.flaw ||
+        !core::setting_prefix(info.name).empty())
+      continue;
+    fixes.push_back({.words = "Turn on " + setting_label(info.name),
+                     .settings = group.settings,
+                     .explanation = std::string(info.help)});
+    set_setting_override(fixes.back().settings, info, core::text(true));
+  }
+  const std::vector<std::string> targets = route_targets(group);
+  if (!has_routes(group) || targets.size() < 2 || users_of(system, which) == kNoGroup) return fixes;
+  world::Group routed = group;
+  std::vector<std::string> paths;
+  for (std::size_t i = 1; i < targets.size(); ++i) paths.push_back(add_route(routed, targets[i]));
+  fixes.push_back({.words = "Route by path",
+                   .settings = routed.settings,
+                   .explanation = "Requests go to " + targets[0] +
+                                  ", unless their path names another box, as in " + paths[0] +
+                                  ". Adds users who ask for each such path.",
+                   .paths = paths});
+  return fixes;
+}
+
+// Only what has been tried, and works.
+std::vector<Diagnostic::Fix> contract_fixes(const world::System& system, std::size_t which) {
+  std::vector<Diagnostic::Fix> helps = missing_inputs(system, which);
+  for (Diagnostic::Fix& fix : settings_to_try(system, which)) {
+    if (helps.size() == kMaxHelps) break;
+    world::System trial = system;
+    trial.groups[which].settings = fix.settings;
+    world::connect_groups(trial);
+    if (trial.groups[which].contract.error.empty()) helps.push_back(std::move(fix));
+  }
+  return helps;
+}
+
 // A mistake in a callee makes its callers fail too, so only it is reported.
 void add_contract_diagnostics(const world::System& system, std::vector<Diagnostic>& troubles) {
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const world::Group& group = system.groups[i];
+    if (const std::string why = world::position_error(system, group); !why.empty())
+      troubles.push_back({.to = i,
+                          .title = group.name + " cannot work like this",
+                          .words = simplify_message(why),
+                          .helps = {}});
     const auto is_sound = [&](const core::Connection& connection) {
       return system.find(connection.group)->contract.error.empty();
     };
@@ -103,8 +179,38 @@ void add_contract_diagnostics(const world::System& system, std::vector<Diagnosti
       troubles.push_back({.to = i,
                           .title = group.name + " cannot work like this",
                           .words = simplify_message(group.contract.error),
-                          .helps = missing_inputs(system, i)});
+                          .helps = contract_fixes(system, i)});
   }
+}
+
+// Tokens are checked where users enter. Telemetry comes from all that can send it.
+Diagnostic unused_diagnostic(Draft trial, std::size_t which) {
+  const world::Group unused = trial.system.groups[which];
+  const core::Interfaces provides = unused.kind->descriptor.provides;
+  const bool issues_tokens = provides.contains(core::Interface::identity);
+  Diagnostic::Fix fix{.words = issues_tokens ? "Require a login" : "Monitor everything",
+                      .settings = unused.settings};
+  for (std::size_t i = 0; i < trial.system.groups.size(); ++i) {
+    const world::Kind& kind = *trial.system.groups[i].kind;
+    if ((kind.descriptor.uses & provides).empty() || only_attaches(kind)) continue;
+    if (issues_tokens && users_of(trial.system, i) == kNoGroup) continue;
+    Draft connected = trial;
+    connect(connected, i, which);
+    if (!validation_error(connected).empty()) continue;
+    trial = std::move(connected);
+    fix.explanation += (fix.callers.empty() ? "Connects " : ", ") + trial.system.groups[i].name;
+    fix.callers.push_back(i);
+  }
+  Diagnostic warning{
+      .to = which,
+      .title = "Nothing is connected to " + unused.name,
+      .words = issues_tokens
+                   ? "Nobody signs in. Only boxes with a line to it check tokens."
+                   : "It will see no request and no failure. Only boxes with a line to it report.",
+      .helps = {},
+      .is_warning = true};
+  if (!fix.callers.empty()) warning.helps.push_back(std::move(fix));
+  return warning;
 }
 
 }  // namespace
@@ -113,11 +219,15 @@ bool has_out_port(const world::Kind& kind) {
   return !kind.requests.empty() || kind.descriptor.provides.contains(core::Interface::topic);
 }
 
+bool only_attaches(const world::Kind& kind) {
+  return kind.transport != nullptr || kind.descriptor.is_sidecar;
+}
+
 bool is_building_block(const world::Kind& kind) {
   const core::Descriptor& about = kind.descriptor;
   const bool stands_between = !about.provides.empty() && !about.uses.empty();
   return kind.calls_interfaces() || !about.operations.empty() || kind.library != nullptr ||
-         stands_between;
+         kind.transport != nullptr || stands_between;
 }
 
 bool can_connect(const world::Kind& from, const world::Kind& to) {
@@ -132,7 +242,7 @@ bool is_callable(const world::Kind& kind) {
     kind_count = kinds.size();
     for (const auto* to : kinds)
       for (const auto* from : kinds)
-        if (can_connect(*from, *to)) asked.insert(to);
+        if (from->transport == nullptr && can_connect(*from, *to)) asked.insert(to);
   }
   return asked.count(&kind.unconnected()) > 0;
 }
@@ -162,13 +272,28 @@ std::vector<Diagnostic> diagnose_system(const world::System& system) {
     }
   for (std::size_t i = 0; i < groups.size(); ++i)
     if (groups[i].kind->needs_upstream && groups[i].to.empty() &&
-        !groups[i].kind->descriptor.companion.is_called)
+        !needs_only_its_companion(groups[i].kind->descriptor))
       troubles.push_back(unconnected_diagnostic(system, i));
   if (troubles.empty()) add_contract_diagnostics(system, troubles);
   return troubles;
 }
 
+std::vector<Diagnostic> diagnose_unused(const Draft& draft) {
+  std::vector<Diagnostic> warnings;
+  for (std::size_t i = 0; i < draft.system.groups.size(); ++i)
+    if (draft.system.groups[i].kind->descriptor.is_auxiliary() && !has_callers(draft.system, i))
+      warnings.push_back(unused_diagnostic(draft, i));
+  return warnings;
+}
+
 std::size_t apply_fix(Draft& draft, const Diagnostic& trouble, const Diagnostic::Fix& help) {
+  if (help.kind == nullptr) {
+    draft.system.groups[trouble.to].settings = help.settings;
+    for (const std::size_t caller : help.callers) connect(draft, caller, trouble.to);
+    for (const std::string& path : help.paths) add_users_of_path(draft, trouble.to, path);
+    update_wiring(draft);
+    return trouble.to;
+  }
   const BoxPosition beside = draft.spots[trouble.to];
   const float column = kBoxSize.x + 72;
   const bool alone = trouble.from == kNoGroup;

@@ -32,9 +32,9 @@ void Diagram::draw(Draft& draft, const std::vector<Diagnostic>& troubles,
   for (const RegionMap::Chip& chip : map_.chips) paint_chip(list, draft, chip);
   paint_connections(list, draft, troubles);
   for (std::size_t i = 0; i < draft.spots.size(); ++i) {
-    const bool trouble =
-        std::any_of(troubles.begin(), troubles.end(),
-                    [&](const Diagnostic& diagnostic) { return diagnostic.to == i; });
+    const bool trouble = std::any_of(
+        troubles.begin(), troubles.end(),
+        [&](const Diagnostic& diagnostic) { return diagnostic.to == i && !diagnostic.is_warning; });
     paint_box(list, draft, i, trouble, i < facts.size() ? facts[i] : BoxSummary{});
   }
   if (is_dragging_line()) paint_dragged_line(list, draft);

@@ -87,6 +87,7 @@ class Diagram {
 
   // Painting (diagram_paint.cc).
   void paint_background(ImDrawList& list) const;
+  void paint_coverage(ImDrawList& list, const Draft& draft) const;
   void paint_connections(ImDrawList& list, const Draft& draft,
                          const std::vector<Diagnostic>& troubles) const;
   void paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/pages/canvas/diagram.h"
 #include "app/window/pages/canvas/overlay_card.h"
 #include "app/window/widgets/widgets.h"
@@ -123,7 +124,10 @@ void Diagram::on_release(Draft& draft, ImVec2 mouse) {
       open_end_ = {done.on.box, out, {spot.x - (out ? 0 : kBoxSize.x), spot.y - kBoxSize.y / 2}};
       ImGui::OpenPopup(kOffers);
     } else if (end.box != done.on.box) {
-      const std::size_t from = out ? done.on.box : end.box, to = out ? end.box : done.on.box;
+      std::size_t from = out ? done.on.box : end.box, to = out ? end.box : done.on.box;
+      if (only_attaches(*draft.system.groups[to].kind) &&
+          can_connect(*draft.system.groups[to].kind, *draft.system.groups[from].kind))
+        std::swap(from, to);
       connect(draft, from, to);
       chosen = {from, to};
     }

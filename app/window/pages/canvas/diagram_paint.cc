@@ -3,8 +3,11 @@
 #include <cmath>
 
 #include "app/window/pages/canvas/diagram.h"
+#include "app/window/panels/topology/paint/paint.h"
+#include "app/window/widgets/padlock.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/wiring.h"
 
 namespace window {
@@ -24,7 +27,42 @@ void paint_curve(ImDrawList& list, const std::vector<ImVec2>& points, Color ink,
     list.AddLine(points[i - 1], points[i], ink, wide);
 }
 
+bool encrypts(const world::System& system, const world::Group& group) {
+  const world::Group* const controller = world::transport_controller(system);
+  if (controller == nullptr) {  // One may join it when the draft runs.
+    const std::string_view name = group.kind->descriptor.companion.kind;
+    const world::Kind* const companion = name.empty() ? nullptr : catalog::find_kind(name);
+    return companion != nullptr && companion->transport != nullptr;
+  }
+  const std::string* const mode = find_setting_override(
+      controller->settings, std::string(controller->kind->descriptor.transport_setting));
+  return (mode == nullptr || *mode != "off") && world::has_transport(system, group);
+}
+
+// What counts is the hop between machines, which sidecars may make.
+bool is_line_encrypted(const world::System& system, const world::Group& from,
+                       const world::Group& to) {
+  if (only_attaches(*from.kind)) return false;
+  const world::Group& hop = world::next_hop(system, from, to);
+  const world::Group& sender = &hop == world::sidecar_of(system, from) ? hop : from;
+  return encrypts(system, sender) && encrypts(system, world::next_hop(system, sender, to));
+}
+
 }  // namespace
+
+// An authority without lines covers every box.
+void Diagram::paint_coverage(ImDrawList& list, const Draft& draft) const {
+  const world::Group* const controller = world::transport_controller(draft.system);
+  if (controller == nullptr) return;
+  const auto center_of = [&](const world::Group& group) {
+    const auto index = static_cast<std::size_t>(&group - draft.system.groups.data());
+    return to_point(to_screen(draft.spots[index] + kBoxSize * 0.5f));
+  };
+  for (const world::Group& group : draft.system.groups)
+    if (world::has_transport(draft.system, group) &&
+        std::ranges::count(controller->to, group.name) == 0)
+      paint_dashed(list, center_of(*controller), center_of(group), coverage_color(), px(1));
+}
 
 void Diagram::paint_background(ImDrawList& list) const {
   const float step = kDots * pixels_per_unit();
@@ -40,6 +78,7 @@ void Diagram::paint_background(ImDrawList& list) const {
 
 void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
                                 const std::vector<Diagnostic>& troubles) const {
+  paint_coverage(list, draft);
   for (std::size_t i = 0; i < draft.spots.size(); ++i)
     for (const std::size_t to : callees_of(draft.system, i)) {
       const auto points = to_screen(routes_.between(draft.spots, i, to));
@@ -56,6 +95,8 @@ void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
       const Color ink = bad ? theme().bad : picked || hovered ? theme().text : theme().accent;
       paint_curve(list, points, ink, px(picked || hovered ? 2.6f : 1.8f), bad || carries_messages);
       const ImVec2 middle = points[points.size() / 2];
+      if (!bad && is_line_encrypted(draft.system, source, target))
+        paint_padlock(list, middle, source.name + ">" + target.name);
       add_test_probe("line:" + draft.system.groups[i].name + ">" + draft.system.groups[to].name,
                      {middle.x - 3, middle.y - 3}, {middle.x + 3, middle.y + 3});
     }

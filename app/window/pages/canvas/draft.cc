@@ -225,6 +225,12 @@ void connect(Draft& draft, std::size_t from, std::size_t to) {
   // A box joins the cells of its first caller.
   if (!is_called && groups[to].cells == 1) set_cells(groups[to], groups[from].cells);
   if (!is_connected(draft.system, from, to)) groups[from].to.push_back(groups[to].name);
+  // As soon as one box checks tokens, users who cannot sign in would be shut out.
+  if (!is_called && groups[to].kind->descriptor.provides.contains(core::Interface::identity))
+    for (std::size_t i = 0; i < groups.size(); ++i)
+      if (const core::Descriptor& kind = groups[i].kind->descriptor;
+          i != from && kind.generates_load() && kind.uses.contains(core::Interface::identity))
+        groups[i].to.push_back(groups[to].name);
   update_wiring(draft);
 }
 

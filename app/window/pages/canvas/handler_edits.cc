@@ -4,6 +4,7 @@
 
 #include "app/window/pages/canvas/draft.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 
 namespace window {
 namespace {
@@ -20,7 +21,7 @@ template <class Edit>
 void edit_given_handlers(world::Group& group, const Edit& edit) {
   for (auto& [setting, text] : group.settings) {
     handlers::Handler steps;
-    if (!setting.starts_with(handlers::kSettingPrefix) ||
+    if (!handlers::without_version(setting).starts_with(handlers::kSettingPrefix) ||
         !handlers::parse_handler(text, steps).empty())
       continue;
     edit(steps);
@@ -29,10 +30,25 @@ void edit_given_handlers(world::Group& group, const Edit& edit) {
   }
 }
 
+// The same for its routes. One that is left empty is removed.
+template <class Edit>
+void edit_routes(world::Group& group, const Edit& edit) {
+  for (auto& [setting, text] : group.settings) {
+    routes::Route route;
+    if (!setting.starts_with(routes::kSettingPrefix) || !parse_route(text, route).empty()) continue;
+    edit(route);
+    text = format_route(route);
+  }
+  std::erase_if(group.settings, [](const auto& entry) {
+    return entry.first.starts_with(routes::kSettingPrefix) && entry.second.empty();
+  });
+}
+
 void rename_prefix(world::Group& group, const std::string& old_prefix,
                    const std::string& new_prefix) {
   for (auto& [setting, value] : group.settings)
-    if (setting.starts_with(old_prefix)) setting.replace(0, old_prefix.size(), new_prefix);
+    if (const auto plain = handlers::without_version(setting); plain.starts_with(old_prefix))
+      setting.replace(setting.size() - plain.size(), old_prefix.size(), new_prefix);
 }
 
 Action make_action(std::string group, std::string_view operation,
@@ -90,13 +106,44 @@ std::vector<NamedHandler> handlers_of(const world::Group& group) {
 
 void set_handler(world::Group& group, const std::string& name, handlers::Handler steps) {
   std::erase_if(steps, [](const auto& step) { return step.empty(); });
-  remove_handler(group, name);
+  std::erase_if(group.settings,
+                [&](const auto& entry) { return entry.first == handler_setting(name); });
   group.settings.emplace_back(handler_setting(name), handlers::format_handler(steps));
 }
 
 void remove_handler(world::Group& group, const std::string& name) {
-  std::erase_if(group.settings,
-                [&](const auto& entry) { return entry.first == handler_setting(name); });
+  std::erase_if(group.settings, [&](const auto& entry) {
+    return handlers::without_version(entry.first) == handler_setting(name);
+  });
+}
+
+bool has_routes(const world::Group& group) {
+  return !group.kind->descriptor.is_sidecar &&
+         std::ranges::any_of(group.contract.default_entries, [](const auto& entry) {
+           return entry.first.starts_with(routes::kSettingPrefix);
+         });
+}
+
+std::vector<std::string> route_targets(const world::Group& group) {
+  std::vector<std::string> targets;
+  for (const core::Connection& connection : group.connections)
+    if (const core::Offer& offer = connection.offer;
+        !offer.endpoints.empty() || offer.is_store() || offer.is_topic())
+      targets.push_back(connection.group);
+  return targets;
+}
+
+std::string add_route(world::Group& group, const std::string& target) {
+  const std::string prefix(routes::kSettingPrefix);
+  const auto is_taken = [&](const std::string& name) {
+    return find_setting_override(group.settings, prefix + name) != nullptr ||
+           find_setting_override(group.contract.default_entries, prefix + name) != nullptr;
+  };
+  std::string name = target;
+  for (int number = 2; is_taken(name); ++number) name = target + "-" + std::to_string(number);
+  group.settings.emplace_back(prefix + name,
+                              routes::format_route({.group = target, .path = "/" + name}));
+  return "/" + name;
 }
 
 void rename_in_settings(world::Group& group, const std::string& old_name,
@@ -106,8 +153,10 @@ void rename_in_settings(world::Group& group, const std::string& old_name,
   const auto rename = [&](std::string& name) {
     if (name == old_name) name = new_name;
   };
-  for (auto& [setting, value] : group.settings)
-    if (group.kind->calls_interfaces() && setting.starts_with("route.")) rename(value);
+  edit_routes(group, [&](routes::Route& route) {
+    rename(route.group);
+    rename(route.mirror);
+  });
   edit_given_handlers(group, [&](handlers::Handler& steps) {
     for (auto& step : steps)
       for (Action& action : step) {
@@ -121,10 +170,14 @@ void rename_in_settings(world::Group& group, const std::string& old_name,
 void forget_in_settings(world::Group& group, const std::string& other, bool messages) {
   std::erase_if(group.settings, [&](const auto& entry) {
     return entry.first.starts_with(world::connection_prefix(other)) ||
-           (messages ? entry.first.starts_with(handler_setting(other + "."))
-                     : entry.first.starts_with("route.") && entry.second == other);
+           (messages &&
+            handlers::without_version(entry.first).starts_with(handler_setting(other + ".")));
   });
   if (messages) return;
+  edit_routes(group, [&](routes::Route& route) {
+    if (route.mirror == other) route.mirror.clear();
+    if (route.group == other) route = {};
+  });
   edit_given_handlers(group, [&](handlers::Handler& steps) {
     for (auto& step : steps) {
       std::erase_if(step, [&](const Action& action) { return action.group == other; });

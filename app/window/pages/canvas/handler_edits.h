@@ -1,4 +1,4 @@
-// Changes to the handlers of a draft's services, and the steps to offer. No drawing here.
+// Changes to the handlers and routes of a draft, and the steps to offer. No drawing here.
 #pragma once
 #include <string>
 #include <vector>
@@ -19,6 +19,12 @@ std::vector<NamedHandler> handlers_of(const world::Group& group);
 // Empty steps are left out.
 void set_handler(world::Group& group, const std::string& name, handlers::Handler steps);
 void remove_handler(world::Group& group, const std::string& name);
+
+bool has_routes(const world::Group& group);
+// The groups that a route could lead to.
+std::vector<std::string> route_targets(const world::Group& group);
+// Adds a route that takes a path of its own, such as `/orders`, to the target. Returns the path.
+std::string add_route(world::Group& group, const std::string& target);
 
 // Updates what a group's handlers, routes and connection settings say about another group.
 void rename_in_settings(world::Group& group, const std::string& old_name,

@@ -6,6 +6,7 @@
 
 #include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/panels/settings/values.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 

@@ -11,6 +11,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/format.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 
 namespace window {
@@ -33,6 +34,13 @@ void draw_checked_line(std::string_view text) {
   ImGui::Indent(px(20));
   paragraph(text, theme().text);
   ImGui::Unindent(px(20));
+}
+
+void explain_default_route(const std::string& name) {
+  const std::string requests =
+      name == core::kStoreRequests ? "reads and writes" : name + " requests";
+  paragraph("For " + requests + " that no other route takes. Empty: to the box that serves them.",
+            theme().muted, ui().fonts.small);
 }
 
 // Labs that feature the kind most come first.
@@ -90,6 +98,7 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
     gap(12);
   }
   ImGui::Indent(px(10));
+  if (has_routes(group)) draw_routes(group);
   draw_settings(group);
   ImGui::Unindent(px(10));
   if (group.kind->calls_interfaces()) draw_guarantee_list(group.contract.offer);
@@ -267,12 +276,36 @@ void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo&
     set_setting_override(group.settings, info, *chosen);
 }
 
+void PropertiesPanel::draw_routes(world::Group& group) {
+  gap(8);
+  section_heading("Routes");
+  for (const core::SettingInfo& info : group.kind->settings) {
+    if (!info.name.starts_with(routes::kSettingPrefix)) continue;
+    draw_setting(group, info);
+    if (find_setting_override(group.settings, info.name) == nullptr)
+      explain_default_route(info.name.substr(routes::kSettingPrefix.size()));
+    ImGui::PushID(info.name.c_str());
+    if (find_setting_override(group.settings, info.name) != nullptr &&
+        flat_button("Remove the route"))
+      std::erase_if(group.settings, [&](const auto& entry) { return entry.first == info.name; });
+    ImGui::PopID();
+  }
+  if (flat_button("Add a route", "To route to a box, first draw a line to it"))
+    ImGui::OpenPopup("targets");
+  gap(12);
+  if (!ImGui::BeginPopup("targets")) return;
+  for (const std::string& target : route_targets(group))
+    if (menu_row("To " + target)) add_route(group, target);
+  ImGui::EndPopup();
+}
+
 // Settings declared first matter most; those of a kind's parts come later.
 void PropertiesPanel::draw_settings(world::Group& group, const std::string& prefix) {
   std::size_t plain = 0, more = 0, flaws = 0, shown = 0;
   std::string part = setting_section_label(prefix + "any");
   const auto belongs = [&](const core::SettingInfo& info) {
     if (!prefix.empty()) return info.name.starts_with(prefix);
+    if (info.name.starts_with(routes::kSettingPrefix)) return !has_routes(group);
     return !info.name.starts_with(world::kConnectionSettings) &&
            !info.name.starts_with(handlers::kSettingPrefix);
   };

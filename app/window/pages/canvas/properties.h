@@ -34,6 +34,7 @@ class PropertiesPanel {
   std::optional<std::uint64_t> draw_number(const std::string& name, std::uint64_t value,
                                            NumberRange range, const std::string& help);
   void draw_cells(world::System& system);
+  void draw_routes(world::Group& group);
   void draw_store_layout(world::Group& group);
   // The group's own, or with a prefix those of one of its connections.
   void draw_settings(world::Group& group, const std::string& prefix = "");

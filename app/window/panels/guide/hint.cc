@@ -60,6 +60,7 @@ std::string command_hint(const world::Command& command, const guide::Direction& 
           [](const world::ClockCommand& c) { return node_menu_hint(c.who, "Clock"); },
           [](const world::FireTimer& c) { return node_menu_hint(c.who, "Clock"); },
           [](const world::DiskCommand& c) { return node_menu_hint(c.who, "Disk"); },
+          [](const world::StealCommand& c) { return node_menu_hint(c.who, "Disk"); },
           [](const world::LieCommand& c) { return node_menu_hint(c.who, "Lies"); },
           [](const world::MoveCommand& c) {
             return "Drag " + describe_target(c.who) + " into " +

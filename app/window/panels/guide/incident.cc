@@ -6,6 +6,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/guide/playbook.h"
 #include "labs/guide/postmortem.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -48,6 +49,19 @@ void draw_alerts(const guide::Challenge& challenge, const guide::IncidentStatus&
     paragraph(challenge.alerts[i].goal, fires ? theme().text : theme().faint, ui().fonts.body);
     ImGui::Unindent(px(16));
     if (fires) add_test_probe("alert:" + challenge.alerts[i].goal, at, ImGui::GetItemRectMax());
+  }
+}
+
+// An entry stays once its alert has fired, so that it does not vanish while it is being read.
+void draw_playbook(const guide::Challenge& challenge, const guide::IncidentStatus& incident) {
+  if (!incident.paged) return;
+  bool is_first = true;
+  for (std::size_t i = 0; i < incident.alerts.size(); ++i) {
+    const guide::PlaybookEntry* const entry = guide::find_playbook_entry(challenge.alerts[i].goal);
+    if (entry == nullptr || !incident.alerts[i].fired) continue;
+    if (std::exchange(is_first, false)) section_heading("Playbook");
+    draw_markdown("**" + entry->alert.goal + ".** " + entry->steps, theme().text);
+    gap(6);
   }
 }
 
@@ -168,6 +182,7 @@ void GuidePanel::draw_incident(const RunView& view, const guide::Challenge& chal
     gap(8);
     draw_goals(goal_rows(view.lab, challenge.until, attempt.goals), "Recovered when");
     draw_goals(goal_rows(view.lab, challenge.never, attempt.limits), "Must not happen");
+    draw_playbook(challenge, *attempt.incident);
     section_heading("The system");
     draw_markdown(view.lab.prose, theme().muted);
   } else {

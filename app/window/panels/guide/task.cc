@@ -361,7 +361,7 @@ void GuidePanel::draw_step_notices(const GuidePage& page, const RunView& view) {
     paragraph(std::string("You went on without a prediction.") +
                   (view.loopback ? "" : " Restart this step to make one."),
               theme().muted, ui().fonts.small);
-  if (page.over) {
+  if (page.over && page.moment != GuidePhase::predict) {
     const char* const help = page.commands.empty()            ? "."
                              : page.moment == GuidePhase::act ? ", or press `Do it for me`."
                                                               : ", or look at the task again.";

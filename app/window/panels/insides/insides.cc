@@ -4,9 +4,12 @@
 #include <cmath>
 
 #include "app/window/panels/editors/document_view.h"
+#include "app/window/panels/subject/paint_board.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/subject/scene.h"
+#include "labs/analysis/subject/telemetry.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
@@ -129,6 +132,34 @@ void draw_error_bar(const core::ErrorBar& bar) {
       "estimate: " + tenths(bar.value) + " \u00b1 " + tenths(bar.error) + " " + bar.unit, ink);
 }
 
+void draw_inline_board(const subject::Board& board, const std::string& title) {
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const ImVec2 size{ImGui::GetContentRegionAvail().x, board_height(board.rows.size())};
+  paint_board(board, title, {{at.x, at.y}, {at.x + size.x, at.y + size.y}}, 0);
+  ImGui::SetCursorScreenPos(at);
+  ImGui::Dummy(size);
+}
+
+// They scroll, so that what follows them stays within reach.
+void draw_search_results(const NodeInsides& node) {
+  constexpr std::size_t kRowsInView = 10;
+  const subject::Board board = subject::search_board(node.picture);
+  if (ImGui::BeginChild(node.name.c_str(),
+                        {0, board_height(std::min(board.rows.size(), kRowsInView))}))
+    draw_inline_board(board, "Logs");
+  ImGui::EndChild();
+}
+
+void draw_comparisons(const RunView& view, const core::Picture& picture) {
+  const std::vector<std::string> no_keys;
+  const subject::Scene scene{.run = view.run,
+                             .moment = view.moment,
+                             .since = core::kStart,
+                             .keys = no_keys,
+                             .nodes = {{.row = {}, .picture = picture}}};
+  draw_inline_board(subject::comparisons_board(scene), "Latest trial");
+}
+
 void draw_data_structures(const NodeInsides& node, bool named) {
   const core::Picture& picture = node.picture;
   if (named &&
@@ -139,7 +170,12 @@ void draw_data_structures(const NodeInsides& node, bool named) {
   if (picture.tree) draw_search_tree(*picture.tree);
   for (const core::LogOverview& strip : picture.strips) draw_log_with_readers(strip);
   if (picture.windows) draw_time_windows(*picture.windows);
+  if (picture.search) draw_search_results(node);
   if (picture.estimate) draw_error_bar(*picture.estimate);
+  if (!picture.trace.empty())
+    draw_inline_board(subject::trace_board(picture), "Newest matching trace");
+  if (!picture.objectives.empty())
+    draw_inline_board(subject::objectives_board(picture), "Objectives");
   if (picture.document) DocumentView::draw(*picture.document);
 }
 
@@ -171,6 +207,7 @@ std::string draw_insides(const RunView& view, const std::vector<NodeInsides>& no
     draw_breakers(view, node.picture, whose(node));
     for (const auto& recent : node.picture.results) draw_breaker_window(view, recent, whose(node));
     if (node.picture.clock) draw_clock_skew(node, whose(node));
+    if (!node.picture.comparisons.empty()) draw_comparisons(view, node.picture);
     draw_data_structures(node, nodes.size() > 1);
   }
   // Two nodes of one cluster see the same ring, so draw it once.

@@ -39,6 +39,20 @@ bool is_stale_leader(const RunView& view, const record::NodeInfo& node,
   return false;
 }
 
+// One node raises it for all, as with the verdict on a canary.
+void draw_latest_alert(const RunView& view, const std::string& group) {
+  const auto& marks = view.line.marks();
+  for (std::size_t i = marks.size(); i-- > 0;) {
+    if (marks[i].kind != timeline::Mark::Kind::alert || marks[i].row >= view.moment.rows) continue;
+    const auto alert = view.run.at(marks[i].row);
+    const record::NodeInfo* const node = view.run.node(alert.event.node);
+    if (node == nullptr || node->group != group) continue;
+    gap(6);
+    muted_text("Latest alert, at " + strings::format_time(alert.event.at));
+    return draw_caption_line(std::string(alert.body.begin(), alert.body.end()), theme().warn);
+  }
+}
+
 }  // namespace
 
 void Inspector::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
@@ -99,8 +113,10 @@ void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue
            strings::format_duration(std::max(core::Duration{}, view.at - now.spell.since));
   fitted_text(label, ImGui::GetContentRegionAvail().x, theme().muted);
   add_test_probe("inspected:" + info.name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  draw_latest_alert(view, info.group);
   if (now.spell.up) {
     gap(8);
+    search_.draw(view, info, actions);
     draw_node_insides(view, info, now);
   }
   draw_node_faults(view, now);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "app/window/panels/insides/insides_cache.h"
+#include "app/window/panels/insides/search_field.h"
 #include "app/window/panels/inspector/field_rows.h"
 #include "app/window/shell/view.h"
 
@@ -43,6 +44,7 @@ struct Inspector {
 
   std::set<std::string> unfolded_;  // Paths of expanded fields.
   InsidesCache insides_{true};
+  SearchField search_;
   std::string part_;  // The part that is shown large.
   // The selected node's state, looked up once per change.
   std::size_t shown_ = timeline::kNone, before_ = timeline::kNone, after_ = timeline::kNone;

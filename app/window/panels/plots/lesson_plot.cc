@@ -34,7 +34,7 @@ std::string command_label(const RunView& view, const std::string& text) try {
   return "";
 }
 
-// The faults, and the commands that are not already named by one. The latest come first.
+// The faults, the alerts, and the commands that no fault names. The latest come first.
 std::vector<Annotation> annotations_of(const RunView& view, const std::vector<FaultBand>& bands,
                                        const std::vector<MarkGlyph>& glyphs) {
   using enum timeline::Mark::Kind;
@@ -48,8 +48,10 @@ std::vector<Annotation> annotations_of(const RunView& view, const std::vector<Fa
     for (std::size_t i = glyph.first; i < glyph.first + std::min(glyph.count, kMostAtOnce); ++i) {
       const bool crashes =
           i + 1 < marks.size() && marks[i + 1].kind == crash && marks[i + 1].at == marks[i].at;
-      if (marks[i].kind != command || crashes) continue;
       const record::Row row = view.run.at(marks[i].row);
+      if (marks[i].kind == alert)
+        all.push_back({marks[i].at, {row.body.begin(), row.body.end()}, theme().bad});
+      if (marks[i].kind != command || crashes) continue;
       const std::string text = command_label(view, {row.body.begin(), row.body.end()});
       if (row.event.type == 0 && !text.empty() &&
           std::ranges::count(bands, text, &FaultBand::text) == 0)

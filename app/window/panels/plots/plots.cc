@@ -234,10 +234,7 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
   for (const MarkGlyph& glyph : frame.marks) {
     const ImVec2 center{std::floor(glyph.x) + 0.5f, middle};
     paint_event_marker(list, glyph.kind, center, px(4));
-    const std::string kind = glyph.kind == timeline::Mark::Kind::command   ? "command"
-                             : glyph.kind == timeline::Mark::Kind::crash   ? "crash"
-                             : glyph.kind == timeline::Mark::Kind::restart ? "restart"
-                                                                           : "violation";
+    const std::string kind(core::name_of(glyph.kind));
     add_test_probe("mark:" + kind, {center.x - px(5), middle - px(5)},
                    {center.x + px(5), middle + px(5)});
     if (hovered && !tooltip_shown && std::abs(mouse.x - center.x) < px(5)) {

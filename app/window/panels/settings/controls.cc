@@ -176,10 +176,13 @@ std::optional<std::string> text_control(const ControlRow& row, const SettingInfo
   const std::string why = how.refuse != nullptr ? how.refuse(how.who, info.name, value) : "";
   if (text_field(row.label, value, info.initial, 0, !why.empty()))
     holding = {std::string(how.key), value, true, false};
+  const bool is_done = ImGui::IsItemDeactivatedAfterEdit(), is_typing = ImGui::IsItemActive();
+  tooltip(info.help);
   if (!why.empty()) paragraph(why, theme().bad);
-  if (!ImGui::IsItemDeactivatedAfterEdit() || !mine) return std::nullopt;
+  else if (is_typing) paragraph(info.help, theme().muted, ui().fonts.small);
+  if (!is_done || !mine || !why.empty()) return std::nullopt;
   holding = {};
-  return why.empty() && value != how.value ? std::optional(value) : std::nullopt;
+  return value != how.value ? std::optional(value) : std::nullopt;
 }
 
 std::string validate_node_count(const void*, std::string_view, std::string_view value) {

@@ -150,6 +150,8 @@ std::string value_from_typed(const SettingInfo& info, std::string typed) {
 std::string display_value(const SettingInfo& info, std::string_view text) {
   const double number = setting_to_number(info, text);
   const auto time = [](double ns) {
+    if (const double days = ns / 86'400e9; days > 1 && days == std::floor(days))
+      return core::text(days) + " days";
     // The exact text, with a space before its unit.
     std::string exact = core::text(core::Duration(saturate_to_int(ns)));
     const auto unit = exact.find_first_not_of("-0123456789.");

@@ -128,6 +128,21 @@ void paint_bars(const subject::Row& row, const Box& box) {
   }
 }
 
+void paint_row_text(const subject::Row& row, const Box& box) {
+  if (row.text.empty()) return;
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  ImFont* const small = ui().fonts.small;
+  const bool has_both = box.height() >= px(kTwoLines);
+  const float y = std::round(box.center().y);
+  draw_text(list, {box.least.x, y - px(has_both ? 16 : 8)},
+            ellipsize_to_width(row.text, box.width()), theme().text);
+  if (has_both)
+    draw_text(list, {box.least.x, y + px(1)}, ellipsize_to_width(row.caption, box.width(), small),
+              theme().muted, small);
+  if (is_under_mouse(box))
+    ImGui::SetTooltip("%s", truncate_for_tooltip(row.text + "\n" + row.caption).c_str());
+}
+
 void paint_row_card(const subject::Row& row, const Box& box, float name_width) {
   const Theme& t = theme();
   ImDrawList& list = *ImGui::GetWindowDrawList();
@@ -203,6 +218,7 @@ core::NodeId paint_board(const subject::Board& board, const std::string& title, 
     if (board.columns.empty()) paint_queued_tiles(row, tiles);
     else paint_grid_tiles(row, tiles);
     paint_bars(row, {{left, y}, {right - px(4), card.greatest.y}});
+    paint_row_text(row, {{left, y}, {right, card.greatest.y}});
     if (is_under_mouse(card)) hovered = row.node;
     y += step;
   }

@@ -6,7 +6,10 @@
 #include "app/window/panels/subject/paint_board.h"
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/shell/step_milestones.h"
+#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/engine/world/attacker/capture.h"
+#include "mechanisms/interfaces/identity.h"
 
 namespace window {
 namespace {
@@ -23,9 +26,22 @@ core::Time start_of_shown_step(const RunView& view) {
   return start;
 }
 
+bool starts_attack(const std::string& text) try {
+  const world::Command command = world::parse_command(text);
+  if (const auto* const link = std::get_if<world::LinkFaultCommand>(&command))
+    return link->fault == world::LinkFault::attack &&
+           static_cast<world::LinkAttack>(link->amount) != world::LinkAttack::off;
+  const auto* const steal = std::get_if<world::StealCommand>(&command);
+  return steal != nullptr && steal->what != core::name_of(interfaces::Theft::off);
+} catch (const world::BadCommand&) {
+  return false;  // The run may come from elsewhere.
+}
+
 }  // namespace
 
-void SubjectPanel::show(const std::vector<guide::Direction::Item>& subjects, const RunView& view) {
+void SubjectPanel::show(std::vector<guide::Direction::Item> subjects, const RunView& view) {
+  is_uninvited_ = has_attacker(view.line) && subjects.empty() && !is_dismissed(view);
+  if (is_uninvited_) subjects.push_back({.what = "attacker", .words = "The attacker"});
   if (subjects == subjects_ && line_ == view.line.unique_id()) return;
   subjects_ = subjects;
   line_ = view.line.unique_id();
@@ -33,6 +49,27 @@ void SubjectPanel::show(const std::vector<guide::Direction::Item>& subjects, con
   for (const guide::Direction::Item& item : subjects)
     boards_.push_back({subject::BoardReader(subject::parse_subject(item.what), view.line)});
   if (!subjects.empty()) cluster_ = place_lab(view.run.header().nodes, view.lab, {});
+}
+
+bool SubjectPanel::has_attacker(const timeline::Timeline& line) {
+  if (line_ != line.unique_id()) first_capture_ = dismissed_at_ = 0;
+  const auto& series = line.series();
+  while (first_capture_ < series.size() &&
+         line.recording().name(series[first_capture_]->name) != world::kCaptures.name)
+    ++first_capture_;
+  return first_capture_ < series.size();
+}
+
+// Until the next attack.
+bool SubjectPanel::is_dismissed(const RunView& view) {
+  const auto& marks = view.line.marks();
+  while (dismissed_at_ > 0 && dismissed_at_ < marks.size()) {
+    const timeline::Mark& mark = marks[dismissed_at_++];
+    if (mark.kind != timeline::Mark::Kind::command) continue;
+    const auto row = view.run.at(mark.row);
+    if (starts_attack({row.body.begin(), row.body.end()})) dismissed_at_ = 0;
+  }
+  return dismissed_at_ > 0;
 }
 
 Box SubjectPanel::take_room(Box& stage) const {
@@ -78,6 +115,9 @@ void SubjectPanel::draw(const RunView& view, Selection& selection) {
     at = at + (is_side_by_side ? Point{size.x + space, 0} : Point{0, size.y + space});
   }
   since_ = since;
+  if (!is_uninvited_) return;
+  ImGui::SetCursorScreenPos({room.greatest.x - px(36), room.least.y});
+  if (flat_button("Hide", "Until the next attack")) dismissed_at_ = view.line.marks().size();
 }
 
 bool SubjectPanel::is_reading() const {

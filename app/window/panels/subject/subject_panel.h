@@ -10,7 +10,8 @@ namespace window {
 
 class SubjectPanel {
  public:
-  void show(const std::vector<guide::Direction::Item>& subjects, const RunView& view);
+  // Without any, it shows the attacker, once that has got something.
+  void show(std::vector<guide::Direction::Item> subjects, const RunView& view);
   bool empty() const { return boards_.empty(); }
   // Takes its room from the stage, at the right or at the bottom: whichever leaves the cluster larger.
   Box take_room(Box& stage) const;
@@ -25,6 +26,13 @@ class SubjectPanel {
     std::size_t rows = timeline::kNone;  // Of the moment that `board` shows.
   };
 
+  bool is_dismissed(const RunView& view);
+  bool has_attacker(const timeline::Timeline& line);
+
+  bool is_uninvited_ = false;  // No step has asked for the attacker's board,
+  std::size_t dismissed_at_ =
+      0;  // so it can be hidden. The first mark after that; 0: it is not hidden.
+  std::size_t first_capture_ = 0;  // None of the timeline's series before this is the attacker's.
   std::vector<guide::Direction::Item> subjects_;
   std::vector<ShownBoard> boards_;  // One for each of them.
   std::uint64_t line_ = 0;

@@ -22,6 +22,8 @@ std::string describe_link_faults(const world::LinkFaults& f) {
     text += (text.empty() ? "" : " \u00b7 ") + label;
   };
   // Build text only for active faults: most links are only cut, and there may be thousands.
+  if (f.attack != world::LinkAttack::off)
+    say("attacker " + std::string(core::name_of(f.attack)) + "s");
   if (f.clogged) say("clogged");
   if (f.delay != Duration{}) say("+" + strings::format_duration(f.delay));
   constexpr std::size_t kLongestFormula = 24;

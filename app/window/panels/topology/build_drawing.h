@@ -3,6 +3,7 @@
 #pragma once
 #include <string>
 
+#include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/name_cache.h"
 #include "app/window/panels/topology/paint/drawing.h"
 #include "app/window/panels/topology/viewport.h"
@@ -25,6 +26,9 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
                const Viewport& lens, Drawing& out);
 // After the traffic.
 void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out);
+// After all else, which the padlocks avoid.
+void add_encryption(const RunView& view, SettingsTracker& settings, const ClusterLayout& places,
+                    const Viewport& lens, Drawing& out);
 void add_traffic(const RunView& view, const ClusterLayout& places, const NameCache& names,
                  const Viewport& lens, Drawing& out);
 

@@ -5,6 +5,7 @@
 #include "app/window/pages/canvas/draft.h"
 #include "app/window/panels/topology/detours.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/mesh/mesh.h"
 
 namespace window {
 namespace {
@@ -72,11 +73,13 @@ std::vector<GroupLayout> collect_groups(const std::vector<record::NodeInfo>& nod
     layouts[i].nodes.push_back(node.id);
   }
   std::vector<bool> placed(layouts.size(), false);
-  for (const auto& group : groups) {
+  world::System system;
+  system.groups = groups;
+  for (const auto& group : system.groups) {
     const std::size_t from = find(group.name);
     if (from == layouts.size()) continue;
     layouts[from].cells = group.cells;
-    for (const auto& name : group.to)
+    for (const auto& name : world::request_targets(system, group))
       if (const std::size_t to = find(name); to != layouts.size() && to != from) {
         layouts[from].to.push_back(to);
         placed[to] = true;

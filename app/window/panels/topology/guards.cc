@@ -1,7 +1,10 @@
-// The guards drawn on lines: breakers, bulkheads and a node's admission limits.
+// The guards drawn on lines: breakers, bulkheads, a node's admission limits, and padlocks.
 #include <algorithm>
+#include <set>
 
 #include "app/window/panels/topology/build_drawing.h"
+#include "app/window/widgets/padlock.h"
+#include "labs/engine/world/mesh/mesh.h"
 
 namespace window {
 namespace {
@@ -12,6 +15,57 @@ const DrawnFlow* busiest_flow_to(const Drawing& out, core::NodeId node) {
   for (const auto& flow : out.flows)
     if (flow.to == node && flow.both && (most == nullptr || flow.rate > most->rate)) most = &flow;
   return most;
+}
+
+// A sidecar and its service are on one machine.
+bool share_transport(const world::System& system, const GroupLayout& one,
+                     const GroupLayout& other) {
+  const world::Group *const a = system.find(one.name), *const b = system.find(other.name);
+  return a != nullptr && b != nullptr && world::has_transport(system, *a) &&
+         world::has_transport(system, *b) && world::service_of(system, *a) != b &&
+         world::service_of(system, *b) != a;
+}
+
+bool has_room_for_padlock(const Drawing& out, Point at, float radius) {
+  const auto is_near = [&](const auto& guard) { return distance(guard.at, at) < 2.5f * radius; };
+  const auto covers = [&](const DrawnNode& node) {
+    const Point half =
+        (node.box ? node.half : Point{node.radius, node.radius}) + Point{radius, radius};
+    return Box{node.at - half, node.at + half}.contains(at);
+  };
+  return std::ranges::none_of(out.padlocks, is_near) &&
+         std::ranges::none_of(out.switches, is_near) && std::ranges::none_of(out.gates, is_near) &&
+         std::ranges::none_of(out.nodes, covers);
+}
+
+// Among many links, one padlock stands for all between the same two groups.
+void add_padlocks(const world::System& system, const ClusterLayout& places, float scale,
+                  Drawing& out) {
+  constexpr std::size_t kManyLinks = 16;
+  std::set<std::pair<std::size_t, std::size_t>> marked;
+  for (const DrawnLink& link : out.links) {
+    const std::pair groups{places.site_for(link.from).group, places.site_for(link.to).group};
+    if (out.links.size() > kManyLinks && marked.contains(groups)) continue;
+    if (!share_transport(system, places.group_of(link.from), places.group_of(link.to))) continue;
+    for (const float part : {0.5f, 0.75f, 0.25f}) {
+      if (link.faulty && part == 0.5f) continue;  // Its label is there.
+      if (!has_room_for_padlock(out, link.at(part), kPadlockRadius * scale)) continue;
+      out.padlocks.push_back({link.at(part), link.from, link.to});
+      marked.insert(groups);
+      break;
+    }
+  }
+}
+
+Route shortest_route(const ClusterLayout& places, const GroupLayout& from, const GroupLayout& to,
+                     const Viewport& lens) {
+  const auto nearest = [&](const GroupLayout& group, core::NodeId other) {
+    return std::ranges::min(group.nodes, {}, [&](core::NodeId id) {
+      return distance(places.site_for(id).at, places.site_for(other).at);
+    });
+  };
+  const core::NodeId end = nearest(to, from.nodes.front());
+  return link_route(places, places.site_for(nearest(from, end)), places.site_for(end), lens);
 }
 
 }  // namespace
@@ -43,6 +97,24 @@ void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens
       }
     }
   }
+}
+
+void add_encryption(const RunView& view, SettingsTracker& settings, const ClusterLayout& places,
+                    const Viewport& lens, Drawing& out) {
+  out.padlocks.clear();
+  out.coverage.clear();
+  const world::System& system = view.lab.system;
+  const world::Group* const controller = world::transport_controller(system);
+  if (controller == nullptr) return;
+  const auto authority = std::ranges::find(places.groups, controller->name, &GroupLayout::name);
+  if (authority == places.groups.end()) return;
+  for (const GroupLayout& layout : places.groups)
+    if (const world::Group* group = system.find(layout.name);
+        group != nullptr && world::has_transport(system, *group))
+      out.coverage.push_back(shortest_route(places, *authority, layout, lens));
+  const NodeSettings& values = settings.settings_at(view)[authority->nodes.front() - 1];
+  const auto mode = values.find(controller->kind->descriptor.transport_setting);
+  if (mode == values.end() || mode->second != "off") add_padlocks(system, places, lens.scale, out);
 }
 
 }  // namespace window

@@ -120,6 +120,7 @@ void Topology::draw_insides_body(const RunView& view, Selection& selection, Acti
     parts.push_back({info.name, &large_.parts(view, info)});
   }
   if (!any) return muted_text("This node is down. All state not on disk is lost.");
+  search_.draw(view, *view.run.node(insides_nodes_[0]), actions);
   std::string key = draw_insides(view, nodes);
   key += draw_parts(view, parts, part_);
   if (!key.empty()) {

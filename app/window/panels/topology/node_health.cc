@@ -119,8 +119,9 @@ std::vector<DrawnMetricBar> metric_bars(const RunView& view, const NameCache& na
     label.erase(0, label.find('_') + 1);
     std::replace(label.begin(), label.end(), '_', ' ');
     const bool good = metric->better == core::BetterDirection::higher;
+    const bool is_nearly_full = value >= 99.5 && value < 100;
     bars.push_back({label, static_cast<float>(value / 100),
-                    strings::format_count(std::round(value)) + " %",
+                    is_nearly_full ? ">99 %" : strings::format_count(std::round(value)) + " %",
                     good ? value < 50 : value > 50});
   }
   return bars;

@@ -257,6 +257,7 @@ struct NodeBuilder {
     if (spell.paused) node.title += node.title.empty() ? "paused" : " \u00b7 paused";
     if (spell.epoch > 0 && spell.up) node.second = epoch + " " + strings::format_count(spell.epoch);
     node.chips = fault_chips(moment.around);
+    if (spell.up && picture.version) node.versions = {picture.version->running};
     if (spell.up) node.rings = timer_rings(view, names, moment);
     if (spell.up && picture.log) node.squares = log_squares(*picture.log, group, stale);
     if (spell.up && picture.keys) add_notable_keys(*picture.keys, group, node);
@@ -356,6 +357,7 @@ struct NodeBuilder {
       const auto& moment = view.moment.nodes[id - 1];
       if (!moment.spell.up) continue;
       const core::Picture& picture = *seen[id - 1].picture;
+      if (picture.version) node.versions.push_back(picture.version->running);
       if (moment.spell.paused) node.title = "paused";
       if (node.chips.empty()) node.chips = fault_chips(moment.around);
       if (node.bars.empty() && kind != nullptr) node.bars = metric_bars(view, names, id, *kind);

@@ -34,6 +34,7 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   update_viewport(view);
   lens_.barriers = cuts_.update(view, places_, lens_);
   build_drawing(view, selection, places_, names_, lens_, drawing_);
+  add_encryption(view, settings_, places_, lens_, drawing_);
   if (veiled) hide_numbers(drawing_);
   if (!shows_insides || places_.has_frames()) std::ranges::for_each(drawing_.nodes, hide_insides);
   layout_ = lay_out(drawing_, lens_.window, cuts_.place_labels(drawing_));

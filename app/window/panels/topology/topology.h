@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "app/window/panels/insides/search_field.h"
 #include "app/window/panels/topology/cut_tool.h"
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/panels/topology/status_line.h"
@@ -89,6 +90,8 @@ class Topology {
   std::set<std::string> hidden_;   // Message kinds.
   std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.
   InsidesCache small_, large_{true};
+  SearchField search_;
+  SettingsTracker settings_;
   FailureDiagnosis diagnosis_;
   Ids insides_nodes_;       // The zero, one or two nodes whose insides are shown.
   std::string part_;        // The part of them that is shown large.

@@ -4,6 +4,9 @@
 #include <cmath>
 #include <set>
 
+#include "app/window/panels/settings/values.h"
+#include "app/window/panels/topology/menu/menu_rows.h"
+#include "app/window/panels/topology/menu/release_form.h"
 #include "app/window/panels/topology/node_picker.h"
 #include "app/window/panels/topology/overload.h"
 #include "app/window/panels/topology/regions/region_layout.h"
@@ -21,45 +24,6 @@ using core::Duration;
 
 constexpr const char* kId = "topology menu";
 constexpr std::size_t kMaxTimerRows = 6;
-
-std::string command_help(std::string_view command) {
-  const auto verb = command.substr(0, command.find(' '));
-  for (const auto& form : world::command_syntaxes())
-    if (form.verb == verb) return std::string(form.help);
-  return {};
-}
-
-// A row with its label on the left and its command on the right. Returns true when chosen.
-bool command_row(const std::string& label, const std::string& command, bool enabled = true) {
-  const ImVec2 at = ImGui::GetCursorScreenPos();
-  const float width = ImGui::GetContentRegionAvail().x, tall = px(26);
-  ImGui::PushID(label.data(), label.data() + label.size());
-  const bool pressed = invisible_button("row", {width, tall}) && enabled;
-  const bool hovered = ImGui::IsItemHovered();
-  ImGui::PopID();
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  if (hovered && enabled)
-    list.AddRectFilled(at, {at.x + width, at.y + tall}, theme().hovered, px(4));
-  ImFont* const mono = ui().fonts.small_mono;
-  const float label_width = text_size(label).x;
-  draw_text(list, {at.x + px(8), at.y + px(5)}, label, enabled ? theme().text : theme().faint);
-  const std::string shown = ellipsize_to_width(command, width - label_width - px(36), mono);
-  draw_text(list, {at.x + width - px(8), at.y + px(7)}, shown,
-            hovered && enabled ? theme().muted : theme().faint, mono, 1);
-  add_test_probe("menu:" + label, at, {at.x + width, at.y + tall});
-  const std::string help = command_help(command);
-  tooltip(command + (help.empty() ? "" : "\n" + help));
-  return pressed;
-}
-
-// Runs its command and closes the menu.
-bool issue_command_row(const std::string& label, const std::string& command, ActionQueue& actions,
-                       bool enabled = true) {
-  if (!command_row(label, command, enabled)) return false;
-  actions.issue_command(command);
-  ImGui::CloseCurrentPopup();
-  return true;
-}
 
 double to_millis(Duration d) { return static_cast<double>(d.count()) / 1e6; }
 Duration from_millis(double ms) {
@@ -84,6 +48,7 @@ void TopologyMenu::begin(Target about) {
   wanted_ = true;
   direction_ = 0;
   drafts_.clear();
+  holding_ = {};
   input_text_.clear();
 }
 void TopologyMenu::open_for_background() { begin(Target::ground); }
@@ -138,6 +103,12 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
       case Target::place:
         draw_place_items(view, places, actions);
         break;
+      case Target::release: {
+        const record::NodeInfo& node = *view.run.node(nodes_.front());
+        draw_release_form(node.group, *kind_of_node(view, node),
+                          settings_.settings_at(view)[node.id - 1], holding_, actions);
+        break;
+      }
       case Target::cut:
         draw_existing_cut_items(view, actions);
         break;
@@ -178,9 +149,10 @@ void TopologyMenu::draw_amount_slider(const SliderSpec& spec, double present,
     ImGui::TableSetupColumn("slider", ImGuiTableColumnFlags_WidthStretch);
     ImGui::TableSetupColumn("off", ImGuiTableColumnFlags_WidthFixed, off_width);
     ImGui::TableNextColumn();
+    const std::string command = ellipsize_to_width(spec.before, px(210), ui().fonts.small_mono);
     const std::string shown = value == 0 && !spec.at_zero.empty()
                                   ? spec.at_zero
-                                  : join_with_space(spec.before, text(round_to_nice_number(value)));
+                                  : join_with_space(command, text(round_to_nice_number(value)));
     if (slider(spec.label, value, spec.least, spec.greatest, shown, spec.least > 0, released,
                join_with_space(spec.before, "...") + "\n" + command_help(spec.before)))
       drafts_[spec.label] = round_to_nice_number(value);
@@ -274,6 +246,9 @@ void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& pla
   if (tab_ == 3) draw_byzantine_items(view, actions);
   if (tab_ == 4) draw_far_end_items(view, places, actions);
   if (tab_ == 5) draw_admin_command_items(view, places, actions);
+  if (can_be_released(settings_.settings_at(view)[nodes_.front() - 1]) &&
+      command_row("Release a new version", ""))
+    about_ = Target::release;
   const GroupLayout& group = places.group_of(nodes_.front());
   if (!group.collapsed) draw_open_insides_items(view, places, asked);
   if (nodes_.size() == 1 && command_row("Show in the inspector", "click")) {
@@ -408,6 +383,8 @@ void TopologyMenu::draw_disk_fault_items(const RunView& view, ActionQueue& actio
   issue_command_row("Torn writes", disk + " torn", actions);
   issue_command_row("Loses unsynced writes", disk + " lossy", actions);
   issue_command_row("Repair", disk + " ok", actions, !now.empty());
+  draw_theft_rows(format_node_list(view.run.header().nodes, nodes_),
+                  kind_of_node(view, *view.run.node(nodes_.front())), actions);
   gap(8);
   draw_amount_slider({"Slow writes", disk + " slow", 1, 1000, SliderSpec::Unit::ms, false}, 1,
                      actions);
@@ -516,6 +493,7 @@ void TopologyMenu::draw_link_fault_items(const RunView& view, ActionQueue& actio
   issue_command_row("Heal", "heal " + sides, actions, now.cut);
   issue_command_row(now.clogged ? "Unclog" : "Clog", "clog " + links + (now.clogged ? " off" : ""),
                     actions);
+  draw_attack_row(links, now.attack, actions);
   gap(6);
   using Unit = SliderSpec::Unit;
   draw_amount_slider(

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "app/window/panels/settings/controls.h"
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/cuts.h"
 #include "app/window/panels/topology/overload.h"
@@ -13,7 +14,7 @@ namespace window {
 
 class TopologyMenu {
  public:
-  enum class Target : unsigned char { ground, nodes, link, cut, place };
+  enum class Target : unsigned char { ground, nodes, link, cut, place, release };
   void open_for_background();
   void open_for_nodes(Ids nodes);
   void open_for_link(Ids from, Ids to);  // For collapsed groups: all their nodes.
@@ -72,6 +73,7 @@ class TopologyMenu {
   std::map<std::string, double> drafts_;
   std::string input_text_;  // The text field's content.
   SettingsTracker settings_;
+  ActiveEdit holding_;
   std::optional<OverloadCommand> overload_;  // Worked out once, so that it holds still.
 };
 

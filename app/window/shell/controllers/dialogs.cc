@@ -38,6 +38,12 @@ void Dialogs::open(const std::string& name) {
     run_.pause();  // The other run must end where this one does.
     what_if_.open(run_.player()->view());
   }
+  if (name == "sweep" && !run_.player())
+    context_.actions.enqueue(ShowToast{"First open the lab or the system to run."});
+  if (name == "sweep" && run_.player()) {
+    run_.pause();
+    many_runs_.open(run_.player()->view(), context_.platform.folders.data, context_.platform.wake);
+  }
   if (name == "help") help_.open = true;
   if (name == "glossary") glossary_.open();
   if (name == "preferences") preferences_dialog_.open = true;
@@ -66,7 +72,7 @@ void Dialogs::open_export(const std::string& path) {
 
 bool Dialogs::any_open() const {
   return palette_.is_open() || help_.open || preferences_dialog_.open || export_dialog_.is_open() ||
-         chance_.is_open() || what_if_.is_open() || glossary_.is_open();
+         chance_.is_open() || what_if_.is_open() || many_runs_.is_open() || glossary_.is_open();
 }
 
 void Dialogs::draw(Page page, double seconds) {
@@ -84,6 +90,7 @@ void Dialogs::draw(Page page, double seconds) {
   // Apply a new limit now.
   if (preferring && !preferences_dialog_.open) context_.library.rescan_runs();
   export_dialog_.draw(context_.actions);
+  many_runs_.draw(context_.actions);
   chance_.draw(seconds);
   if (view) what_if_.draw(*view, context_.actions);
 }

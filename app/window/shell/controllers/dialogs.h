@@ -2,6 +2,7 @@
 #pragma once
 #include <string>
 
+#include "app/window/pages/many_runs_dialog.h"
 #include "app/window/pages/what_if_dialog.h"
 #include "app/window/panels/command_palette.h"
 #include "app/window/panels/export_dialog.h"
@@ -37,6 +38,7 @@ class Dialogs {
   ExportDialog export_dialog_;
   SeedAnalysisDialog chance_;
   WhatIfDialog what_if_;
+  ManyRunsDialog many_runs_;
   GlossaryDialog glossary_;
 };
 

@@ -24,6 +24,12 @@ void paint_event_marker(ImDrawList& list, Mark::Kind kind, ImVec2 c, float r) {
     case Mark::Kind::restart:
       charts::paint_marker(painter, 2, {c.x, c.y}, r, color);
       break;
+    case Mark::Kind::alert:  // A bell.
+      list.AddCircleFilled({c.x, c.y - r * 0.4f}, r, color, 12);
+      list.AddTriangleFilled({c.x, c.y - r * 1.6f}, {c.x + r * 1.5f, c.y + r},
+                             {c.x - r * 1.5f, c.y + r}, color);
+      list.AddCircleFilled({c.x, c.y + r * 1.2f}, r * 0.5f, color, 8);
+      break;
     case Mark::Kind::violation:
       list.AddCircleFilled(c, r * 1.5f, color, 16);
       list.AddRectFilled({c.x - r * 0.22f, c.y - r * 0.95f}, {c.x + r * 0.22f, c.y + r * 0.2f},

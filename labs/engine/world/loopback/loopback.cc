@@ -92,16 +92,19 @@ void LoopbackWorld::run_until(core::Time end) {
     ~Running() { is = false; }
   } running{m.running = true};
   ensure_started();
-  for (;;) {
-    // Run only what is due at one instant. Anything it triggers waits for the next turn, so that
-    // the sockets get theirs.
+  // Only what is due at one instant. Anything it triggers later waits, so that the sockets get their turn.
+  const auto dispatch_due = [&] {
     advance_to_wall_clock();
     const core::Time due = std::min(now_, end);
     while (!queue().empty() && queue().top().at <= due) dispatch_next();
-    m.sockets.flush();
-    if (now_ >= end) break;
+  };
+  for (;;) {
+    dispatch_due();
+    if (now_ >= end) return m.sockets.flush();
+    bool has_delivered = false;
+    for (; m.sockets.deliver_to_next_node(); has_delivered = true) dispatch_due();
     m.io.restart();
-    if (m.poll() > 0) continue;
+    if (m.poll() > 0 || has_delivered) continue;
     core::Time wake = end;
     if (!queue().empty()) wake = std::min(wake, queue().top().at);
     m.alarm.expires_at(m.began +

@@ -109,6 +109,7 @@ struct Sockets::Impl {
     bool up = false;       // Connected or accepted, and not gone.
     bool gone = false;     // Its node has crashed.
     bool waiting = false;  // For the socket to become writable.
+    bool listed = false;   // Among the `senders` of the other side's node.
     Bytes out;
     std::size_t written = 0;  // Of `out`.
     Buffer in;
@@ -122,7 +123,6 @@ struct Sockets::Impl {
     std::array<Endpoint, 2> ends;
     std::array<core::NodeId, 2> nodes;
     std::uint64_t id;
-    bool dirty = false;  // In `dirty`.
     bool over = false;
   };
   // An accepted connection that has not completed its handshake.
@@ -140,6 +140,8 @@ struct Sockets::Impl {
     std::unique_ptr<tcp::acceptor> acceptor;
     std::uint16_t port = 0;
     std::vector<PendingConnectionPtr> guests;
+    // The connections, and their sides, that have frames for it to write.
+    std::vector<std::pair<ConnectionPtr, std::size_t>> senders;
   };
 
   asio::io_context& io;
@@ -151,7 +153,7 @@ struct Sockets::Impl {
   std::vector<ConnectionPtr> table;
   // By id; includes those of crashed nodes, until their last byte arrives.
   std::map<std::uint64_t, ConnectionPtr> all;
-  std::vector<ConnectionPtr> dirty;
+  std::size_t turn = 0;  // The index of the node that receives next.
   std::uint64_t connections = 0, strangers = 0;
   bool closing = false;
 
@@ -169,8 +171,9 @@ struct Sockets::Impl {
   // --- Sending.
 
   void send(core::NodeId from, core::NodeId to, const Frame& frame, bool damaged) {
-    const ConnectionPtr connection = get_or_connect(from, to);
-    Endpoint& end = connection->ends[connection->nodes[0] == from ? 0 : 1];
+    const ConnectionPtr& connection = get_or_connect(from, to);
+    const std::size_t side = connection->nodes[0] == from ? 0 : 1;
+    Endpoint& end = connection->ends[side];
     FrameHeader head{static_cast<std::uint32_t>(frame.message.size()), frame.type, frame.send,
                      frame.stamp, 0};
     head.checksum = checksum_of(head, frame.message);
@@ -179,12 +182,10 @@ struct Sockets::Impl {
     end.out.insert(end.out.end(), frame.message.begin(), frame.message.end());
     if (damaged && !frame.message.empty()) end.out.back() ^= 1;
     end.on_the_way.push_back({frame.send, frame.message.size()});
-    if (connection->dirty) return;
-    connection->dirty = true;
-    dirty.push_back(connection);
+    if (!std::exchange(end.listed, true)) nodes[to - 1].senders.emplace_back(connection, side);
   }
 
-  ConnectionPtr get_or_connect(core::NodeId from, core::NodeId to) {
+  const ConnectionPtr& get_or_connect(core::NodeId from, core::NodeId to) {
     ConnectionPtr& existing = connection_between(from, to);
     if (existing) return existing;
     existing = std::make_shared<Connection>(io, from, to, ++connections);
@@ -215,12 +216,23 @@ struct Sockets::Impl {
   }
 
   void flush() {
-    for (std::size_t i = 0; i < dirty.size(); ++i) {
-      const ConnectionPtr connection = std::move(dirty[i]);
-      connection->dirty = false;
-      for (const std::size_t side : {0, 1}) write(connection, side);
+    for (const Node& node : nodes)
+      for (const auto& [connection, side] : node.senders) write(connection, side);
+  }
+
+  bool deliver_to_next_node() {
+    while (turn < count) {
+      auto& senders = nodes[turn++].senders;
+      if (senders.empty()) continue;
+      for (const auto& [connection, side] : std::exchange(senders, {})) {
+        connection->ends[side].listed = false;
+        write(connection, side);
+        read(connection, 1 - side);
+      }
+      return true;
     }
-    dirty.clear();
+    turn = 0;
+    return false;
   }
 
   void write(const ConnectionPtr& connection, std::size_t side) {
@@ -254,7 +266,9 @@ struct Sockets::Impl {
   void wait_until_readable(const ConnectionPtr& connection, std::size_t side) {
     connection->ends[side].socket.async_wait(
         tcp::socket::wait_read, [this, connection, side](const asio::error_code& failed) {
-          if (!closing && !failed) read(connection, side);
+          if (closing || failed) return;
+          read(connection, side);
+          if (!connection->over && connection->ends[side].up) wait_until_readable(connection, side);
         });
   }
 
@@ -272,7 +286,6 @@ struct Sockets::Impl {
       if (got < room.size()) break;
     }
     if (end.in.begin == end.in.end && end.in.bytes.size() > kKept) end.in = {};
-    if (!connection->over && end.up) wait_until_readable(connection, side);
   }
 
   // Delivers all complete frames.
@@ -481,6 +494,7 @@ void Sockets::send(core::NodeId from, core::NodeId to, const Frame& frame, bool 
   impl_->send(from, to, frame, damaged);
 }
 void Sockets::flush() { impl_->flush(); }
+bool Sockets::deliver_to_next_node() { return impl_->deliver_to_next_node(); }
 std::uint16_t Sockets::port(core::NodeId node) const { return impl_->nodes[node - 1].port; }
 std::uint64_t Sockets::rejected_connections() const { return impl_->strangers; }
 

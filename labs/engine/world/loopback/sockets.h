@@ -43,9 +43,11 @@ class Sockets {
   void close(core::NodeId node);
   // Breaks the connections between the two, losing data in transit.
   void reset(core::NodeId a, core::NodeId b);
-  // Sent with the next flush(). `damaged`: flip a bit in transit.
+  // Sent with flush(), or in the turn of `to`. `damaged`: flip a bit in transit.
   void send(core::NodeId from, core::NodeId to, const Frame& frame, bool damaged);
   void flush();
+  // Nodes take turns to receive. All that a sender has for the next one, from whichever of its parts and steps, goes in one write, and is read at once if the kernel has it by then. Otherwise the event loop finds it. False: the round is over.
+  bool deliver_to_next_node();
 
   std::uint16_t port(core::NodeId node) const;  // 0: it never listened.
   std::uint64_t rejected_connections() const;   // Connections that were rejected.

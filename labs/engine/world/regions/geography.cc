@@ -29,11 +29,8 @@ void World::check_residency(core::NodeId node, const core::Effects& effects) {
     const core::Region home = core::home_region(fact.key);
     if (home == core::Region::none || home == region || fact.value.empty()) continue;
     residency_violated_ = true;
-    ++violations_;
-    emit_text(record::EventKind::violation, node,
-              "Data stays in its region: " + infos_[node - 1].name + " in " +
-                  std::string(core::title_of(region)) + " has a copy of " + fact.key,
-              0, intern_name(kind(node).name));
+    report_violation(node, "Data stays in its region: " + infos_[node - 1].name + " in " +
+                               std::string(core::title_of(region)) + " has a copy of " + fact.key);
     return;
   }
 }

@@ -2,7 +2,8 @@
 
 namespace catalog {
 
-check::ScenarioGenerator shards_scenario, ranges_scenario, zones_scenario, cells_scenario;
+check::ScenarioGenerator shards_scenario, ranges_scenario, zones_scenario, cells_scenario,
+    chord_scenario;
 
 void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
   targets.push_back(
@@ -14,6 +15,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
   targets.push_back({.name = "zones", .draw = zones_scenario, .flaws = {"moves_ignore_zones"}});
   targets.push_back(
       {.name = "cells", .draw = cells_scenario, .flaws = own_flaws_of({"cell-router"})});
+  targets.push_back({.name = "chord", .draw = chord_scenario, .flaws = own_flaws_of({"chord"})});
 }
 
 }  // namespace catalog

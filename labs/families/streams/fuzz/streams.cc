@@ -1,5 +1,5 @@
 // A stream job under every fault, while it is rescaled and changed: its results are those of a
-// single machine. And samplers under every fault: their estimates stay unbiased.
+// single machine.
 #include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
@@ -45,33 +45,6 @@ check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>&
                                          {"set job.size=130ms", "set job.gap=20ms"},
                                          {"set job.window=session", "set job.window=sliding"},
                                          {"set S1 rate=0", "set S1 rate=100"}});
-  return draw;
-}
-
-// A background task blocks each service's only worker at the start of every period, so it matters
-// when a sampler looks.
-check::Scenario sampling_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  world::Group services{"services", require_kind("service"), 2, {"collector"}, {}};
-  services.settings = {{"workers", "1"},
-                       {"time", "20us"},
-                       {"queue.length", "1000"},
-                       {"on.view", "work 10us"},
-                       {"on.every-500ms", pick_random(rng, {"work 80ms", "work 300ms"})}};
-  world::Group collector{"collector", require_kind("trace-collector"), 1, {}, {}};
-  collector.settings = {{"method", pick_random(rng, {"head", "tail", "reservoir"})},
-                        {"share", pick_random(rng, {"0.05", "0.5"})},
-                        {"reservoir", pick_random(rng, {"5", "50"})}};
-  const world::Group users{"users",
-                           require_kind("users"),
-                           1,
-                           {"services"},
-                           {{"rate", pick_random(rng, {"100", "1500"})}}};
-  check::Scenario draw =
-      make_scenario({services, collector, users}, std::chrono::milliseconds(100), rng, flaws);
-  draw.unserved = {"waiting"};
-  draw.faults.insert(draw.faults.end(),
-                     {{"set collector.method=tail", "set collector.method=reservoir"},
-                      {"set services.running=1", "set services.running=0"}});
   return draw;
 }
 

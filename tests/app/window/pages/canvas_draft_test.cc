@@ -184,8 +184,9 @@ TEST(CanvasDraft, EveryInvalidConnectionHasAWorkingFix) {
       ASSERT_FALSE(troubles.empty());
       EXPECT_EQ(troubles[0].from, 0u);
       EXPECT_EQ(troubles[0].to, 1u);
-      EXPECT_NE(troubles[0].words.find(from->calls_interfaces() ? "none of what it uses"
-                                                                : "does not handle"),
+      EXPECT_NE(troubles[0].words.find(only_attaches(*to)         ? "Nobody calls"
+                                       : from->calls_interfaces() ? "none of what it uses"
+                                                                  : "does not handle"),
                 std::string::npos)
           << troubles[0].words;
       ++refused;
@@ -241,6 +242,15 @@ TEST(CanvasDraft, HandlersAndConnectionsFollowTheBoxesThatTheyName) {
   remove_group(draft, index_of("sales"));
   EXPECT_EQ(validation_error(draft), "");
   EXPECT_FALSE(is_connected(draft.system, index_of("orders"), index_of("x-payment")));
+}
+
+TEST(CanvasDraft, RoutesAndVersionsFollowTheBoxesThatTheyName) {
+  for (const char* lab : {"api-gateway", "blue-green-and-the-database"}) {
+    Draft draft = make_draft("Shop", 1, catalog::load_lab(lab).system);
+    for (std::size_t i = 0; i < draft.system.groups.size(); ++i)
+      rename_group(draft, i, "x-" + draft.system.groups[i].name);
+    EXPECT_EQ(validation_error(draft), "") << lab;
+  }
 }
 
 TEST(CanvasDraft, SettingChangesAreCommandsAndOtherChangesNeedARestart) {

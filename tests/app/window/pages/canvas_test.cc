@@ -63,6 +63,116 @@ struct Building {
   Tester tester;
 };
 
+TEST(Canvas, ALoginAndASidecarNeedOneLineEachFromTheService) {
+  Building b;
+  b.tester.click("template:Empty");
+  float down = 0;
+  for (const std::string kind : {"users", "service", "auth-server", "sidecar"}) {
+    b.tester.click("field:search mechanisms");
+    b.tester.key({kCtrl, kA});
+    b.tester.type(std::string(catalog::find_kind(kind)->descriptor.title));
+    b.tester.key({kEnter});
+    down += 0.17f;
+    b.put(kind, down, down);
+  }
+  b.pull("users", "service");
+  b.pull("service", "auth-server");
+  b.pull("service", "sidecar");
+  const world::System& system = b.canvas.draft.system;
+  EXPECT_EQ(system.find("users")->to, (std::vector<std::string>{"service", "auth-server"}));
+  EXPECT_EQ(system.find("sidecar")->to, std::vector<std::string>{"service"});
+  EXPECT_EQ(validation_error(b.canvas.draft), "");
+}
+
+// Users call a proxy, which has two services behind it.
+void draw_two_services(Building& b) {
+  b.tester.click("template:Empty");
+  Draft& draft = b.canvas.draft;
+  add_group(draft, *catalog::find_kind("users"), {0, 0});
+  connect(draft, 0, add_group(draft, *catalog::find_kind("proxy"), {250, 0}));
+  for (const float y : {0.0f, 120.0f})
+    connect(draft, 1, add_group(draft, *catalog::find_kind("service"), {500, y}));
+  b.tester.frame(3);
+}
+
+TEST(Canvas, TwoServicesBehindAProxyAreMendedByAButton) {
+  for (const std::string fix : {"Turn on one pool", "Route by path"}) {
+    Building b;
+    draw_two_services(b);
+    EXPECT_NE(validation_error(b.canvas.draft), "");
+    b.tester.click("button:" + fix);
+    EXPECT_EQ(validation_error(b.canvas.draft), "") << fix;
+  }
+}
+
+TEST(Canvas, RoutingByPathAddsUsersWhoAskForThatPath) {
+  Building b;
+  draw_two_services(b);
+  b.tester.click("button:Route by path");
+  const auto& groups = b.canvas.draft.system.groups;
+  EXPECT_EQ(find_setting_override(groups.front().settings, "header.path"), nullptr);
+  EXPECT_EQ(groups.back().to, std::vector<std::string>{"proxy"});
+  EXPECT_EQ(groups.back().settings, (world::SettingValues{{"header.path", "/service2"}}));
+}
+
+TEST(Canvas, UnusedMonitoringAndLoginAreConnectedByAButton) {
+  Building b;
+  draw_two_services(b);
+  b.tester.click("button:Turn on one pool");
+  Draft& draft = b.canvas.draft;
+  const std::size_t collector = add_group(draft, *catalog::find_kind("collector"), {250, 240});
+  const std::size_t auth = add_group(draft, *catalog::find_kind("auth-server"), {0, 240});
+  for (const std::string fix : {"button:Monitor everything", "button:Require a login"}) {
+    b.tester.frame(3);
+    b.tester.click(fix);
+  }
+  for (std::size_t i = 0; i < collector; ++i) {
+    EXPECT_TRUE(is_connected(draft.system, i, collector)) << i;
+    EXPECT_EQ(is_connected(draft.system, i, auth), i < 2) << "only the users and the proxy";
+  }
+  EXPECT_EQ(validation_error(draft), "");
+  EXPECT_TRUE(diagnose_unused(draft).empty());
+}
+
+TEST(Canvas, ARouteIsAddedAndRemovedInTheProperties) {
+  Building b;
+  draw_two_services(b);
+  b.tester.click("box:proxy");
+  b.tester.click("button:Add a route");
+  b.tester.click("menu:To service2");
+  const world::SettingValues& settings = b.canvas.draft.system.groups[1].settings;
+  EXPECT_EQ(settings, (world::SettingValues{{"route.service2", "service2 path /service2"}}));
+  EXPECT_EQ(validation_error(b.canvas.draft), "");
+  b.tester.click("button:Remove the route");
+  EXPECT_TRUE(settings.empty());
+}
+
+TEST(Canvas, APadlockMarksTheLinesThatUseTls) {
+  Building b;
+  draw_two_services(b);
+  Draft& draft = b.canvas.draft;
+  const auto is_locked = [&](const std::string& line) {
+    b.tester.frame();
+    return b.tester.sees("padlock:" + line);
+  };
+  EXPECT_FALSE(is_locked("users>proxy"));
+  const std::size_t authority = add_group(draft, *catalog::find_kind("ca"), {0, 200});
+  EXPECT_TRUE(is_locked("proxy>service"));
+  connect(draft, authority, 0);
+  connect(draft, authority, 1);
+  EXPECT_TRUE(is_locked("users>proxy"));
+  EXPECT_FALSE(is_locked("proxy>service"));
+  draft.system.groups[authority].settings = {{"tls", "off"}};
+  EXPECT_FALSE(is_locked("users>proxy"));
+}
+
+TEST(Canvas, SecurityAndMonitoringHaveTheirOwnPlaceOnTheShelf) {
+  Building b(1600, 2000);
+  const float heading = b.tester.center("text:SECURITY").y;
+  for (const std::string kind : {"auth-server", "ca", "collector"})
+    EXPECT_GT(b.tester.center("part:" + kind).y, heading) << kind;
+}
+
 TEST(Canvas, ACellRouterDividesTheBoxesBehindIt) {
   Building b;
   const auto fill = [&](const std::string& field, const std::string& text) {

@@ -255,7 +255,7 @@ TEST(Fuzz, ALivenessFailureIsShrunkAndReproducedAsALab) {
 // The collector still has its last estimate when everything heals, and is left without one only
 // later.
 TEST(Fuzz, ALivenessFailureThatBeginsAfterHealingIsReproducedAsALab) {
-  FuzzPlan plan = check::make_plan(*catalog::find_fuzz_target("sampling"), 707246, {});
+  FuzzPlan plan = check::make_plan(*catalog::find_fuzz_target("collector"), 707246, {});
   std::erase_if(plan.draw.system.groups.front().settings,
                 [](const auto& setting) { return setting.first == "on.every-500ms"; });
   plan.script = {{plan.draw.safety - std::chrono::milliseconds(990),

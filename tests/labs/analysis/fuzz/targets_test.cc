@@ -48,6 +48,8 @@ Expectation expectation_for(const std::string& target) {
       // 315: a holder without a lease trusted one, because its clock was far behind.
       {"coordination", {.once_failed = {315}}},
       {"election", {.seeds = 100}},
+      {"tokens", {.seeds = 20}},
+      {"encryption", {.seeds = 20}},
       {"local-reads", {.seeds = 30}},
       {"lease-election", {.seeds = 100}},
       // A leader that restarted within its epoch treated a lagging replica as in sync. 581: a

@@ -475,20 +475,19 @@ TEST(Question, ACraftedFileIsHarmless) {
   const std::string path = folder / "a.run";
   record::write_sound_run(path, 900);
   const std::string sound = record::bytes_in(path);
-  for (const char* sql :
-       {"CREATE VIEW messages AS SELECT 1 AS id",
-        "CREATE TRIGGER t AFTER INSERT ON events BEGIN DELETE FROM events; END",
-        "DROP VIEW metrics; CREATE VIEW metrics AS SELECT load_extension('/tmp/x.so')"}) {
+  for (const char* sql : {"CREATE VIEW messages AS SELECT 1 AS id",
+                          "CREATE TRIGGER t AFTER INSERT ON blocks BEGIN DELETE FROM blocks; END",
+                          "CREATE VIEW metrics AS SELECT load_extension('/tmp/x.so')"}) {
     EXPECT_EQ(record::change(path, sql), "");
     EXPECT_THROW(record::open_run(path), record::BadRun) << sql;
     record::write_bytes(path, sound);
   }
-  EXPECT_EQ(record::change(path, "UPDATE events SET kind = 99 WHERE row = 700"), "");
+  record::change_events(path, "UPDATE events SET kind = 99 WHERE row = 700");
   const auto run = record::open_run(path);
   EXPECT_THROW(asked(*run, "select count(text) from events"), record::BadRun);
   EXPECT_THROW(asked(*run, "select count(*) from metrics"), record::BadRun);
   record::write_bytes(path, sound);
-  EXPECT_EQ(record::change(path, "UPDATE events SET kind = 10, body = x'ff' WHERE row = 700"), "");
+  record::change_events(path, "UPDATE events SET kind = 10, body = x'ff' WHERE row = 700");
   EXPECT_THROW(asked(*record::open_run(path), "select count(key) from operations"), record::BadRun);
   EXPECT_EQ(number(*record::open_run(path), "select count(*) from nodes"), 5);
 }

@@ -112,7 +112,7 @@ TEST(Bookmarks, AreNotWrittenToAFileThatIsNotARun) {
   const std::string path = made_file(folder);
   {
     Database db(path, Database::Mode::write);
-    db.execute("CREATE TRIGGER evil AFTER INSERT ON meta BEGIN DELETE FROM events; END");
+    db.execute("CREATE TRIGGER evil AFTER INSERT ON meta BEGIN DELETE FROM blocks; END");
   }
   EXPECT_THROW(save_bookmarks(path, kTwo), BadRun) << "a file with a trigger is none of ours";
 }

@@ -21,7 +21,7 @@ TEST(DiskFull, TheRunGoesOnSaysSoAndTheFileHoldsWhatCameBefore) {
   tell_names(recording);
   tell(recording, 0, 5000);
   while (store.stored_rows() < 5000) std::this_thread::yield();
-  store.inject_sql_for_test("PRAGMA max_page_count = 200");
+  store.inject_sql_for_test("PRAGMA max_page_count = 120");
   tell(recording, 5000, 300'000);
   store.finish();
   EXPECT_NE(store.error_message().find("full"), std::string::npos) << store.error_message();
@@ -36,7 +36,7 @@ TEST(DiskFull, TheRunGoesOnSaysSoAndTheFileHoldsWhatCameBefore) {
 }
 
 TEST(DiskFull, TheFileIsValidWhicheverPageFails) {
-  for (int pages = 12; pages < 200; pages += trials<int>(23, 1)) {
+  for (int pages = 12; pages < 40; pages += trials<int>(5, 1)) {
     Folder folder;
     Recording recording(made_header());
     RunStore store(recording, folder / "a.run");
@@ -96,7 +96,7 @@ TEST(DiskFull, AWriteErrorFromTheSystemIsHandledTheSame) {
     tell(recording, 0, 5000);
     while (store.stored_rows() < 5000) std::this_thread::yield();
     {
-      const FilesEndAt limit(4'000'001);  // In the middle of a page.
+      const FilesEndAt limit(1'000'001);  // In the middle of a page.
       tell(recording, 5000, 300'000);
       store.finish();
     }

@@ -39,7 +39,7 @@ struct Disturbed : testing::Test {
 
 TEST_F(Disturbed, ATruncatedLogIsDetectedAndRewritten) {
   const auto size = fs::file_size(path + "-wal");
-  ASSERT_GT(size, 1'000'000u);
+  ASSERT_GT(size, 300'000u);
   fs::resize_file(path + "-wal", size / 3);
   go_on();
   EXPECT_EQ(store->error_message(), "");
@@ -94,7 +94,7 @@ TEST(DisturbedWithLittleMemory, DataLostWithTheLogBecomesAGap) {
   tell_names(recording);
   tell(recording, 0, 150'000);
   ASSERT_TRUE(eventually([&] { return store.stored_rows() == 150'000; }));
-  fs::resize_file(folder / "a.run-wal", 1'000'000);
+  fs::resize_file(folder / "a.run-wal", 300'000);
   tell(recording, 150'000, 160'000);
   store.finish();
   const auto opened = open_run(folder / "a.run");

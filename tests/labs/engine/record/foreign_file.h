@@ -14,6 +14,7 @@
 #include "labs/engine/record/run_store.h"
 #include "labs/guide/run_stats.h"
 #include "mechanisms/core/codec.h"
+#include "tests/labs/engine/record/event_table.h"
 #include "tests/labs/engine/record/made_run.h"
 #include "tests/support/sanitized.h"
 

@@ -187,7 +187,7 @@ TEST(FileLimit, KeepsTheNewestPartCommandsAndWhatIsAroundBookmarks) {
 
   const auto opened = open_run(folder / "a.run");
   EXPECT_GT(opened->size(), 60'000u);
-  EXPECT_LT(opened->size(), 400'000u);
+  EXPECT_LT(opened->size(), 600'000u);
   EXPECT_EQ(differs_between_gaps(*opened), "");
   ASSERT_EQ(opened->gaps().size(), 2u) << "before the bookmark, and between it and the newest part";
   EXPECT_EQ(opened->size() + opened->gaps()[0].events + opened->gaps()[1].events, kRows);

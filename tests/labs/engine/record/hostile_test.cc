@@ -32,6 +32,12 @@ class Hostile : public testing::Test {
     EXPECT_NE(refused.find(why), std::string::npos)
         << sql << "\n  was: " << (refused.empty() ? "opened" : refused);
   }
+  void expect_events_refused(const std::string& sql, const std::string& why) {
+    const std::string sound = bytes_in(file_);
+    change_events(file_, sql);
+    EXPECT_PRED_FORMAT2(testing::IsSubstring, why, read_whole(file_)) << sql;
+    write_bytes(file_, sound);
+  }
 
   Folder folder_;
   std::string file_ = folder_ / "a.run";
@@ -40,18 +46,17 @@ class Hostile : public testing::Test {
 TEST_F(Hostile, AnotherSchemaIsRefused) {
   const std::string tables = "its tables do not match the run file schema";
   for (const char* sql :
-       {"DROP TABLE events; CREATE VIEW events AS WITH RECURSIVE c(x) AS (SELECT 0 UNION ALL "
+       {"DROP TABLE blocks; CREATE VIEW blocks AS WITH RECURSIVE c(x) AS (SELECT 0 UNION ALL "
         "SELECT x + 1 "
         "FROM c) SELECT x AS row, x AS id,"
         " x AS t_ns, 0 AS kind, 0 AS node, 0 AS peer, 0 AS type, 0 AS ref, 0.0 AS value, "
         "zeroblob(1000000) "
         "AS body FROM c",
-        "ALTER TABLE events RENAME TO other; CREATE VIEW events AS SELECT * FROM other",
-        "CREATE TRIGGER t AFTER INSERT ON events BEGIN DELETE FROM events; END",
-        "CREATE TABLE more(x)", "CREATE INDEX i ON events(abs(id))",
+        "ALTER TABLE blocks RENAME TO other; CREATE VIEW blocks AS SELECT * FROM other",
+        "CREATE TRIGGER t AFTER INSERT ON blocks BEGIN DELETE FROM blocks; END",
+        "CREATE TABLE more(x)", "CREATE INDEX i ON blocks(abs(first_id))",
         "CREATE VIEW v AS SELECT load_extension('/tmp/x.so')",
-        "CREATE VIRTUAL TABLE f USING fts5(x)", "CREATE TEMP TABLE x(y); DROP VIEW metrics",
-        "DROP VIEW event",
+        "CREATE VIRTUAL TABLE f USING fts5(x)", "CREATE TEMP TABLE x(y); DROP TABLE nodes",
         "DROP TABLE names; CREATE TABLE names(id INTEGER PRIMARY KEY, name TEXT AS "
         "(zeroblob(1000000000)))",
         "DROP TABLE names; CREATE TABLE names(id INTEGER PRIMARY KEY, name TEXT, "
@@ -60,19 +65,19 @@ TEST_F(Hostile, AnotherSchemaIsRefused) {
         "DROP TABLE names; CREATE VIRTUAL TABLE names USING rtree(id, name, x)"})
     EXPECT_NE(after(sql), "") << sql;
   expect_refused("CREATE TABLE more(x)", tables);
-  expect_refused("CREATE TRIGGER t AFTER INSERT ON events BEGIN DELETE FROM events; END", tables);
+  expect_refused("CREATE TRIGGER t AFTER INSERT ON blocks BEGIN DELETE FROM blocks; END", tables);
   expect_refused("DROP TABLE meta", tables);
 }
 
 TEST_F(Hostile, ASchemaThatLiesAboutItselfIsRefused) {
   for (const char* sql :
-       {"UPDATE sqlite_master SET rootpage = 2 WHERE name = 'events'",
-        "UPDATE sqlite_master SET rootpage = 1000000 WHERE name = 'events'",
-        "UPDATE sqlite_master SET rootpage = -1 WHERE name = 'events'",
-        "UPDATE sqlite_master SET name = 'events2' WHERE name = 'events'",
-        "UPDATE sqlite_master SET type = 'view' WHERE name = 'events'",
-        "UPDATE sqlite_master SET sql = NULL WHERE name = 'events'",
-        "UPDATE sqlite_master SET sql = zeroblob(50000000) WHERE name = 'events'",
+       {"UPDATE sqlite_master SET rootpage = 2 WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET rootpage = 1000000 WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET rootpage = -1 WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET name = 'blocks2' WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET type = 'view' WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET sql = NULL WHERE name = 'blocks'",
+        "UPDATE sqlite_master SET sql = zeroblob(50000000) WHERE name = 'blocks'",
         "INSERT INTO sqlite_master SELECT * FROM sqlite_master", "DELETE FROM sqlite_master"})
     EXPECT_NE(after(sql), "") << sql;
 }
@@ -80,30 +85,43 @@ TEST_F(Hostile, ASchemaThatLiesAboutItselfIsRefused) {
 // Rows with fewer columns than the table has: SQLite treats the missing ones as NULL.
 TEST_F(Hostile, RowsWithoutTheirColumnsAreRefused) {
   const std::string ours = "(SELECT sql FROM kept)";
-  EXPECT_NE(after("CREATE TABLE kept AS SELECT sql FROM sqlite_master WHERE name = 'events';"
+  EXPECT_NE(after("CREATE TABLE kept AS SELECT sql FROM sqlite_master WHERE name = 'blocks';"
                   "CREATE TABLE short(row INTEGER PRIMARY KEY, id INTEGER, t_ns INTEGER); INSERT "
                   "INTO short "
-                  "SELECT row, id, t_ns FROM events;"
-                  "DROP TABLE events; ALTER TABLE short RENAME TO events;"
+                  "SELECT first_row, first_id, first_ns FROM blocks;"
+                  "DROP TABLE blocks; ALTER TABLE short RENAME TO blocks;"
                   "UPDATE sqlite_master SET sql = " +
-                  ours + " WHERE name = 'events'; DROP TABLE kept")
+                  ours + " WHERE name = 'blocks'; DROP TABLE kept")
                 .find("a number is missing"),
             std::string::npos);
 }
 
 TEST_F(Hostile, AnotherFormatIsRefused) {
   expect_refused("PRAGMA application_id = 0", "it is not a run file");
-  for (const std::string version : {"7", "9", "2147483647", "0", "-5"})
-    expect_refused(("PRAGMA user_version = " + version).c_str(),
-                   ("it has format " + version + ", and this program reads only format 8").c_str());
+  for (const std::string version : {"9", "11", "2147483647", "0", "-5"})
+    expect_refused(
+        ("PRAGMA user_version = " + version).c_str(),
+        ("it has format " + version + ", and this program reads only format 10").c_str());
   expect_refused("PRAGMA page_size = 512; VACUUM", "its pages are too small");
 }
 
-TEST_F(Hostile, AnInvalidStampIsRefused) {
-  EXPECT_NE(after("UPDATE events SET stamp = NULL WHERE row = 3").find("its stamp is invalid"),
-            std::string::npos);
-  EXPECT_NE(after("UPDATE events SET stamp = -1 WHERE row = 3").find("its stamp is invalid"),
-            std::string::npos);
+TEST_F(Hostile, InvalidBlocksAreRejected) {
+  change_events(file_, "");  // Now they are one.
+  for (const std::string value : {"NULL", "1.5", "'many'"})
+    expect_refused("UPDATE blocks SET last_id = " + value, "a number is missing");
+  for (const std::string count : {"0", "-1", "16385"})
+    expect_refused("UPDATE blocks SET events = " + count, "empty or too long");
+  for (const std::string data : {"NULL", "7", "zeroblob(100)", "substr(data, 1, 2000)"})
+    expect_refused("UPDATE blocks SET data = " + data, "a column is missing");
+  expect_refused("UPDATE blocks SET events = 926, last_row = 925", "a column is too short");
+  expect_refused("UPDATE blocks SET events = 924, last_row = 923", "a column is too long");
+  expect_refused("UPDATE blocks SET last_ns = last_ns + 1", "other events than it says");
+}
+
+TEST_F(Hostile, ASmallBlockCannotFillTheMemory) {
+  change_events(file_, "UPDATE events SET body = zeroblob(3000000) WHERE row = 500");
+  EXPECT_EQ(read_whole(file_), "");
+  expect_refused("UPDATE blocks SET data = substr(data, 1, 20000)", "too large for a run file");
 }
 
 TEST_F(Hostile, HarmlessAlternativeEncodingsAreRead) {
@@ -152,48 +170,41 @@ TEST_F(Hostile, MisnumberedNamesAreRejected) {
 }
 
 TEST_F(Hostile, InvalidEventsAreRejected) {
-  expect_refused("UPDATE events SET t_ns = -5 WHERE row = 0", "it is out of order");
-  expect_refused("UPDATE events SET t_ns = 9223372036854775807 WHERE row = 919",
-                 "it is out of order");
-  expect_refused("UPDATE events SET t_ns = 0 WHERE row = 500", "it is out of order");
-  expect_refused("UPDATE events SET id = 3 WHERE row = 500", "it is out of order");
-  expect_refused("UPDATE events SET id = -3 WHERE row = 0", "it is out of order");
-  expect_refused("UPDATE events SET kind = 24 WHERE row = 500", "no such kind");
-  expect_refused("UPDATE events SET kind = -1 WHERE row = 500", "no such kind");
-  expect_refused("UPDATE events SET node = 6 WHERE row = 500", "no such node");
+  expect_events_refused("UPDATE events SET t_ns = -5 WHERE row = 0", "it is out of order");
+  expect_events_refused("UPDATE events SET t_ns = 9223372036854775807 WHERE row = 919",
+                        "it is out of order");
+  expect_events_refused("UPDATE events SET t_ns = 0 WHERE row = 500", "it is out of order");
+  expect_events_refused("UPDATE events SET id = 3 WHERE row = 500", "it is out of order");
+  expect_events_refused("UPDATE events SET id = -3 WHERE row = 0", "it is out of order");
+  expect_events_refused("UPDATE events SET kind = 25 WHERE row = 500", "no such kind");
+  expect_events_refused("UPDATE events SET kind = -1 WHERE row = 500", "no such kind");
+  expect_events_refused("UPDATE events SET node = 6 WHERE row = 500", "no such node");
   for (const char* kind : {"9", "12", "13", "14", "15", "17", "18", "19"})
-    expect_refused("UPDATE events SET node = 0 WHERE kind = " + std::string(kind), "no such node");
-  expect_refused("UPDATE events SET peer = 0 WHERE kind = 18", "no such node");
-  expect_refused("UPDATE events SET peer = -1 WHERE row = 500", "no such node");
-  expect_refused("UPDATE events SET peer = 4294967297 WHERE row = 500", "no such node");
-  expect_refused("UPDATE events SET type = 5 WHERE row = 500", "no such name");
-  expect_refused("UPDATE events SET type = 4294967297 WHERE row = 500", "no such name");
-  expect_refused("UPDATE events SET ref = -1 WHERE row = 500", "a negative reference");
-  expect_refused("UPDATE events SET ref = 1.5 WHERE row = 500", "a number is missing");
-  expect_refused("UPDATE events SET id = NULL WHERE row = 500", "a number is missing");
-  expect_refused("UPDATE events SET kind = 'send' WHERE row = 500", "a number is missing");
-  expect_refused("UPDATE events SET value = 'high' WHERE row = 500", "its value is not a number");
-  expect_refused("UPDATE events SET value = x'00' WHERE row = 500", "its value is not a number");
-  expect_refused("UPDATE events SET body = 'text' WHERE row = 500", "its body is not a blob");
-  expect_refused("UPDATE events SET body = 7 WHERE row = 500", "its body is not a blob");
-  expect_refused("UPDATE events SET body = zeroblob(70000000) WHERE row = 500",
-                 "too large for a run file");
-  expect_refused("DELETE FROM events WHERE row = 500", "its events are not numbered from 0");
-  expect_refused("DELETE FROM events WHERE row = 0", "its events are not numbered from 0");
-  expect_refused("UPDATE events SET row = -7 WHERE row = 0", "its events are not numbered from 0");
-  expect_refused("UPDATE events SET row = 1152921504606846976 WHERE row = 919",
-                 "its events are not numbered from 0");
-  expect_refused("UPDATE events SET row = -7 WHERE row = 500",
-                 "its events are not numbered from 0");
+    expect_events_refused("UPDATE events SET node = 0 WHERE kind = " + std::string(kind),
+                          "no such node");
+  expect_events_refused("UPDATE events SET peer = 0 WHERE kind = 18", "no such node");
+  expect_events_refused("UPDATE events SET peer = -1 WHERE row = 500", "no such node");
+  expect_events_refused("UPDATE events SET peer = 4294967295 WHERE row = 500", "no such node");
+  expect_events_refused("UPDATE events SET type = 5 WHERE row = 500", "no such name");
+  expect_events_refused("UPDATE events SET type = 4294967295 WHERE row = 500", "no such name");
+  expect_events_refused("UPDATE events SET ref = -1 WHERE row = 500", "a negative reference");
+  expect_events_refused("UPDATE events SET stamp = -1 WHERE row = 3", "its stamp is invalid");
+  expect_events_refused("UPDATE events SET body = zeroblob(70000000) WHERE row = 500",
+                        "too large for a run file");
+  expect_events_refused("DELETE FROM events WHERE row = 500", "its events are not numbered from 0");
+  expect_events_refused("DELETE FROM events WHERE row = 0", "its events are not numbered from 0");
+  expect_events_refused("UPDATE events SET row = -7 WHERE row = 0", "it is out of order");
+  expect_events_refused("UPDATE events SET row = 1152921504606846976 WHERE row = 919",
+                        "it is out of order");
+  expect_events_refused("UPDATE events SET row = -7 WHERE row = 500", "it is out of order");
 }
 
-// SQLite stores NaN as NULL. Code that sorts samples must cope with it.
+// Code that sorts samples must cope with it.
 TEST_F(Hostile, ANanSampleDoesNoHarm) {
-  ASSERT_EQ(change(file_,
-                   "UPDATE names SET name = 'client_latency_ms' WHERE id = 4; UPDATE events SET "
-                   "value = NULL "
-                   "WHERE kind = 8 AND row % 12 = 3"),
-            "");
+  change_events(file_,
+                "UPDATE names SET name = 'client_latency_ms' WHERE id = 4; UPDATE events SET "
+                "value = NULL "
+                "WHERE kind = 8 AND row % 12 = 3");
   EXPECT_EQ(read_whole(file_), "");
   const auto run = open_run(file_);
   EXPECT_TRUE(std::isnan(run->at(3).event.value));
@@ -211,19 +222,20 @@ TEST_F(Hostile, TheOrderBetweenTwoChunksIsChecked) {
   write_sound_run(file_, 3 * kChunkRows);
   const std::string second = " WHERE row >= " + std::to_string(kChunkRows);
   const std::string third = " WHERE row >= " + std::to_string(2 * kChunkRows);
-  expect_refused("UPDATE events SET t_ns = t_ns - 9000000" + third, "its events are not in order");
-  expect_refused("UPDATE events SET t_ns = t_ns - 5000000" + second, "it is out of order");
-  expect_refused("UPDATE events SET id = id - 100" + second, "it is out of order");
-  expect_refused(
+  expect_events_refused("UPDATE events SET t_ns = t_ns - 9000000" + third, "it is out of order");
+  expect_events_refused("UPDATE events SET t_ns = t_ns - 5000000" + second, "it is out of order");
+  expect_events_refused("UPDATE events SET id = id - 100" + second, "it is out of order");
+  expect_events_refused(
       "UPDATE events SET t_ns = t_ns + 5000000 WHERE row = " + std::to_string(kChunkRows - 1),
       "it is out of order");
-  EXPECT_EQ(after("UPDATE events SET id = id + 100" + second), "") << "ids may have gaps";
+  change_events(file_, "UPDATE events SET id = id + 100" + second);
+  EXPECT_EQ(read_whole(file_), "") << "ids may have gaps";
 }
 
 TEST_F(Hostile, NoQueryFromTheFileIsEverRun) {
   const auto began = std::chrono::steady_clock::now();
   EXPECT_NE(
-      after("DROP VIEW metrics; CREATE VIEW metrics AS WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL "
+      after("DROP TABLE names; CREATE VIEW names AS WITH RECURSIVE c(x) AS (SELECT 1 UNION ALL "
             "SELECT x + 1 FROM c) SELECT x FROM c"),
       "");
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(5));

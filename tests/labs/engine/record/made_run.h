@@ -120,6 +120,16 @@ struct MadeEvent {
   std::string body;
 };
 
+// Text that can hardly be compressed.
+inline std::string noise(std::size_t size, std::uint64_t seed) {
+  std::string bytes(size, '\0');
+  for (char& byte : bytes) {
+    seed = (seed ^ seed >> 29) * 6364136223846793005u + 1442695040888963407u;
+    byte = static_cast<char>('A' + (seed >> 40) % 62);
+  }
+  return bytes;
+}
+
 // The i-th event, counting from 0. Its id is i + 1.
 inline MadeEvent made_event(std::uint64_t i) {
   MadeEvent made;
@@ -132,7 +142,7 @@ inline MadeEvent made_event(std::uint64_t i) {
       made.event.kind = EventKind::send;
       made.event.peer = static_cast<core::NodeId>((i + 1) % 5 + 1);
       made.event.type = 1;
-      made.body.assign(20 + i % 40, static_cast<char>('a' + i % 26));
+      made.body = noise(20 + i % 40, i);
       break;
     case 1:
       made.event.kind = EventKind::deliver;

@@ -67,6 +67,16 @@ TEST(Memory, ALongRunWithAFileStaysWithinItsBudgetAndIsReadBackWhole) {
   RecordProperty("peak_mib", std::to_string(peak_memory() / kMiB));
 }
 
+TEST(Memory, ARunThatIsOnlyWrittenStaysFarBelowItsBudget) {
+  Folder folder;
+  Recording recording(made_header());
+  RunStore store(recording, folder / "a.run", {.write_only = true});
+  tell_names(recording);
+  EXPECT_LT(tell_and_weigh(recording, 50 * kChunkRows), 30 * kMiB);
+  store.finish();
+  EXPECT_EQ(differs_from_made(recording, 50 * kChunkRows), "");
+}
+
 TEST(Memory, ALoadedRunKeepsLittleOfWhatWasReadBack) {
   Folder folder;
   {

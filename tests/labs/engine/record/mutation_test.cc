@@ -122,19 +122,20 @@ TEST_F(Mutant, WithAbsurdValues) {
                                         "zeroblob(3000000)",
                                         "randomblob(100)",
                                         "CAST(x'ff00fe' AS TEXT)"};
-  const std::vector<std::string> places{"events SET row",  "events SET id",   "events SET t_ns",
-                                        "events SET kind", "events SET node", "events SET peer",
-                                        "events SET type", "events SET ref",  "events SET value",
-                                        "events SET body", "names SET id",    "names SET name",
-                                        "nodes SET id",    "nodes SET kind",  "meta SET value",
-                                        "meta SET key",    "kinds SET name"};
+  const std::vector<std::string> places{
+      "blocks SET first_row", "blocks SET last_row", "blocks SET first_ns", "blocks SET events",
+      "events SET id",        "events SET t_ns",     "events SET kind",     "events SET node",
+      "events SET peer",      "events SET type",     "events SET ref",      "events SET value",
+      "events SET body",      "names SET id",        "names SET name",      "nodes SET id",
+      "nodes SET kind",       "meta SET value",      "meta SET key",        "blocks SET data"};
   for (int trial = 0; trial < trials<int>(400, 6000); ++trial) {
     write_bytes(folder_ / "mutant", sound());
     const std::string& place = places[below(places.size())];
     std::string sql = "UPDATE OR IGNORE " + place + " = " + values[below(values.size())];
     if (place.starts_with("events")) sql += " WHERE row = " + std::to_string(below(900));
     if (place.starts_with("meta")) sql += " WHERE key = 'header'";
-    change(folder_ / "mutant", sql);
+    if (place.starts_with("events")) change_events(folder_ / "mutant", sql);
+    else change(folder_ / "mutant", sql);
     ++tried_;
     if (read_whole(folder_ / "mutant").empty()) ++read_;
   }

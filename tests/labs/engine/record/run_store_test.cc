@@ -53,6 +53,21 @@ TEST(RunStore, AFileOpenedAgainIsTheSameRunAtEveryLevel) {
   }
 }
 
+TEST(RunStore, AChunkThatWasStoredInPiecesEndsAsOneBlock) {
+  Folder folder;
+  Recording recording(made_header());
+  RunStore store(recording, folder / "a.run");
+  tell_names(recording);
+  for (std::size_t row = 0; row < kChunkRows; row += kChunkRows / 4) {
+    tell(recording, row, row + kChunkRows / 4);
+    ASSERT_TRUE(eventually([&] { return store.stored_rows() == recording.size(); }));
+  }
+  store.finish();
+  Database db(folder / "a.run", Database::Mode::read);
+  EXPECT_EQ(db.query_integer("SELECT count(*) FROM blocks"), 1);
+  EXPECT_EQ(differs_from_made(*open_run(folder / "a.run"), kChunkRows), "");
+}
+
 TEST(RunStore, TheStartTimeIsKeptAndIsNotPartOfTheRun) {
   Folder folder;
   const WallTime began{std::chrono::nanoseconds(1'795'281'852'123'456'789)};

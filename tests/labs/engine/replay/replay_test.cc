@@ -51,16 +51,17 @@ Result replayed(const std::string& path) { return replay(*record::open_run(path)
 
 // Replays the file after this change, and returns the divergence, which must exist.
 Divergence parting_after(const std::string& path, const std::string& sql) {
-  EXPECT_EQ(record::change(path, sql), "") << sql;
+  record::change_events(path, sql);
   const Result result = replayed(path);
   if (result.parting) return *result.parting;
   ADD_FAILURE() << "not found out: " << sql;
   return {};
 }
 
-std::string first_row(const std::string& path, const std::string& where) {
-  return std::to_string(record::Database(path, record::Database::Mode::read)
-                            .query_integer(("SELECT min(row) FROM event WHERE " + where).c_str()));
+std::string first_row(const std::string& path, record::EventKind kind, core::Duration from = {}) {
+  return std::to_string(record::query_events(
+      path, "SELECT min(row) FROM events WHERE t_ns >= " + std::to_string(from.count()) +
+                " AND kind = " + std::to_string(static_cast<int>(kind))));
 }
 
 class EveryLab : public testing::TestWithParam<std::string> {};
@@ -168,8 +169,8 @@ TEST(Replay, AtALowerLevelOnlyTheKeptEventsAreCompared) {
 TEST(Replay, AnEventThatWasChangedIsFoundWithItsRow) {
   const Folder folder;
   const std::string sound = recorded(folder / "sound", "raft-elections", 4);
-  const std::string send = first_row(sound, "kind = 'send' AND t_ns > 2000000000");
-  const std::string metric = first_row(sound, "kind = 'metric' AND t_ns > 2000000000");
+  const std::string send = first_row(sound, record::EventKind::send, std::chrono::seconds(2));
+  const std::string metric = first_row(sound, record::EventKind::metric, std::chrono::seconds(2));
   const struct {
     std::string row, change, differs;
   } cases[] = {
@@ -213,7 +214,7 @@ TEST(Replay, AddedRemovedAndInventedEventsAreFound) {
   // A command that was never given.
   record::write_bytes(path, sound);
   parting = parting_after(path, "UPDATE events SET body = CAST('crash 2' AS BLOB) WHERE kind = 0");
-  const std::string command = first_row(path, "kind = 'command'");
+  const std::string command = first_row(path, record::EventKind::command);
   // It was given, and caused a different crash.
   EXPECT_EQ(std::to_string(parting.row - 1), command);
   EXPECT_NE(parting.differs.find("node"), std::string::npos) << parting.differs;

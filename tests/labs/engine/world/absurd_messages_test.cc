@@ -343,8 +343,7 @@ std::vector<guide::Lab> scenarios() {
       lab_without_guide(
           "{kind = 'replica', count = 3}, {kind = 'monitor', count = 3, to = ['replica'], "
           "settings = {detector = 'swim'}}"),
-      lab_without_guide(
-          "{kind = 'service', count = 60, to = ['trace-collector']}, {kind = 'trace-collector'}"),
+      lab_without_guide("{kind = 'service', count = 60, to = ['collector']}, {kind = 'collector'}"),
       lab_without_guide("{kind = 'coordination', count = 3, settings = {agreement = 'paxos'}}, "
                         "{kind = 'users', to = ['coordination']}"),
       lab_without_guide("{kind = 'database', count = 3, settings = {decisions = 'replicated'}}, "

@@ -13,10 +13,12 @@
 
 #include "labs/analysis/check/linearizability.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/loopback/sockets.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/run_stats.h"
 #include "tests/labs/engine/world/tally_log.h"
+#include "tests/support/wait.h"
 
 namespace {
 
@@ -61,6 +63,29 @@ struct Loopback : testing::Test {
     return open.size();
   }
 };
+
+TEST(LoopbackSockets, AllFramesForANodeLeaveInOneTurn) {
+  struct Counter : world::Sockets::Receiver {
+    std::size_t frames = 0;
+    void on_frame(core::NodeId, core::NodeId, const world::Sockets::Frame&) override { ++frames; }
+    void on_lost(core::NodeId, core::NodeId, std::uint64_t, std::size_t,
+                 world::Sockets::LossReason) override {}
+  } counter;
+  asio::io_context io{1};
+  world::Sockets sockets(io, counter, 3);
+  for (const core::NodeId node : {1u, 2u, 3u}) sockets.open(node);
+  // The first round also connects.
+  for (std::size_t round = 1; round <= 2; ++round) {
+    for (std::uint32_t i = 0; i < 12; ++i)
+      sockets.send(1 + i % 2, 3, {.send = i, .message = {}}, false);
+    EXPECT_TRUE(sockets.deliver_to_next_node());
+    EXPECT_FALSE(sockets.deliver_to_next_node());
+    EXPECT_TRUE(eventually([&] {
+      io.poll();
+      return counter.frames == 12 * round;
+    }));
+  }
+}
 
 TEST_F(Loopback, MessagesPassThroughSocketsInOrderAndEachIsAccountedFor) {
   world.run_for(300ms);

@@ -67,6 +67,11 @@ struct DrawnLimiter {  // A bulkhead on its line, or a limit at the node's entra
   bool full() const { return gate.kept_out > 0 || (!gate.a_second && gate.inside >= gate.room); }
 };
 
+struct DrawnPadlock {  // On an encrypted link.
+  Point at;
+  core::NodeId from{}, to{};
+};
+
 struct DrawnTimerRing {
   std::string timer;
   float left = 1;  // Fraction of its time remaining.
@@ -119,6 +124,7 @@ struct DrawnNode {
   bool top = false;                      // It is the topmost node of a ring.
   std::string name, title, second;       // "S1", "leader", "term 4".
   std::string kin;                       // For a card: its group, such as "service".
+  std::vector<std::uint32_t> versions;   // Of the software: its own, or those of a group's nodes.
   std::vector<std::string> chips;        // "clock +180 ms", "disk full".
   std::vector<DrawnTimerRing> rings;
   std::vector<LogEntryState> squares;
@@ -152,6 +158,8 @@ struct Drawing {
   std::vector<DrawnRequestHop> way;
   std::vector<DrawnBreaker> switches;
   std::vector<DrawnLimiter> gates;
+  std::vector<DrawnPadlock> padlocks;
+  std::vector<Route> coverage;  // From an authority to each group that it covers.
   std::vector<DrawnMessage> dots;
   std::vector<DrawnMessageLoss> crosses;
   std::vector<DrawnNode> nodes;  // By site.

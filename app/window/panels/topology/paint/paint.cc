@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numbers>
 
+#include "app/window/widgets/padlock.h"
 #include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
 #include "imgui_internal.h"
@@ -107,6 +108,16 @@ void paint_link_labels(ImDrawList& list, const Drawing& drawing) {
         say(link, box);
         break;
       }
+  }
+  // A link that is too short for its label holds it up like a sign.
+  for (const auto& link : drawing.links) {
+    if (!link.faulty || labels.size() >= kMaxWords || std::ranges::count(labels, link.words) > 0)
+      continue;
+    const Box middle = link_label_position(link, 0.5f);
+    const Box box{middle.least - Point{0, px(52)}, middle.greatest - Point{0, px(52)}};
+    if (covers(box)) continue;
+    list.AddLine(to_imvec(middle.center()), to_imvec(box.center()), faded(theme().warn, 0.75f));
+    say(link, box);
   }
 }
 
@@ -396,6 +407,9 @@ void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& windo
 
 void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
                     const NameCache& names, float flow, double phase, HitResult under) {
+  for (const Route& route : drawing.coverage)
+    route.for_each_leg(
+        [&](Point a, Point b) { paint_dashed(list, a, b, coverage_color(), px(1)); });
   paint_links(list, drawing, under);
   for (const DrawnRequestHop& hop : drawing.way) paint_hop(list, hop);
   for (std::size_t i = 0; i < drawing.flows.size(); ++i) {
@@ -412,6 +426,9 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
           to_imvec(middle - Point{2, 2}), to_imvec(middle + Point{2, 2}));
     }
   }
+  for (const DrawnPadlock& lock : drawing.padlocks)
+    paint_padlock(list, to_imvec(lock.at),
+                  std::to_string(lock.from) + "-" + std::to_string(lock.to));
   for (const auto& item : drawing.switches) paint_breaker(list, item);
   for (const auto& gate : drawing.gates) paint_limiter(list, gate);
   paint_messages(list, drawing, names, 1 - flow * 0.85f, under);

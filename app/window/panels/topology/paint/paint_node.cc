@@ -1,5 +1,6 @@
 // Paints one node: its circle or box, its labels and its problems.
 #include <cmath>
+#include <map>
 #include <numbers>
 
 #include "app/window/panels/insides/insides.h"
@@ -311,6 +312,25 @@ void paint_box(ImDrawList& list, const DrawnNode& node, bool hovered) {
                        f.small);
 }
 
+// Tags on the node's right edge, from its upper corner downwards. Each version has its color.
+void paint_versions(ImDrawList& list, const DrawnNode& node, Point corner) {
+  std::map<std::uint32_t, std::size_t> counts;
+  for (const std::uint32_t version : node.versions) ++counts[version];
+  for (const auto& [version, count] : counts) {
+    std::string text = 'v' + std::to_string(version);
+    if (counts.size() > 1) text += " \u00d7" + std::to_string(count);
+    const ImVec2 size = text_size(text, ui().fonts.small);
+    const ImVec2 least{corner.x - px(3), corner.y + px(2)};
+    const ImVec2 greatest{least.x + size.x + px(12), least.y + size.y};
+    list.AddRectFilled(least, greatest, theme().series[(version - 1) % theme().series.size()],
+                       px(4));
+    draw_text(list, {least.x + px(6), least.y}, text, theme().ground, ui().fonts.small);
+    add_test_probe("version:" + node.name + ":" + text, least, greatest);
+    TextSpace::take(least, greatest);
+    corner.y = greatest.y;
+  }
+}
+
 }  // namespace
 
 void paint_square(ImDrawList& list, Point at, LogEntryState square) {
@@ -342,9 +362,11 @@ void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box
     add_test_probe((node.node == core::kNobody ? "group:" : "node:") + node.name,
                    to_imvec(node.at - reach), to_imvec(node.at + reach));
   if (node.box) TextSpace::take(to_imvec(node.at - reach), to_imvec(node.at + reach));
-  if (node.card) return paint_card(list, node, hovered);
-  if (node.box) return paint_box(list, node, hovered);
-  paint_circle(list, node, hovered);
+  if (node.card) paint_card(list, node, hovered);
+  else if (node.box) paint_box(list, node, hovered);
+  else paint_circle(list, node, hovered);
+  paint_versions(list, node, node.at + Point{reach.x, -reach.y});
+  if (node.box) return;
   if (node.detail == 2) paint_timer_rings(list, node);
   paint_names(list, node);
   if (title.width() <= 0) return;

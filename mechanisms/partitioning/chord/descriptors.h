@@ -1,0 +1,23 @@
+// The kinds of nodes in this folder.
+#pragma once
+#include "mechanisms/core/descriptor.h"
+
+namespace descriptors {
+
+inline constexpr core::Descriptor kChord{
+    .name = "chord",
+    .title = "Chord ring",
+    .summary =
+        "Equal peers, each of which knows only a few others, and finds any key in log n hops.",
+    .products = "peer to peer, distributed hash table (DHT), CFS",
+    .purpose = core::NodeCategory::data,
+    .nodes = 8,
+    .guarantees = {"The ring repairs itself when peers come and go"},
+    .usual_role = "peer",
+    .provides = {core::Interface::store},
+    .operations = core::kBasicOperations,
+    .properties = {core::Property::available},
+    .connection_defaults = "health_checks=true retry.attempts=2 pool.panic=0",
+};
+
+}  // namespace descriptors
