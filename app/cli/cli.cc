@@ -1,5 +1,5 @@
-// Parses the command line with CLI11. Only this file and subcommands.cc include it, because it is
-// slow to compile.
+// Parses the command line with CLI11. Only this file and those that declare options include it,
+// because it is slow to compile.
 #include "app/cli/cli.h"
 
 #include <fcntl.h>
@@ -132,6 +132,8 @@ int dispatch(const CLI::App& app, const CommandLine& w) {
   if (name == "whatif") return run_what_if(w.whatif);
   if (name == "bisect") return bisect_run(w.decided);
   if (name == "rank") return rank_run(w.among);
+  if (name == "review") return review_designs(w.review);
+  if (name == "advise") return advise_designs(w.advise);
   if (name == "new-family") return create_family(w.new_family);
   if (name == "open") return window::run_window(w.window);
   return take_screenshot(w.shot);

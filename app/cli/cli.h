@@ -2,6 +2,7 @@
 // function in its own file.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -171,6 +172,24 @@ struct RankArguments {
   unsigned jobs = 0;
 };
 int rank_run(const RankArguments& arguments);
+
+struct DesignArguments {
+  std::map<std::string, std::string> requirements;  // They override those of the file.
+  std::vector<std::string> assumptions;
+  std::string out, runs;
+  unsigned jobs = 0;
+  bool json = false;
+};
+struct ReviewArguments : DesignArguments {
+  std::vector<std::string> designs;
+  std::string html, fix;
+  bool quick = false;
+};
+int review_designs(const ReviewArguments& arguments);
+struct AdviseArguments : DesignArguments {
+  std::string design;
+};
+int advise_designs(const AdviseArguments& arguments);
 
 struct NewFamilyArguments {
   std::string name;

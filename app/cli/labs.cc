@@ -1,4 +1,4 @@
-// `faultline labs` lists the labs, and `faultline explain` defines terms.
+// `faultline labs` lists the labs.
 #include "labs/engine/catalog/labs.h"
 
 #include <algorithm>
@@ -6,10 +6,7 @@
 
 #include "app/cli/cli.h"
 #include "app/cli/text/table.h"
-#include "app/cli/text/terminal_escape.h"
 #include "labs/guide/course.h"
-#include "labs/text/strings.h"
-#include "mechanisms/core/text.h"
 
 namespace cli {
 namespace {
@@ -55,19 +52,6 @@ std::string format_course_map(const std::vector<guide::Lab>& labs) {
   return format_headerless_table(rows);
 }
 
-// Wraps text to the terminal's width.
-std::string wrap_text(const std::string& text) {
-  std::string out, line;
-  for (const auto& word : core::split_words(text)) {
-    if (line.size() + 1 + word.size() > 80) {
-      out += line + "\n";
-      line.clear();
-    }
-    line += (line.empty() ? "" : " ") + word;
-  }
-  return out + line + "\n";
-}
-
 }  // namespace
 
 int list_labs(const LabsArguments& arguments) {
@@ -80,29 +64,6 @@ int list_labs(const LabsArguments& arguments) {
   for (const auto& lab : labs)
     rows.push_back({lab.name, lab.family, std::to_string(lab.steps.size()), lab.summary});
   std::cout << format_table(rows);
-  return kValid;
-}
-
-int explain_term(const ExplainArguments& arguments) {
-  const auto& terms = catalog::glossary();
-  if (arguments.words.empty()) {
-    std::vector<std::string> names;
-    for (const auto& term : terms) names.push_back(term.name);
-    std::cout << wrap_text(strings::join_list(names, "and"));
-    return kValid;
-  }
-  const std::string wanted = strings::join(arguments.words, " ");
-  const guide::Term* const term = guide::find_term(terms, wanted);
-  if (term == nullptr) {
-    std::vector<std::string> forms;
-    for (const auto& item : terms) forms.insert(forms.end(), item.forms.begin(), item.forms.end());
-    const std::string near = core::closest_match(wanted, forms);
-    return report_error(kUsage, "the glossary has no `" + escape_line(wanted) + "`" +
-                                    (near.empty() ? "; `faultline explain` lists all terms"
-                                                  : ", did you mean `" + near + "`?"));
-  }
-  std::cout << term->name << "\n\n" << wrap_text(term->text);
-  if (!term->lab.empty()) std::cout << "\nSee it live: faultline open " << term->lab << "\n";
   return kValid;
 }
 

@@ -138,6 +138,7 @@ int take_screenshot(const ScreenshotArguments& a) {
     const bool dialog =
         std::find(std::begin(kDialogs), std::end(kDialogs), a.panel) != std::end(kDialogs);
     if (a.panel == "runs") screen.shell().enqueue(window::GoToPage{window::Page::runs});
+    else if (a.panel == "design") screen.shell().enqueue(window::OpenDesign{a.lab});
     else if (!dialog) screen.shell().show_only_panel(a.panel);
     const auto kind = window::kind_of_file(a.lab);
     const bool is_saved_run = kind == window::FileKind::run || kind == window::FileKind::sweep;
@@ -146,7 +147,8 @@ int take_screenshot(const ScreenshotArguments& a) {
       screen.draw_until_idle();
       if (!a.at.empty()) screen.shell().enqueue(window::Seek{core::kStart + at});
     }
-    if (!a.lab.empty() && !is_saved_run) screen.shell().open(make_session(a, core::kStart + at));
+    if (!a.lab.empty() && !is_saved_run && a.panel != "design")
+      screen.shell().open(make_session(a, core::kStart + at));
     if (!a.compare.empty()) screen.shell().enqueue(window::CompareRuns{a.compare});
     apply_view_options(a, from, to, screen.shell());
     screen.draw_until_idle();

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "app/cli/options.h"
 #include "app/cli/text/terminal_escape.h"
 #include "app/cli/usage.h"
 #include "app/window/platform/animation_export.h"
@@ -25,19 +26,6 @@ std::string did_you_mean(const std::string& word, const std::vector<std::string>
 
 namespace {
 
-// The validator's name holds the choices, one per line; choices_of() reads them from there.
-CLI::Validator choice_validator(std::vector<std::string> choices) {
-  std::string name;
-  for (const auto& word : choices) name += word + "\n";
-  return CLI::Validator(
-      [choices](const std::string& word) {
-        if (std::find(choices.begin(), choices.end(), word) != choices.end()) return std::string();
-        return "takes " + strings::join_list(choices, "or") + ", not `" + word + "`" +
-               did_you_mean(word, choices, "");
-      },
-      "", name);
-}
-
 // A built-in theme or a valid theme file.
 CLI::Validator theme_validator() {
   const CLI::Validator built_in = choice_validator({"dark", "light", "high contrast"});
@@ -53,26 +41,6 @@ CLI::Validator theme_validator() {
       },
       "", built_in.get_name());
 }
-
-template <class T>
-CLI::Validator number_validator(const char* expected, T least) {
-  return CLI::Validator(
-      [expected, least](const std::string& word) {
-        T value{};
-        if (core::parse(word, value) && value >= least) return std::string();
-        return std::string("takes ") + expected + ", not `" + word + "`";
-      },
-      "");
-}
-
-CLI::App* add_subcommand(CLI::App& app, const char* name, const char* help, const char* example) {
-  auto* sub = app.add_subcommand(name, help);
-  sub->footer(std::string("Example:\n  ") + example);
-  return sub;
-}
-
-// A repeatable option with one value each time, so `--set a.b=c LAB` does not consume the lab.
-CLI::Option* make_repeatable(CLI::Option* option) { return option->allow_extra_args(false); }
 
 void add_machine_options(CLI::App& command, MachineArguments& a) {
   command.add_option("--on", a.on, "Where to run: local, slurm, or ssh:HOST,HOST")
@@ -216,9 +184,9 @@ void add_desk_subcommand(CLI::App& app, DeskArguments& a) {
 void add_misc_commands(CLI::App& app, CommandLine& w) {
   add_subcommand(app, "labs", "List the labs.", "faultline labs --map")
       ->add_flag("--map", w.labs.map, "Show as a course: levels, durations and prerequisites");
-  add_subcommand(app, "explain", "Define a term, or list the glossary if none is given.",
+  add_subcommand(app, "explain", "Show a mechanism's reference page, or define a term.",
                  "faultline explain quorum")
-      ->add_option("term", w.explain.words, "A term, such as `split brain`")
+      ->add_option("term", w.explain.words, "Such as `cache` or `split brain`; none: list them all")
       ->type_name("");
   auto* show = add_subcommand(app, "show", "Summarize a run file.", "faultline show /tmp/a.run");
   show->add_option("run", w.show.path, "A run file (`faultline run LAB --record FILE` creates one)")
@@ -505,7 +473,7 @@ void add_window_options(CLI::App& app, CommandLine& w) {
                                 "inspector", "guide",    "settings",   "checks",   "bookmarks",
                                 "sql",       "scrubber", "palette",    "help",     "preferences",
                                 "export",    "new",      "desk",       "edit",     "what if",
-                                "chance",    "sweep",    "runs"}));
+                                "chance",    "sweep",    "runs",       "design"}));
   shot->add_option("--select", a.select, "A node to select, such as S1")->type_name("NODE");
   shot->add_option("--event", a.event, "An event to select, by its number in the event list")
       ->type_name("N")
@@ -540,6 +508,7 @@ void add_subcommands(CLI::App& app, CommandLine& arguments) {
   add_maelstrom_node(app, arguments.maelstrom_node);
   add_compare_commands(app, arguments);
   add_rerun_commands(app, arguments);
+  add_design_subcommands(app, arguments);
   add_new_family(app, arguments.new_family);
   add_window_options(app, arguments);
 }

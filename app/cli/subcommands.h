@@ -34,6 +34,8 @@ struct CommandLine {
   WhatIfArguments whatif;
   BisectArguments decided;
   RankArguments among;
+  ReviewArguments review;
+  AdviseArguments advise;
   NewFamilyArguments new_family;
   window::StartOptions window;
 };

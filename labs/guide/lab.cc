@@ -273,6 +273,8 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
     step.hint += (step.hint.empty() ? "" : "\n") + std::string(strings::trim(block.text));
     return;
   }
+  // A review reads these: labs/analysis/review/design.h.
+  if (block.info == "requirements" || block.info == "assumptions") return;
   // Any other block is prose: code that the page shows.
   std::vector<std::string> settings = in_lab;
   settings.insert(settings.end(), in_step.begin(), in_step.end());

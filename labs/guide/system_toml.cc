@@ -5,6 +5,7 @@
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/toml_parsing.h"
+#include "labs/guide/unfinished_system.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
@@ -288,13 +289,12 @@ const toml::table* find_section(const toml::table& root, const char* name, int f
   return node->as_table();
 }
 
-}  // namespace
-
-world::System parse_system_toml(std::string_view text, const KindResolver& kinds, int first_line) {
-  const toml::table root = parse_toml(text, first_line, "system");
-  reject_unknown_keys(root, first_line,
-                      {"link", "disk", "gateway", "regions", "group", "connection", "check"},
-                      "the system block");
+world::System parse_system_table(const toml::table& root, const KindResolver& kinds,
+                                 int first_line) {
+  reject_unknown_keys(
+      root, first_line,
+      {"link", "disk", "gateway", "regions", "group", "connection", "check", "step_time"},
+      "the system block");
   world::System system;
   if (const auto* link = find_section(root, "link", first_line))
     parse_link_config(*link, first_line, system.link);
@@ -306,6 +306,8 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
     parse_section(*regions, first_line, system.link.regions);
   if (const auto* check = root.get("check"))
     system.judge = parse_value<bool>(*check, first_line, "check", "true or false");
+  if (const auto* time = root.get("step_time"))
+    system.step_time = parse_delay(*time, first_line, "step_time", "a duration such as \"20us\"");
   const auto* groups = root.get("group");
   if (groups == nullptr || !groups->is_array() || groups->as_array()->empty())
     throw BadLab("line " + std::to_string(first_line) +
@@ -334,8 +336,20 @@ world::System parse_system_toml(std::string_view text, const KindResolver& kinds
   world::connect_groups(system);
   if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
   check_settings(system, assignments, *groups->as_array(), first_line);
+  return system;
+}
+
+}  // namespace
+
+world::System parse_unfinished_system_toml(std::string_view text, const KindResolver& kinds) {
+  return parse_system_table(parse_toml(text, 1, "system"), kinds, 1);
+}
+
+world::System parse_system_toml(std::string_view text, const KindResolver& kinds, int first_line) {
+  const toml::table root = parse_toml(text, first_line, "system");
+  world::System system = parse_system_table(root, kinds, first_line);
   if (const std::string why = world::connection_error(system, available_kinds(kinds)); !why.empty())
-    fail_at(*groups, first_line, why);
+    fail_at(*root.get("group"), first_line, why);
   return system;
 }
 
@@ -400,7 +414,9 @@ std::string format_group(const world::System& system, const world::Group& group)
   if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
   if (group.cells > 1) out += "cells = " + std::to_string(group.cells) + "\n";
   std::vector<std::string> places;
-  for (const core::Location place : group.place) places.push_back(core::location_text(place));
+  // A companion that is spelled out no longer follows its owner by itself.
+  for (const core::Location place : world::places_of(system, group))
+    places.push_back(core::location_text(place));
   if (!places.empty()) out += "place = " + format_list(places) + "\n";
   if (plain != nullptr) out += "replicated = true\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
@@ -453,6 +469,8 @@ std::string format_system_toml(world::System system) {
   for (world::Group& group : system.groups) world::remove_wide_area_defaults(group);
   std::string out;
   if (!system.judge) out += "check = false\n";
+  if (system.step_time != core::Duration{})
+    out += "step_time = " + toml_quoted(core::text(system.step_time)) + "\n";
   if (system.link.delay != core::Duration{} || system.link.jitter != core::Duration{} ||
       system.link.bandwidth != 0 || !system.link.distribution.empty()) {
     out += "[link]\ndelay = " +

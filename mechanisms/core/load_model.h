@@ -33,6 +33,8 @@ struct LoadModel {
     double slowdown = 1;  // The mean over all requests, slow ones included, divided by `time`.
     bool blocks = false;  // A worker does nothing else during its call to the last upstream group.
     std::optional<std::size_t> leaders{};  // At most this many nodes of the group do all the work.
+    double rate_limit =
+        0;  // It admits this many requests per second; 0: no limit for all together.
   };
   // A store without workers, whose clients wait for messages.
   struct Replication {
@@ -64,7 +66,6 @@ struct LoadModel {
   std::optional<Cache> cache{};  // Its own.
   Forwarding forwarding = Forwarding::all;
   CacheWrite cache_write = CacheWrite::invalidate;
-  bool routes_by_key = false;  // With `cache_aside`: a key always goes to the same cache node.
 };
 
 }  // namespace core

@@ -17,6 +17,7 @@ void UpstreamClient::audit_call(Step& step, Call& call) const {
   const bool has_one_key = request.function < Function::txn || request.function == Function::send;
   if (!is_audited() || !has_one_key || call.gathering != 0 || call.stamp != 0) return;
   call.audit_id = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
+  step.report_child_operation(request.trace_id(), call.audit_id);
   step.invoke({.id = call.audit_id,
                .process = call.audit_id,
                .function = request.function,

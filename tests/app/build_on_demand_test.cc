@@ -61,6 +61,21 @@ TEST_F(BuildOnDemand, RunBuildsOnlyWhatItsLabNeeds) {
   EXPECT_FALSE(program::has(ran.out, "compiling"));
 }
 
+TEST_F(BuildOnDemand, AReferencePageBuildsWhatItsExperimentsNeed) {
+  use_working_builder();
+  const program::Ran ran = run({"explain", "stream-processing"});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_EQ(builds(), "streams\n");
+}
+
+TEST_F(BuildOnDemand, AdviceBuildsWhatItsCandidatesNeed) {
+  use_working_builder();
+  const program::Ran ran = run(
+      {"advise", "--load", "20/s", "--consistency", "linearizable", "--assume", "search_runs=2"});
+  EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_EQ(builds(), "consensus\n");
+}
+
 TEST_F(BuildOnDemand, AFailedBuildIsExplainedAndNotRepeated) {
   use_builder("echo 'The disk is full.' >&2\nexit 1");
   const program::Ran ran = run({"run", "raft-elections"});

@@ -13,6 +13,7 @@
 #include "gateway_readers.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/check/read_history.h"
+#include "labs/analysis/review/design.h"
 #include "labs/analysis/sql/query.h"
 #include "labs/analysis/sweep/results_folder.h"
 #include "labs/engine/catalog/body_text.h"
@@ -342,6 +343,31 @@ std::string read_route(const std::string& text) {
   return "";
 }
 
+std::vector<std::string> requirement_blocks() {
+  std::vector<std::string> texts;
+  for (std::size_t i = 0; i < 6; ++i) {
+    review::Entries entries;
+    for (const review::RequirementField& field : review::requirement_fields())
+      entries[std::string(field.key)] = field.examples[i % field.examples.size()];
+    texts.push_back(
+        review::with_entries("```assumptions\nnode_price = 9.5\nwarm_up = \"2s\"\n```\n",
+                             review::kRequirementsBlock, entries));
+  }
+  return texts;
+}
+
+std::string read_requirements(const std::string& text) {
+  try {
+    const review::Entries entries = review::read_entries(text, review::kRequirementsBlock);
+    review::with_entries(text, review::kRequirementsBlock, entries);
+    review::parse_requirements(entries);
+    review::parse_assumptions(review::read_entries(text, review::kAssumptionsBlock));
+    return "";
+  } catch (const guide::BadLab& bad) {
+    return bad.what();
+  }
+}
+
 std::vector<std::string> themes() {
   return {"base = \"dark\"\naccent = \"#56b4e9\"\nseries = [\"#56b4e9\", \"#ffc727\"]\n",
           "base = \"high contrast\"\nground = \"#000000\"\ntext = \"#ffffff\"\n# a remark\nbad = "
@@ -462,14 +488,20 @@ std::ostream& operator<<(std::ostream& out, const Reader& reader) { return out <
 const std::vector<Reader>& readers() {
   // Slowest first, because they run in parallel.
   static const std::vector<Reader> all = [] {
-    std::vector<Reader> some{
-        {"run_file", run_files, read_run},      {"event_block", event_columns, read_event_columns},
-        {"question", questions, read_question}, {"lab_file", lab_files, read_lab},
-        {"sweep", sweeps, read_sweep},          {"maelstrom", conversations, read_conversation},
-        {"history", histories, read_history},   {"preferences", preferences, read_preferences},
-        {"filter", filters, read_filter},       {"script", scripts, read_script},
-        {"route", route_texts, read_route},     {"theme", themes, read_theme},
-        {"trace", traces, read_trace}};
+    std::vector<Reader> some{{"run_file", run_files, read_run},
+                             {"event_block", event_columns, read_event_columns},
+                             {"question", questions, read_question},
+                             {"lab_file", lab_files, read_lab},
+                             {"sweep", sweeps, read_sweep},
+                             {"maelstrom", conversations, read_conversation},
+                             {"history", histories, read_history},
+                             {"preferences", preferences, read_preferences},
+                             {"filter", filters, read_filter},
+                             {"script", scripts, read_script},
+                             {"route", route_texts, read_route},
+                             {"theme", themes, read_theme},
+                             {"trace", traces, read_trace},
+                             {"requirements", requirement_blocks, read_requirements}};
     for (const Reader& reader : gateway_readers()) some.push_back(reader);
     for (const Reader& reader : security_readers()) some.push_back(reader);
     for (const Reader& reader : telemetry_readers()) some.push_back(reader);

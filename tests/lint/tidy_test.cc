@@ -176,6 +176,7 @@ TEST(Tidy, EveryLabIsInTheFolderOfItsFamily) {
   std::size_t labs = 0;
   for (const auto& entry : fs::recursive_directory_iterator(source_path("labs/course"))) {
     if (entry.path().extension() != ".md" || entry.path().filename() == "glossary.md") continue;
+    if (entry.path().parent_path().parent_path().filename() == "design") continue;  // Not labs.
     std::stringstream text;
     text << std::ifstream(entry.path()).rdbuf();
     const std::string folder = entry.path().parent_path().filename();

@@ -13,6 +13,7 @@
 #include "app/window/platform/input_queue.h"
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/reference/page.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -161,6 +162,14 @@ std::vector<PaletteEntry> find(const std::string& typed, const RunView* view,
       search.add_if_matches(
           {lab.title, "lab · " + lab.summary, "", OpenLab{lab.name, {}, false, {}}, ""},
           newness(lab.title));
+    for (const reference::Page& page : reference::pages()) {
+      const std::string title = "Reference: " + page.title;
+      // It ranks as without its prefix, and so before the metrics that begin with its name.
+      const int by_name = fuzzy_match_score(query, page.title);
+      const int prefix_cost = by_name > 0 ? by_name - fuzzy_match_score(query, title) : 0;
+      search.add_if_matches({title, "", "", OpenReference{page.name}, ""},
+                            newness(title) + prefix_cost);
+    }
     for (const auto& run : runs)
       if (run.trouble.empty())
         search.add_if_matches({run.name,

@@ -1,4 +1,4 @@
-// Browses the file system for a folder, inside a dialog.
+// Browses the file system for a folder or a file, inside a dialog.
 #pragma once
 #include <string>
 #include <vector>
@@ -13,11 +13,14 @@ class FolderChooser {
   bool is_open() const { return !folder_.empty(); }
   void draw(std::string& chosen);
 
+  std::string
+      file_ending;  // If set, a file that ends so is chosen instead. The chooser stays open.
+
  private:
-  void draw_subfolders();
+  void draw_entries(std::string& chosen);
 
   std::string folder_, error_;
-  std::vector<std::string> subfolders_;
+  std::vector<std::string> entries_;  // A folder ends with a slash.
 };
 
 }  // namespace window

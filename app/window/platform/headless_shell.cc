@@ -37,8 +37,8 @@ void HeadlessShell::draw_until_idle() {
   const auto patience = std::chrono::steady_clock::now() + std::chrono::minutes(2);
   for (int still = 0; still < 6 && std::chrono::steady_clock::now() < patience; ++still) {
     draw_until_stable();
-    if (!shell_.busy()) continue;
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    if (!shell_.busy() && !shell_.is_reviewing()) continue;
+    std::this_thread::sleep_for(std::chrono::milliseconds(shell_.busy() ? 2 : 20));
     still = 0;
   }
 }

@@ -216,8 +216,13 @@ void add_page_actions(ActionList& list) {
                   group,
                   {{k2, false, false, true}},
                   GoToPage{Page::workbench}});
+  list.push_back({"Design",
+                  "Review a design against its requirements, or get one suggested.",
+                  group,
+                  {{k3, false, false, true}},
+                  GoToPage{Page::design}});
   list.push_back(
-      {"Runs", "Show all recorded runs.", group, {{k3, false, false, true}}, GoToPage{Page::runs}});
+      {"Runs", "Show all recorded runs.", group, {{k4, false, false, true}}, GoToPage{Page::runs}});
   list.push_back({"New experiment",
                   "Build your own system on a canvas.",
                   group,

@@ -108,6 +108,7 @@ void Shell::poll_background_work() {
   if (library_.poll()) limit_unnamed_runs();
   for (const auto& notice : library_.take_notices()) actions_.enqueue(ShowToast{notice, true});
   collect_closed_runs();
+  pages_.poll();
   launcher_.poll();
   rerun_.poll();
 }
@@ -232,6 +233,7 @@ void Shell::handle_action(const WindowAction& action) {
   std::visit(
       Overloaded{[&](const OpenLab& w) { launcher_.start_lab(w); },
                  [&](const OpenRun& w) { launcher_.open_path(w); },
+                 [&](const OpenDesign& w) { pages_.show_design(w.name); },
                  [&](const ResumeLastRun&) { launcher_.resume_last_run(); },
                  [&](const RestartLab& w) { launcher_.restart(w.loopback); },
                  [&](const StartChallenge& w) {
@@ -240,6 +242,11 @@ void Shell::handle_action(const WindowAction& action) {
                  },
                  [&](const RunWhatIf& w) { rerun_.start_what_if(w.what); },
                  [&](const ShrinkRun&) { rerun_.start_shrink(); },
+                 [&](const OpenReference& w) {
+                   pages_.gallery.show_reference(w.page);
+                   pages_.go_to(Page::labs);
+                 },
+                 [&](const OpenEvidence& w) { rerun_.start_evidence(w.run); },
                  [&](const GoToPage& w) { pages_.go_to(w.place); },
                  [&](const CompareRuns& w) {
                    w.paths.empty() ? pages_.compare_current_run() : pages_.compare_files(w.paths);

@@ -33,6 +33,8 @@ class Shell {
   void draw(double seconds);
   // True if another frame is needed soon. Otherwise only input triggers a frame.
   bool busy() const;
+  // A review needs all cores, so it asks for a frame only when it has news.
+  bool is_reviewing() const { return pages_.is_reviewing(); }
   bool should_quit() const { return quit_; }
   // Call after ImGui::Render, for work that needs the finished frame.
   void after_render() { screenshots_.save_pending(); }

@@ -51,7 +51,7 @@ void draw_step_buttons(const RunView& view, ActionQueue& actions) {
 // A logarithmic slider from 0.1x to as fast as possible.
 void draw_speed_slider(const RunView& view, ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos();
-  const float label = px(44), width = px(92), y = at.y + ImGui::GetFrameHeight() / 2;
+  const float label = px(44), width = px(76), y = at.y + ImGui::GetFrameHeight() / 2;
   ImDrawList& list = *ImGui::GetWindowDrawList();
   draw_text(list, {at.x + label - px(8), at.y + ImGui::GetStyle().FramePadding.y},
             speed_text(view.speed), theme().text, ui().fonts.mono, 1);
@@ -251,7 +251,7 @@ void draw_program_name() {
   if (!tiny)
     draw_text(*ImGui::GetWindowDrawList(), {px(20), px(14)}, "Faultline", theme().text,
               ui().fonts.strong);
-  ImGui::SetCursorPos(px(tiny ? 12 : 120, kTop));
+  ImGui::SetCursorPos(px(tiny ? 12 : 96, kTop));
 }
 
 void draw_search_field(ActionQueue& actions) {
@@ -279,7 +279,7 @@ void draw_search_field(ActionQueue& actions) {
 void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
   const bool roomy = width >= px(kRoomy), narrow = width < px(1080);
-  ImGui::SameLine(0, px(18));  // Right after the place tabs.
+  ImGui::SameLine(0, px(8));  // Right after the place tabs.
   ImGui::SetCursorPosY(px(kTop));
   draw_step_buttons(view, actions);
   if (!narrow) {

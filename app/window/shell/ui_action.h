@@ -6,12 +6,13 @@
 #include <vector>
 
 #include "labs/analysis/compare/what_if.h"
+#include "labs/analysis/review/evidence.h"
 #include "labs/engine/session/session.h"
 #include "labs/output/charts/overloaded.h"
 
 namespace window {
 using charts::Overloaded;
-enum class Page : std::uint8_t { labs, workbench, runs };
+enum class Page : std::uint8_t { labs, workbench, design, runs };
 
 // --- User actions. `Give` changes the world; the others change only the view.
 struct IssueCommand {
@@ -110,11 +111,20 @@ struct OpenLab {  // A name or a path.
   std::size_t step = 0;                    // The starting step; earlier steps run immediately.
   std::optional<std::size_t> challenge{};  // Starts this challenge instead of the steps.
 };
+struct OpenReference {
+  std::string page;  // Its name.
+};
+struct OpenEvidence {  // Repeats the run behind a figure, and shows it.
+  review::Evidence run;
+};
 struct StartChallenge {
   std::size_t which = 0;
 };  // Starts a challenge of the open lab in a new run.
 struct OpenRun {
   std::string path;
+};
+struct OpenDesign {
+  std::string name;  // An exercise, a template, a lab or a path. Empty: offers them all.
 };
 struct ResumeLastRun {};  // Restores the view from the last session.
 struct DeleteLab {
@@ -224,11 +234,11 @@ using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, SetRunNote,
 // Actions on the window itself.
 using WindowAction =
     std::variant<RecordAnswer, RecordHint, RecordReview, OpenExternally, OpenLab, StartChallenge,
-                 OpenRun, ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns, RunWhatIf,
-                 ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast, CopyText,
-                 CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime, PanTime,
-                 FitTime, ClearSelection, SelectNode, AddPlot, SetScale, SetTheme, ToggleFullScreen,
-                 ToggleAllPanels, Quit>;
+                 OpenRun, OpenDesign, ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns,
+                 RunWhatIf, ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast,
+                 CopyText, CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime,
+                 PanTime, FitTime, ClearSelection, SelectNode, AddPlot, SetScale, SetTheme,
+                 ToggleFullScreen, ToggleAllPanels, OpenReference, OpenEvidence, Quit>;
 
 template <class... Groups>
 struct VariantConcat;

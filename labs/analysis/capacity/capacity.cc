@@ -2,205 +2,173 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
+#include "labs/analysis/capacity/call_graph.h"
+#include "labs/analysis/capacity/hit_rate.h"
+#include "labs/analysis/review/assumptions.h"
 #include "labs/engine/world/mesh/mesh.h"
-#include "mechanisms/core/load_model.h"
 
 namespace catalog {
 namespace {
 
-constexpr double kForEver = 1e12;    // Seconds.
 constexpr double kMaxTimes = 1e6;    // The largest load multiplier considered.
 constexpr double kUnlimited = 1e15;  // Entries.
-
-using core::LoadModel;
-using CacheWritePolicy = LoadModel::CacheWrite;
-using Forwarding = LoadModel::Forwarding;
+constexpr std::size_t kMaxCacheLevels = 4;
 
 double seconds(core::Duration length) { return static_cast<double>(length.count()) / 1e9; }
 
-// --- Keys, and the share of their reads that a cache serves.
+using HitRates = std::vector<double>;  // By cache.
 
-// A number of keys, each of which gets this share of all requests.
-struct KeyPopularityClass {
-  double keys = 1, part = 0;
-};
-
-std::vector<KeyPopularityClass> key_popularity_classes(
-    const LoadModel::KeyDistribution& distribution) {
-  const double count = std::max(1.0, static_cast<double>(distribution.count));
-  const double hot = static_cast<double>(distribution.hot);
-  const double hot_share = distribution.hot_share;
-  std::vector<KeyPopularityClass> classes;
-  double total = 0;
-  // The most popular keys get a class each; the rest are grouped with similar ones.
-  for (double rank = 1; rank <= count;) {
-    const double keys = std::min(count - rank + 1, std::max(1.0, std::floor(rank / 20)));
-    classes.push_back({keys, std::pow(rank + (keys - 1) / 2, -distribution.skew)});
-    total += keys * classes.back().part;
-    rank += keys;
-  }
-  for (auto& item : classes) item.part *= (1 - hot_share) / total;
-  if (hot_share > 0) classes.push_back({hot, hot_share / hot});
-  return classes;
+double share_of(const CallGraph::Call& call, const HitRates& hits) {
+  using enum CallGraph::CacheUse;
+  const bool needs_miss = call.cache_use == fetch || call.cache_use == fill;
+  return call.share * (needs_miss ? 1 - hits[call.cache] : 1);
 }
-
-// How long an unused key stays cached when not all keys fit.
-double cache_residence_time(const std::vector<KeyPopularityClass>& keys, double reads,
-                            double entries) {
-  double count = 0;
-  for (const auto& key : keys) count += key.keys;
-  if (count <= entries) return kForEver;
-  double low = 0, high = 1;
-  const auto resident_keys = [&](double time) {
-    double sum = 0;
-    for (const auto& key : keys) sum -= key.keys * std::expm1(-key.part * reads * time);
-    return sum;
-  };
-  while (resident_keys(high) < entries && high < kForEver) high *= 2;
-  for (int i = 0; i < 40; ++i)
-    (resident_keys((low + high) / 2) < entries ? low : high) = (low + high) / 2;
-  return high;
-}
-
-// `drops`: writes per second that evict the key from the cache.
-double estimate_hit_rate(const std::vector<KeyPopularityClass>& keys, double reads, double drops,
-                         double ttl, double entries) {
-  if (reads <= 0) return 0;
-  const double stays = cache_residence_time(keys, reads, entries);
-  double hits = 0;
-  for (const auto& key : keys) {
-    const double asked = key.part * reads, dropped = key.part * drops;
-    const double lives = dropped > 0 ? -std::expm1(-dropped * ttl) / dropped : ttl;
-    hits += key.keys * key.part *
-            std::min(asked * lives / (1 + asked * lives), -std::expm1(-asked * stays));
-  }
-  return std::min(1.0, hits);
-}
-
-// --- How requests flow through the system.
-
-struct RequestRate {  // Requests per second.
-  double reads = 0, writes = 0;
-  const std::vector<KeyPopularityClass>* keys = nullptr;
-  std::optional<double> hits{};
-
-  double reads_and_writes() const { return reads + writes; }
-  void add(const RequestRate& other, double part = 1) {
-    // When streams merge, the larger one's keys are used.
-    if (keys == nullptr || other.reads_and_writes() * part > reads_and_writes()) keys = other.keys;
-    reads += other.reads * part;
-    writes += other.writes * part;
-  }
-};
 
 class CapacityModel {
  public:
-  explicit CapacityModel(const world::System& system);
+  CapacityModel(const world::System& system, bool has_warm_caches);
 
-  // The load that reaches each group when the users' load is multiplied by `times`.
-  std::vector<RequestRate> propagate_load(double times) const;
-  double capacity(std::size_t group) const { return members_[group].capacity; }
-  bool generates_load(std::size_t group) const { return members_[group].load.source.has_value(); }
-  double offered_rate() const { return offered_; }
+  // When the users' load is multiplied by `times`.
+  std::vector<GroupLoad> loads_at(double times) const;
+  // The group that is closest to its capacity, and its utilization.
+  std::pair<std::size_t, double> bottleneck_at(double times) const;
+  std::optional<std::size_t> unknown_at(double times) const;
+  double offered_rate() const;
   bool is_closed_loop() const { return closed_loop_; }
 
  private:
-  struct GroupModel {
-    LoadModel load;
-    double nodes = 1;
-    std::vector<std::size_t> to{};
-    double capacity = 0;
-    double rate = 0;  // Of users.
-    std::vector<KeyPopularityClass> keys{};
-    double passes = 0;  // For a sidecar: how often it handles each request of its service.
-  };
-  void sort_topologically();
-  double request_rate(const GroupModel& users) const;
-  double capacity_of(const GroupModel& member, const world::LinkConfig& link) const;
-  double closed_loop_capacity(std::size_t store, const world::LinkConfig& link) const;
-  void forward_load(const GroupModel& from, RequestRate& stream,
-                    std::vector<RequestRate>& rates) const;
-  void forward_cache_aside(const GroupModel& from, const RequestRate& stream,
-                           std::vector<RequestRate>& rates) const;
+  double nodes_in(std::size_t group) const {
+    return static_cast<double>(system_.groups[group].count);
+  }
+  double mean_delay() const { return seconds(system_.link.delay + system_.link.jitter / 2); }
+  double service_time(std::size_t group) const;
+  double request_rate(std::size_t users) const;
+  std::vector<double> visit_rates(double times, const HitRates& hits) const;
+  double hit_rate(std::size_t cache, const std::vector<double>& rates) const;
+  std::vector<double> worker_times(const HitRates& hits) const;
+  double workers_of(std::size_t group) const;
+  double closed_loop_capacity(std::size_t store) const;
 
-  std::vector<GroupModel> members_;
-  std::vector<std::size_t> order_;  // Callers first.
-  double offered_ = 0;
+  const world::System& system_;
+  CallGraph graph_;
+  std::vector<std::vector<KeyPopularityClass>> keys_;  // By group, for users.
+  std::size_t cache_levels_;
   bool closed_loop_ = false;
 };
 
-CapacityModel::CapacityModel(const world::System& system) {
-  for (const auto& group : system.groups) {
-    GroupModel& group_model = members_.emplace_back(
-        GroupModel{.load = group.kind->load_model(group.settings, group.count)});
-    group_model.nodes = static_cast<double>(group.count);
-    for (const auto& to : group.to)
-      for (std::size_t i = 0; i < system.groups.size(); ++i)
-        if (system.groups[i].name == to && !system.groups[i].kind->descriptor.is_auxiliary())
-          group_model.to.push_back(i);
-    if (world::service_of(system, group) != nullptr)
-      group_model.passes = static_cast<double>(group.connections.size());
-    if (group_model.load.source)
-      group_model.keys = key_popularity_classes(group_model.load.source->keys);
-  }
-  const auto assign_rates = [&] {
-    offered_ = 0;
-    for (auto& member : members_) {
-      member.rate = request_rate(member);
-      offered_ += member.rate;
-    }
-  };
-  assign_rates();
+CapacityModel::CapacityModel(const world::System& system, bool has_warm_caches)
+    : system_(system),
+      graph_(trace_calls(system)),
+      keys_(system.groups.size()),
+      cache_levels_(has_warm_caches ? std::min(graph_.caches.size(), kMaxCacheLevels) : 0) {
+  for (std::size_t group = 0; group < keys_.size(); ++group)
+    if (const auto& source = graph_.loads[group].source)
+      keys_[group] = key_popularity_classes(source->keys);
   // Closed-loop users count only if all users are closed-loop; each session then counts as one
   // request per second.
-  if (offered_ <= 0) {
-    closed_loop_ = true;
-    assign_rates();
-    closed_loop_ = offered_ > 0;
-  }
-  for (std::size_t i = 0; i < members_.size(); ++i) {
-    members_[i].capacity = capacity_of(members_[i], system.link);
-    if (members_[i].capacity <= 0) members_[i].capacity = closed_loop_capacity(i, system.link);
-  }
-  sort_topologically();
+  closed_loop_ = offered_rate() <= 0;
+  if (offered_rate() <= 0) closed_loop_ = false;
 }
 
-double CapacityModel::request_rate(const GroupModel& users) const {
-  const auto& source = users.load.source;
+double CapacityModel::request_rate(std::size_t users) const {
+  const auto& source = graph_.loads[users].source;
   if (!source || !source->active) return 0;
-  if (closed_loop_) return source->peak_rate > 0 ? 0 : users.nodes * source->sessions;
-  return users.nodes * source->peak_rate;
+  if (closed_loop_) return source->peak_rate > 0 ? 0 : nodes_in(users) * source->sessions;
+  return nodes_in(users) * source->peak_rate;
 }
 
-double mean_service_time(const LoadModel& load) {
-  return load.service ? seconds(load.service->time) * load.service->slowdown : 0;
+double CapacityModel::offered_rate() const {
+  double rate = 0;
+  for (std::size_t group = 0; group < graph_.loads.size(); ++group) rate += request_rate(group);
+  return rate;
 }
 
-double mean_delay(const world::LinkConfig& link) { return seconds(link.delay + link.jitter / 2); }
+std::vector<double> CapacityModel::visit_rates(double times, const HitRates& hits) const {
+  std::vector<double> rates(graph_.visits.size());
+  for (std::size_t i = rates.size(); i-- > 0;) {
+    const CallGraph::Visit& visit = graph_.visits[i];
+    rates[i] += visit.timer_rate + times * visit.user_share * request_rate(visit.group);
+    for (const CallGraph::Call& call : visit.calls)
+      rates[call.visit] += rates[i] * share_of(call, hits);
+  }
+  return rates;
+}
 
-double CapacityModel::capacity_of(const GroupModel& member, const world::LinkConfig& link) const {
-  const auto& service = member.load.service;
-  if (!service) return 0;
-  double takes = mean_service_time(member.load);
-  if (service->blocks && !member.to.empty())
-    takes += 2 * mean_delay(link) + mean_service_time(members_[member.to.back()].load);
-  const double nodes = service->leaders
-                           ? std::min(member.nodes, static_cast<double>(*service->leaders))
-                           : member.nodes;
-  return takes > 0 ? nodes * service->workers / takes : 0;
+double CapacityModel::hit_rate(std::size_t cache, const std::vector<double>& rates) const {
+  double reads = 0, drops = 0;
+  std::size_t origin = 0;  // When streams merge, the larger one's keys are used.
+  for (std::size_t i = 0; i < rates.size(); ++i)
+    for (const CallGraph::Call& call : graph_.visits[i].calls) {
+      const double rate = call.cache == cache ? rates[i] * call.share : 0;
+      if (call.cache_use == CallGraph::CacheUse::drop) drops += rate;
+      if (call.cache_use != CallGraph::CacheUse::fetch) continue;
+      if (rate > reads) origin = graph_.visits[i].origin;
+      reads += rate;
+    }
+  const auto& [group, model, is_partitioned, route] = graph_.caches[cache];
+  const double copies = is_partitioned ? 1 : nodes_in(group);
+  const double entries = static_cast<double>(model.entries) * nodes_in(group) / copies;
+  return estimate_hit_rate(keys_[origin], reads / copies, drops / copies,
+                           model.ttl ? seconds(*model.ttl) : kForEver,
+                           entries > 0 ? entries : kUnlimited);
+}
+
+double CapacityModel::service_time(std::size_t group) const {
+  const auto& service = graph_.loads[group].service;
+  return service ? seconds(service->time) * service->slowdown : 0;
+}
+
+// By visit. A worker is held until the handler's last `work`, also while it waits for calls.
+std::vector<double> CapacityModel::worker_times(const HitRates& hits) const {
+  std::vector<double> held, response;
+  for (const CallGraph::Visit& visit : graph_.visits) {
+    const core::LoadModel& load = graph_.loads[visit.group];
+    std::vector<double> steps(std::max<std::size_t>(visit.handler.size(), 1));
+    for (const CallGraph::Call& call : visit.calls) {
+      const double wait = call.is_awaited ? share_of(call, hits) * response[call.visit] : 0;
+      const bool is_parallel = !visit.handler.empty() && visit.handler[call.step].size() > 1;
+      steps[call.step] = is_parallel ? std::max(steps[call.step], wait) : steps[call.step] + wait;
+    }
+    std::size_t held_steps = load.service && load.service->blocks ? steps.size() : 0;
+    for (std::size_t step = 0; step < visit.handler.size(); ++step)
+      for (const handlers::Action& action : visit.handler[step]) {
+        if (!action.is_work()) continue;
+        steps[step] = std::max(steps[step], seconds(action.work_time()));
+        held_steps = std::max(held_steps, step + 1);
+      }
+    const auto protocol = load.replication.value_or(core::LoadModel::Replication{});
+    const double delays =
+        visit.request == handlers::kRead ? protocol.read_delays : protocol.write_delays;
+    const double own = service_time(visit.group);
+    held.push_back(std::accumulate(steps.begin(), steps.begin() + held_steps, own));
+    response.push_back(std::accumulate(steps.begin(), steps.end(), own + delays * mean_delay()));
+  }
+  return held;
+}
+
+double CapacityModel::workers_of(std::size_t group) const {
+  const auto& service = *graph_.loads[group].service;
+  const world::Group& members = system_.groups[group];
+  const auto nodes = static_cast<double>(members.shard_size());
+  const auto leaders = static_cast<double>(service.leaders.value_or(members.shard_size()));
+  // The node with the most leaders is full first.
+  return leaders / std::ceil(leaders / nodes) *
+         static_cast<double>(members.cluster_count() * service.workers);
 }
 
 // Little's law: throughput is the number of sessions divided by the time each waits for a response.
-double CapacityModel::closed_loop_capacity(std::size_t store, const world::LinkConfig& link) const {
-  const auto& replication = members_[store].load.replication;
+double CapacityModel::closed_loop_capacity(std::size_t store) const {
+  const auto& replication = graph_.loads[store].replication;
   if (!replication) return 0;
   double sessions = 0, reads = 0, rests = 0;
-  for (const GroupModel& client : members_) {
-    const auto& source = client.load.source;
-    if (!source || std::find(client.to.begin(), client.to.end(), store) == client.to.end())
+  for (std::size_t users = 0; users < graph_.loads.size(); ++users) {
+    const auto& source = graph_.loads[users].source;
+    if (!source || source->peak_rate > 0 ||
+        std::ranges::count(system_.groups[users].to, system_.groups[store].name) == 0)
       continue;
-    const double more = client.nodes * source->sessions;
+    const double more = nodes_in(users) * source->sessions;
     sessions += more;
     reads += more * source->read_share;
     rests += more * seconds(source->think);
@@ -210,7 +178,7 @@ double CapacityModel::closed_loop_capacity(std::size_t store, const world::LinkC
   const double write_share = 1 - read_share;
   const double waits =
       (read_share * replication->read_delays + write_share * replication->write_delays) *
-      mean_delay(link);
+      mean_delay();
   if (waits <= 0) return 0;
   const double most = sessions / (waits + rests / sessions);
   return replication->max_write_rate > 0 && write_share > 0
@@ -218,140 +186,97 @@ double CapacityModel::closed_loop_capacity(std::size_t store, const world::LinkC
              : most;
 }
 
-// If groups call each other in a cycle, an arbitrary one comes first.
-void CapacityModel::sort_topologically() {
-  std::vector<std::size_t> callers(members_.size());
-  std::vector<bool> done(members_.size());
-  for (const auto& member : members_)
-    for (const std::size_t to : member.to) ++callers[to];
-  while (order_.size() < members_.size()) {
-    std::size_t next = members_.size();
-    for (std::size_t i = 0; i < members_.size(); ++i)
-      if (!done[i] && (next == members_.size() || callers[i] < callers[next])) next = i;
-    done[next] = true;
-    order_.push_back(next);
-    for (const std::size_t to : members_[next].to) --callers[to];
+std::vector<GroupLoad> CapacityModel::loads_at(double times) const {
+  // A cache gets only the misses of those before it, so each round settles one more level.
+  HitRates hits(graph_.caches.size());
+  std::vector<double> rates = visit_rates(times, hits);
+  for (std::size_t level = 0; level < cache_levels_; ++level) {
+    for (std::size_t cache = 0; cache < hits.size(); ++cache) hits[cache] = hit_rate(cache, rates);
+    rates = visit_rates(times, hits);
   }
-}
-
-// The hit rate of the cache in `load`, on each of `caches` nodes.
-double cache_hit_rate(const LoadModel& load, double caches, const RequestRate& stream,
-                      CacheWritePolicy on_write, bool by_key) {
-  if (stream.keys == nullptr) return 0;
-  const LoadModel::Cache cache = load.cache.value_or(LoadModel::Cache{});
-  // With routing by key, a value is cached once; otherwise each cache keeps its own copy.
-  const double copies = by_key ? 1 : caches;
-  const double drops = on_write == CacheWritePolicy::invalidate ? stream.writes : 0;
-  const double entries =
-      cache.entries > 0 ? static_cast<double>(cache.entries) * caches / copies : kUnlimited;
-  return estimate_hit_rate(*stream.keys, stream.reads / copies, drops / copies,
-                           cache.ttl ? seconds(*cache.ttl) : kForEver, entries);
-}
-
-// A service tries its side cache first, if it has one, and each of its other callees on a miss.
-void CapacityModel::forward_cache_aside(const GroupModel& from, const RequestRate& stream,
-                                        std::vector<RequestRate>& rates) const {
-  const auto found = std::ranges::find_if(from.to, [&](std::size_t to) {
-    const GroupModel& callee = members_[to];
-    return callee.load.cache && (callee.to.empty() || callee.load.forwarding == Forwarding::none);
-  });
-  if (found == from.to.end()) {
-    for (const std::size_t to : from.to) rates[to].add(stream);
-    return;
+  std::vector<GroupLoad> loads(system_.groups.size());
+  std::vector<double> busy_workers(loads.size());
+  const std::vector<double> held = worker_times(hits);
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    loads[graph_.visits[i].group].offered += rates[i];
+    busy_workers[graph_.visits[i].group] += rates[i] * held[i];
   }
-  const std::size_t cache = *found;
-  const double write_rate = from.load.cache_write == CacheWritePolicy::keep ? 0 : stream.writes;
-  const double hits = cache_hit_rate(members_[cache].load, members_[cache].nodes, stream,
-                                     from.load.cache_write, from.load.routes_by_key);
-  const double misses = stream.reads * (1 - hits);
-  rates[cache].add(
-      {stream.reads, write_rate + misses, stream.keys});  // Misses are written to the cache.
-  rates[cache].hits = hits;
-  for (const std::size_t to : from.to)
-    if (to != cache) rates[to].add({misses, stream.writes, stream.keys});
-}
-
-void CapacityModel::forward_load(const GroupModel& from, RequestRate& stream,
-                                 std::vector<RequestRate>& rates) const {
-  if (from.to.empty() || stream.reads_and_writes() <= 0) return;
-  const LoadModel& load = from.load;
-  if (load.forwarding == Forwarding::none) return;
-  if (load.forwarding == Forwarding::cache_aside && from.to.size() > 1)
-    return forward_cache_aside(from, stream, rates);
-  RequestRate behind = stream;
-  if (load.forwarding == Forwarding::misses) {
-    // Clients do not share their caches.
-    const double hits = cache_hit_rate(load, load.source ? 1 : from.nodes, stream, load.cache_write,
-                                       /*by_key=*/true);
-    if (!load.source) stream.hits = hits;
-    behind.reads *= 1 - hits;
-  }
-  double nodes = 0;
-  for (const std::size_t to : from.to) nodes += members_[to].nodes;
-  for (const std::size_t to : from.to) rates[to].add(behind, members_[to].nodes / nodes);
-}
-
-std::vector<RequestRate> CapacityModel::propagate_load(double times) const {
-  std::vector<RequestRate> rates(members_.size());
-  for (const std::size_t i : order_) {
-    const GroupModel& group_model = members_[i];
-    if (const auto& source = group_model.load.source) {
-      const double rate = times * group_model.rate;
-      rates[i] = {.reads = rate * source->read_share,
-                  .writes = rate * (1 - source->read_share),
-                  .keys = &group_model.keys};
+  for (std::size_t i = 0; i < loads.size(); ++i) {
+    const double time = loads[i].offered > 0 ? busy_workers[i] / loads[i].offered : service_time(i);
+    loads[i].asks = graph_.loads[i].source.has_value();
+    loads[i].capacity =
+        graph_.loads[i].service && time > 0 ? workers_of(i) / time : closed_loop_capacity(i);
+    if (const auto& model = graph_.loads[i].service; model && model->rate_limit > 0) {
+      const double limit = model->rate_limit * nodes_in(i);
+      loads[i].capacity = time > 0 ? std::min(loads[i].capacity, limit) : limit;
     }
-    forward_load(group_model, rates[i], rates);
+    // A sidecar handles each request of its service once for each connection.
+    if (const world::Group* const service = world::service_of(system_, system_.groups[i]))
+      loads[i].offered = loads[service - system_.groups.data()].offered *
+                         static_cast<double>(system_.groups[i].connections.size());
   }
-  for (std::size_t i = 0; i < members_.size(); ++i)
-    if (members_[i].passes > 0) rates[i].add(rates[members_[i].to.front()], members_[i].passes);
-  return rates;
+  for (std::size_t cache = 0; cache < hits.size(); ++cache)
+    if (GroupLoad& load = loads[graph_.caches[cache].group]; !load.asks)
+      load.hit_rate = hits[cache];
+  return loads;
 }
 
-struct Bottleneck {
-  std::size_t group = 0;
-  double part = 0;  // As a share of its capacity.
-};
-Bottleneck find_bottleneck(const CapacityModel& model, double times) {
-  Bottleneck most;
-  const auto flow = model.propagate_load(times);
-  for (std::size_t i = 0; i < flow.size(); ++i)
-    if (model.capacity(i) > 0 && flow[i].reads_and_writes() / model.capacity(i) > most.part)
-      most = {i, flow[i].reads_and_writes() / model.capacity(i)};
-  return most;
+std::pair<std::size_t, double> CapacityModel::bottleneck_at(double times) const {
+  std::pair<std::size_t, double> busiest;
+  const std::vector<GroupLoad> loads = loads_at(times);
+  for (std::size_t i = 0; i < loads.size(); ++i)
+    if (loads[i].capacity > 0 && loads[i].offered / loads[i].capacity > busiest.second)
+      busiest = {i, loads[i].offered / loads[i].capacity};
+  return busiest;
+}
+
+std::optional<std::size_t> CapacityModel::unknown_at(double times) const {
+  for (const CallGraph::Visit& visit : graph_.visits)
+    for (const CallGraph::Call& call : visit.calls)
+      if (call.action.each || call.action.limit || call.action.operation == handlers::kAcquire)
+        return graph_.visits[call.visit].group;
+  const double step_time = seconds(
+      system_.step_time > core::Duration{} ? system_.step_time : review::Assumptions{}.step_time);
+  const std::vector<GroupLoad> loads = loads_at(times);
+  for (std::size_t i = 0; i < loads.size(); ++i) {
+    const world::Group& group = system_.groups[i];
+    if (loads[i].asks || loads[i].capacity > 0 ||
+        group.kind->descriptor.provides.contains(core::Interface::membership))
+      continue;
+    // At worst, one node of a shard gets two messages from each of them for every request.
+    const double messages = 2 * loads[i].offered * static_cast<double>(group.shard_size()) /
+                            static_cast<double>(group.cluster_count());
+    if (messages * step_time > 1) return i;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
 Capacity estimate_capacity(const world::System& system) {
-  const CapacityModel model(system);
+  const CapacityModel model(system, /*has_warm_caches=*/true);
   Capacity result;
   result.own_pace = model.is_closed_loop();
-  result.offered = model.is_closed_loop() ? 0 : model.offered_rate();
-  const auto now = model.propagate_load(1);
-  for (std::size_t i = 0; i < now.size(); ++i) {
-    const double offered = model.is_closed_loop() ? 0 : now[i].reads_and_writes();
-    result.groups.push_back({model.generates_load(i), offered, model.capacity(i), now[i].hits});
-  }
-  result.has_model = std::ranges::none_of(system.groups, [](const world::Group& group) {
-    return !group.contract.offer.endpoints.empty() ||
-           (group.contract.offer.is_topic() && !group.to.empty());
-  });
-  if (!result.has_model) {
-    for (GroupLoad& load : result.groups)
-      if (!load.asks) load = {};
-    return result;
-  }
+  result.offered = result.own_pace ? 0 : model.offered_rate();
+  result.groups = model.loads_at(1);
+  if (result.own_pace)
+    for (GroupLoad& load : result.groups) load.offered = 0;
+  if (model.offered_rate() <= 0) return result;
   double low = 0, high = 1;
-  while (high < kMaxTimes && find_bottleneck(model, high).part < 1) {
+  while (high < kMaxTimes && model.bottleneck_at(high).second < 1) {
     low = high;
     high *= 2;
   }
-  if (high >= kMaxTimes) return result;
-  for (int i = 0; i < 30; ++i)
-    (find_bottleneck(model, (low + high) / 2).part < 1 ? low : high) = (low + high) / 2;
-  result.first = find_bottleneck(model, high).group;
-  result.holds = high * model.offered_rate();
+  if (high < kMaxTimes) {
+    for (int i = 0; i < 10; ++i)
+      (model.bottleneck_at((low + high) / 2).second < 1 ? low : high) = (low + high) / 2;
+    const auto [group, utilization] = model.bottleneck_at(high);
+    result.first = group;
+    result.holds = high / utilization * model.offered_rate();
+    const double cold = CapacityModel(system, /*has_warm_caches=*/false).bottleneck_at(high).second;
+    if (cold > 1.2 * utilization) result.holds_cold = result.holds * utilization / cold;
+  }
+  result.unknown = model.unknown_at(high);
   return result;
 }
 

@@ -1,14 +1,10 @@
-// Estimates how much load a system can take from its groups' load models
-// (mechanisms/core/load_model.h): the request rate reaching each group against its workers'
-// capacity, and which group saturates first. The estimate uses means, so queueing, retries and key
-// skew will hurt before the limit is reached. Based on Little's law and the utilization law
-// (Lazowska et al., Quantitative System Performance, 1984). A store whose nodes have no workers
-// (Raft, Paxos, replicas, Dynamo) is limited by its clients, since each session waits for its
-// response.
+// Estimates how much load a system can take, from its groups' load models
+// (mechanisms/core/load_model.h) and the ways of its requests (call_graph.h): the time that each
+// group's workers need for them, and which group saturates first. The estimate uses means, so
+// queueing and retries will hurt before the limit is reached. Based on Little's law and the
+// utilization law (Lazowska et al., Quantitative System Performance, 1984).
 //
-// A cache's hit rate follows from the request rate of each key: Che, Tung, Wang, Hierarchical Web
-// Caching Systems (2002) for evictions, and Jung, Berger, Balakrishnan, Modeling TTL-based Internet
-// Caches (2003) for expiry.
+// What a node without workers can take depends on how its protocol batches messages, so only a lower bound is known. Users who wait for each response are limited by its delays.
 #pragma once
 #include <cstddef>
 #include <optional>
@@ -31,9 +27,11 @@ struct Capacity {
   // Users wait for each response before sending again, so they cannot overload the system, and
   // their rate is not known in advance.
   bool own_pace = false;
-  bool has_model = true;  // False with endpoints or topics: only what the users ask is known.
   std::optional<std::size_t> first;  // The group that saturates first, if known.
   double holds = 0;                  // The total request rate at which it saturates.
+  std::optional<double> holds_cold;  // While all caches are empty, if that is much less.
+  // A group that may give way earlier, at a load that only a run can tell: it has no workers, or its load depends on the data, as with a fan-out or a lock.
+  std::optional<std::size_t> unknown;
 };
 Capacity estimate_capacity(const world::System& system);
 

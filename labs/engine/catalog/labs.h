@@ -21,6 +21,9 @@ std::string_view syllabus_toml();         // syllabus.toml, likewise: see guide/
 std::string_view playbooks_toml();        // See guide/playbook.h.
 std::string_view derived_metrics_toml();  // See exports/derived_metrics.h.
 
+// The files below labs/course/design, likewise. Their names are paths such as `exercises/chat.md`.
+const std::vector<LabFile>& design_files();
+
 guide::KindResolver kind_resolver();
 // By name or file path. Throws guide::BadLab, which suggests the closest match.
 guide::Lab load_lab(const std::string& name_or_path);

@@ -79,8 +79,15 @@ struct System {
   LinkConfig link;
   DiskConfig disk;
   GatewayLimits gateway;
+  // CPU time for each message or timer at a server without workers, whose load nothing else limits.
+  core::Duration step_time{};
   bool judge = true;  // Check the kinds' invariants after every step.
 
+  core::Duration step_time_of(const Kind& kind) const {
+    const bool is_free = step_time == core::Duration{} || !kind.descriptor.workers.count.empty() ||
+                         kind.descriptor.generates_load();
+    return is_free ? core::Duration{} : step_time;
+  }
   // Null if there is no such group.
   const Group* find(std::string_view name) const;
   // Those that its nodes can report, some more than once.

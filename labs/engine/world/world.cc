@@ -298,6 +298,7 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
     scratch_.clear();
     return stop_node(node, std::string("bug: ") + failed.what());
   }
+  scratch_.busy_for += system_.step_time_of(*s.kind);
   const bool writes = !scratch_.writes.empty();
   const bool at_once = s.pending.empty() && s.slow + scratch_.busy_for == core::Duration{} &&
                        !links_.queues().is_sender_blocked(node, now_) &&
@@ -442,7 +443,8 @@ static std::size_t batch_size(core::Duration each_step) {
 void World::drain_inbox(core::NodeId node) {
   NodeSlot& s = slot(node);
   while (s.condition == RunState::up && !s.busy && !s.inbox.empty()) {
-    for (std::size_t n = std::min(s.inbox.size(), batch_size(s.slow));
+    for (std::size_t n =
+             std::min(s.inbox.size(), batch_size(s.slow + system_.step_time_of(*s.kind)));
          n > 0 && s.condition == RunState::up; --n) {
       const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();

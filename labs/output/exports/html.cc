@@ -10,6 +10,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/timeline/percentile.h"
 #include "labs/guide/promises.h"
+#include "labs/output/exports/html_page.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
 #include "labs/text/format.h"
@@ -27,40 +28,6 @@ constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50;
 constexpr auto kJudgedFor = std::chrono::seconds(2);  // Each promise.
 constexpr core::Duration kBeforeFault = std::chrono::milliseconds(100),
                          kAfterFault = std::chrono::milliseconds(400);
-
-constexpr std::string_view kPageStyle =
-    "body{font:15px/1.5 Inter,'DejaVu "
-    "Sans',Helvetica,Arial,sans-serif;max-width:1200px;margin:2rem auto;padding:0 "
-    "1rem;background:var(--ground);color:var(--text)}"
-    "h1{font-size:1.7rem;margin:0 0 .3rem}h2{font-size:1.2rem;margin:2.2rem 0 .5rem}p{margin:.4rem "
-    "0}"
-    "table{border-collapse:collapse;font-variant-numeric:tabular-nums}td,th{padding:.2rem 1.2rem "
-    ".2rem "
-    "0;text-align:left;vertical-align:top;"
-    "border-bottom:1px solid var(--rule)}td.n,th.n{text-align:right}code{font-family:'JetBrains "
-    "Mono','DejaVu Sans "
-    "Mono',monospace;font-size:.9em;overflow-wrap:anywhere}"
-    "svg{width:100%;height:auto;display:block;margin:.5rem 0}.scroll{overflow-x:auto}.scroll "
-    "svg{min-width:900px}b.bad,b.good,b.warn{font-weight:600}"
-    "@media "
-    "print{body{margin:0;max-width:none;font-size:11px}h2{break-after:avoid}svg,tr{break-inside:"
-    "avoid}.scroll "
-    "svg{min-width:0}}";
-
-void put_page_style(std::string& out) {
-  const auto put = [&](const charts::Theme& theme) {
-    out += ":root{--ground:" + css_color(theme.sunken) + ";--text:" + css_color(theme.text) +
-           ";--rule:" + css_color(theme.line);
-    (out += "}") += palette_css(theme);
-  };
-  out += "<style>:root{color-scheme:light dark}";
-  put(charts::light_theme());
-  out += kPageStyle;
-  // Paper is white.
-  out += "@media screen and (prefers-color-scheme:dark){";
-  put(charts::dark_theme());
-  out += "}</style>\n";
-}
 
 // What the page reports about all rows in the range.
 struct ReportData {
@@ -210,14 +177,8 @@ class ReportPage {
   }
 
   void put_head() {
-    out_ +=
-        "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n<meta "
-        "name=\"viewport\" "
-        "content=\"width=device-width, initial-scale=1\"/>\n<title>";
-    put_text(run_.header().lab + ", seed " + std::to_string(run_.header().seed));
-    out_ += "</title>\n";
-    put_page_style(out_);
-    out_ += "</head>\n<body>\n<h1>";
+    put_page_head(out_, run_.header().lab + ", seed " + std::to_string(run_.header().seed));
+    out_ += "<h1>";
     put_text(run_.header().lab);
     out_ += "</h1>\n";
     const std::size_t broken = report_.violations.size();

@@ -79,7 +79,7 @@ struct CacheServerSettings {
   core::LoadModel load_model(std::size_t) const {
     using Forwarding = core::LoadModel::Forwarding;
     using CacheWrite = core::LoadModel::CacheWrite;
-    return {.service = requests.work.service_model(),
+    return {.service = requests.service_model(),
             .cache = keep.to_cache_model(read.ttl),
             .forwarding = mode == CacheMode::aside ? Forwarding::none : Forwarding::misses,
             .cache_write =

@@ -25,8 +25,7 @@ struct SidecarSettings {
   FIELDS(SidecarSettings, requests, flaws)
   static constexpr std::array<core::Setting, 0> kDeclared{};
   core::LoadModel load_model(std::size_t) const {
-    return {.service = requests.work.service_model(),
-            .forwarding = core::LoadModel::Forwarding::none};
+    return {.service = requests.service_model(), .forwarding = core::LoadModel::Forwarding::none};
   }
 
  private:

@@ -22,9 +22,7 @@ struct EncryptorSettings {
   DataKeyFlaws flaws;
   FIELDS(EncryptorSettings, requests, access, flaws)
   static constexpr std::array<core::Setting, 0> kDeclared{};
-  core::LoadModel load_model(std::size_t) const {
-    return {.service = requests.work.service_model()};
-  }
+  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
   core::Contract contract(const core::GroupContext& group) const;
   std::string check_node_count(std::size_t nodes) const {
     return nodes == 1 ? "" : "one encryptor has the data keys on its disk. Set count = 1";

@@ -63,9 +63,7 @@ struct ProxySettings {
       core::Setting{
           "connection_lifetime", "0", "24h", "",
           "Maximum connection lifetime; the next request opens a new one. 0: unlimited."}};
-  core::LoadModel load_model(std::size_t) const {
-    return {.service = requests.work.service_model()};
-  }
+  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
   core::Contract contract(const core::GroupContext& group) const;
 
  private:

@@ -78,9 +78,8 @@ struct ServiceSettings {
   core::Contract handlers_contract(const core::GroupContext& group) const;
   core::LoadModel load_model(std::size_t nodes) const {
     using CacheWrite = core::LoadModel::CacheWrite;
-    core::LoadModel model{.service = requests.work.service_model(),
-                          .forwarding = core::LoadModel::Forwarding::cache_aside,
-                          .routes_by_key = true};
+    core::LoadModel model{.service = requests.service_model(),
+                          .forwarding = core::LoadModel::Forwarding::cache_aside};
     model.service->blocks = hold_workers;
     if (!scaling.autoscale.on && nodes > 0)  // Fewer nodes do the work of all.
       model.service->slowdown *=

@@ -30,9 +30,7 @@ struct Settings {
                     "One snapshot in this many is full. The others are incremental."},
       core::Setting{"keep", "1", "100", "snapshots",
                     "How many intact full snapshots it keeps, with everything after them."}};
-  core::LoadModel load_model(std::size_t) const {
-    return {.service = requests.work.service_model()};
-  }
+  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
   core::Contract contract(const core::GroupContext& group) const;
   std::string check_node_count(std::size_t nodes) const {
     return nodes == 1 ? "" : "one backup server must see all writes. Set count = 1";

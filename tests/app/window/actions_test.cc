@@ -158,12 +158,12 @@ TEST(CommandPalette, FindsRunsByNameTagAndNoteAndOpensThem) {
   library::RunEntry run, broken;
   run.path = "/runs/a.run";
   run.name = "Split at night";
-  run.tags = {"odd"};
+  run.tags = {"flaky"};
   run.note = "S3 waits";
   broken.path = "/runs/b.run";
   broken.name = "Split, too";
   broken.trouble = "it is damaged";
-  for (const char* typed : {"split night", "odd", "s3 waits"}) {
+  for (const char* typed : {"split night", "flaky", "s3 waits"}) {
     const auto found = find(typed, nullptr, {}, {run, broken}, {}, {});
     ASSERT_EQ(found.size(), 1u) << typed << ": what cannot be opened is not offered";
     EXPECT_EQ(found[0].title, "Split at night");

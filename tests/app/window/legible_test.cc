@@ -142,6 +142,19 @@ TEST_P(Legible, EveryLetterOfTheLargeInsidesTheKeyHistoryAndTheCanvas) {
   EXPECT_EQ(faults_in(screen.stage()), "") << "canvas, " << GetParam();
 }
 
+TEST_P(Legible, EveryLetterOfTheDesignPage) {
+  for (const int width : {1280, 640}) {
+    HeadlessShell screen(setup(GetParam(), width, 800));
+    for (const std::string& design : {std::string(), source_path("tests/app/one-service.md")}) {
+      screen.shell().enqueue(OpenDesign{design});
+      screen.draw_until_idle();
+      EXPECT_EQ(faults_in(screen.stage()), "") << width << ", " << GetParam();
+      for (const TestProbe& probe : screen.stage().probes())
+        EXPECT_FALSE(probe.clipped) << probe.name;
+    }
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Themes, Legible, testing::Values("dark", "light", "high contrast"),
                          [](const auto& theme) {
                            std::string name = theme.param;

@@ -118,8 +118,10 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
 
 TEST(DebianPackage, DependsOnTheLibrariesOfTheProgramAndOnNoCompiler) {
   const program::Folder out;
-  const Ran ran =
-      program::run({"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()});
+  program::How how;
+  how.time = std::chrono::minutes(2);  // It compresses every library.
+  const Ran ran = program::run(
+      {"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()}, how);
   ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
   std::string package;
   for (const auto& entry : fs::directory_iterator(out.path()))

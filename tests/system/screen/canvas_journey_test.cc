@@ -10,7 +10,7 @@ namespace {
 TEST(CanvasJourney, ASystemIsBuiltRunAndEditedWithoutTheKeyboard) {
   if (!Screen::available()) GTEST_SKIP() << "no Xvfb or xdotool here";
   Screen screen({});
-  screen.click("entry:Design a system");
+  screen.click("entry:Draw a system");
   screen.click("template:Empty");
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.has("sheet") && !s.has("box:users"); }));
   const auto sheet = screen.seen().boxes.at("sheet");

@@ -53,8 +53,10 @@ std::string setting_summary(const world::Group& group) {
   return value.ends_with(label) ? value : label + " " + value;  // Its unit may say what it is.
 }
 
-std::string summary_text(const world::Group& group, const catalog::GroupLoad& load) {
-  const core::LoadModel model = group.kind->load_model(group.settings, group.count);
+std::string summary_text(const world::Group& group, const catalog::GroupLoad& load,
+                         std::optional<double> write_share) {
+  core::LoadModel model = group.kind->load_model(group.settings, group.count);
+  if (model.source && write_share) model.source->read_share = 1 - *write_share;
   if (model.source) return load_source_text(group, *model.source, load);
   if (load.hit_rate && model.cache)
     return std::string(model.cache->policy) + " \u00b7 about " +
@@ -68,14 +70,16 @@ std::string summary_text(const world::Group& group, const catalog::GroupLoad& lo
 }  // namespace
 
 std::vector<Diagram::BoxSummary> box_summaries(const world::System& system,
-                                               const catalog::Capacity& estimate) {
+                                               const catalog::Capacity& estimate,
+                                               std::optional<double> required_write_share) {
   std::vector<Diagram::BoxSummary> facts;
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const catalog::GroupLoad& load = estimate.groups[i];
     const double part = load.capacity > 0 && !load.asks ? load.offered / load.capacity : 0;
-    facts.push_back({summary_text(system.groups[i], load), part >= 1     ? theme().bad
-                                                           : part >= 0.7 ? theme().warn
-                                                                         : 0});
+    facts.push_back(
+        {summary_text(system.groups[i], load, required_write_share), part >= 1     ? theme().bad
+                                                                     : part >= 0.7 ? theme().warn
+                                                                                   : 0});
   }
   return facts;
 }

@@ -8,6 +8,7 @@
 namespace window {
 
 std::vector<Diagram::BoxSummary> box_summaries(const world::System& system,
-                                               const catalog::Capacity& estimate);
+                                               const catalog::Capacity& estimate,
+                                               std::optional<double> required_write_share = {});
 
 }  // namespace window

@@ -7,6 +7,7 @@
 #include <random>
 #include <utility>
 
+#include "app/library/design_text.h"
 #include "app/window/pages/canvas/box_summaries.h"
 #include "app/window/pages/canvas/live_edit.h"
 #include "app/window/pages/canvas/overlay_card.h"
@@ -16,6 +17,8 @@
 #include "app/window/shell/top_bar.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/scaling.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -51,6 +54,44 @@ world::System starter_system() {
     return catalog::system_from_template(catalog::templates().front());
   } catch (const guide::BadLab&) {
     return {};
+  }
+}
+
+std::optional<review::Requirements> requirements_of(const Draft& draft) {
+  try {
+    return review::parse_requirements(
+        review::read_entries(draft.source, review::kRequirementsBlock));
+  } catch (const guide::BadLab&) {
+    return std::nullopt;
+  }
+}
+
+// It cannot be reviewed yet, but its users already share the required load.
+world::System unfinished_system_at_peak(const Draft& draft) {
+  world::System system = draft.system;
+  const auto required = requirements_of(draft);
+  if (!required) return system;
+  double users = 0;
+  for (const world::Group& group : system.groups)
+    if (review::is_users(group)) users += static_cast<double>(group.count);
+  for (world::Group& group : system.groups)
+    for (const core::SettingInfo& info : group.kind->settings)
+      if (review::is_users(group) && info.name == group.kind->descriptor.load.rate) {
+        const std::string rate = core::text(required->peak / users);
+        if (group.kind->check_setting(info.name, rate).empty())
+          set_setting_override(group.settings, info, rate);
+      }
+  return system;
+}
+
+// As its review will load it.
+world::System system_at_peak(const Draft& draft) {
+  try {
+    review::Design design = review::read_design("canvas", lab_text(draft));
+    design.system = draft.system;
+    return review::system_under_load(design, design.requirements.peak, 1);
+  } catch (const guide::BadLab&) {
+    return draft.system;
   }
 }
 
@@ -111,6 +152,54 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
     if (draft.system.groups[i].name == node->group) diagram_.chosen = {i};
 }
 
+const Draft* SystemCanvas::find_draft(const std::string& id) const {
+  if (draft.id == id) return &draft;
+  const auto found = std::ranges::find(kept.all(), id, &Draft::id);
+  return found == kept.all().end() ? nullptr : &*found;
+}
+
+Draft SystemCanvas::draft_for_design(const std::string& id, const std::string& text) const {
+  const Draft* const old = find_draft(id);
+  if (old == nullptr) return draft_of_design(id, text);
+  Draft updated = library::same_system(old->source, text) ? *old : draft_of_design(id, text);
+  updated.source = text;
+  updated.saved = old->saved;
+  return updated;
+}
+
+void SystemCanvas::edit_design(const std::string& id, const std::string& text) {
+  begin(draft_for_design(id, text));
+  shelf_ = {};
+  edits_ = {};
+  borrowed_ = false;
+  lab_of_run_.clear();
+  open();
+}
+
+void SystemCanvas::follow_design(const std::string& id, const std::string& text,
+                                 ActionQueue& actions) {
+  if (find_draft(id) == nullptr) return;
+  try {
+    const Draft updated = draft_for_design(id, text);
+    // One that cannot run has never become part of the design.
+    if (Draft old = *find_draft(id);
+        !library::same_system(old.source, text) && !validation_error(old).empty()) {
+      old.id += "-unfinished";
+      kept.autosave(old);
+      actions.enqueue(ShowToast{"Your unfinished drawing is kept among the canvas's drafts."});
+    }
+    if (draft.id == id) {
+      begin(updated);
+      edits_ = {};
+      lab_of_run_.clear();
+      running_.reset();
+    }
+    kept.autosave(updated);
+  } catch (const std::exception& why) {
+    actions.enqueue(ShowToast{std::string("The draft could not be kept: ") + why.what(), true});
+  }
+}
+
 void SystemCanvas::analyze_draft() {
   if (content_fingerprint(draft) == thought_of_) return;
   update_wiring(draft);
@@ -119,7 +208,10 @@ void SystemCanvas::analyze_draft() {
   wrong_ = validation_error(draft);
   if (troubles_.empty() && wrong_.empty()) troubles_ = diagnose_unused(draft);
   drops_steps_ = would_drop_lab_steps(draft);
-  estimate_ = catalog::estimate_capacity(draft.system);
+  is_design_ = library::has_requirements(draft.source);
+  estimate_ = catalog::estimate_capacity(!is_design_ || running_ ? draft.system
+                                         : wrong_.empty()        ? system_at_peak(draft)
+                                                          : unfinished_system_at_peak(draft));
   restart_ = running_ && needs_restart(*running_, draft.system);
 }
 
@@ -140,26 +232,33 @@ void SystemCanvas::draw_header(ActionQueue& actions) {
   const float sign = ImGui::GetFrameHeight();
   place(sign);
   if (icon_button(Icon::close, "Close the canvas", {},
-                  running_ ? "Back to the run  Esc" : "Back to the labs. Your draft is kept.  Esc"))
+                  running_ ? "Back to the run  Esc" : "Close. Your draft is kept.  Esc"))
     exit_editor(actions);
-  const ButtonStyle run{.primary = true, .enabled = wrong_.empty() || (running_ && !restart_)};
+  const ButtonStyle run{.primary = running_ || !is_design_,
+                        .enabled = wrong_.empty() || (running_ && !restart_)};
   const std::string text = !running_   ? "Run"
                            : !restart_ ? "Back to the run"
                            : replays_  ? "Apply"
                                        : "Restart";
   place_words(text);
   if (button(text, run,
-             !running_   ? "Start it. This saves nothing over your files."
+             !running_   ? "Starts it on the workbench, where you can watch it and break it"
              : !restart_ ? ""
              : replays_  ? "Re-runs the changed system with your commands up to now, and goes on "
                            "from there. Undo goes back."
                          : "Restarts with the new system. The current run is kept."))
     running_ && !restart_ ? exit_editor(actions) : run_draft(actions);
+  place_words("Review");
+  if (button(
+          "Review", {.primary = !run.primary, .enabled = wrong_.empty()},
+          wrong_.empty() ? "Loads it, breaks it and prices it, against your requirements" : wrong_))
+    on_review();
   place_words("Save as lab");
   if (button("Save as lab", {.enabled = wrong_.empty()},
              wrong_.empty() ? "Saves a lab file that you can share"
                             : "Only a system that can run is a lab. Your draft is kept anyway."))
     save_as_lab(actions);
+  if (right - 2 * sign < left) return;
   place(sign);
   if (icon_button(Icon::redo, "Redo", {.enabled = edits_.can_redo()},
                   "Redo the last undone change  Ctrl+Shift+Z"))
@@ -230,7 +329,7 @@ void SystemCanvas::run_draft(ActionQueue& actions) {
 }
 
 void SystemCanvas::exit_editor(ActionQueue& actions) {
-  actions.enqueue(GoToPage{running_ ? Page::workbench : Page::labs});
+  actions.enqueue(GoToPage{running_ ? Page::workbench : is_design_ ? Page::design : Page::labs});
   open_ = false;
 }
 
@@ -247,6 +346,7 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
   const float right = narrow ? 0 : std::floor(px(size.x < px(1100) ? 232 : 292));
   if (!narrow || !chosen) {
     begin_column("mechanisms", at, {left, size.y});
+    if (narrow) draw_brief();
     std::string note = missing_kinds_note;
     if (kept.drafts_awaiting_build() > 0)
       note += " They are needed to open " +
@@ -265,9 +365,18 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
   ImGui::PopStyleColor();
   draw_diagram(run);
   ImGui::EndChild();
+  // The task stays in sight, below the properties of a selection.
+  const float brief = is_design_ && !running_ && chosen && !narrow ? std::floor(size.y * 0.32f) : 0;
+  if (brief > 0) {
+    begin_column("brief", {at.x + size.x - right, at.y + size.y - brief}, {right, brief});
+    divider();
+    draw_brief();
+    ImGui::EndChild();
+  }
   if (!narrow || chosen) {
     begin_column("properties", {narrow ? at.x : at.x + size.x - right, at.y},
-                 {narrow ? left : right, size.y});
+                 {narrow ? left : right, size.y - brief});
+    if (!chosen) draw_brief();
     properties_.draw(draft, diagram_, labs, actions);
     ImGui::EndChild();
   }
@@ -282,8 +391,11 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
 }
 
 void SystemCanvas::draw_diagram(const RunView* run) {
-  diagram_.draw(draft, troubles_, box_summaries(draft.system, estimate_),
-                capacity_.required_height(draft.system));
+  const auto required = is_design_ && !running_ ? requirements_of(draft) : std::nullopt;
+  diagram_.draw(
+      draft, troubles_,
+      box_summaries(draft.system, estimate_, required ? required->write_share : std::nullopt),
+      capacity_.required_height(draft.system));
   analyze_draft();  // Input may have changed the draft.
   if (draft.system.groups.empty()) return window::empty(wrong_);
   draw_status_line();

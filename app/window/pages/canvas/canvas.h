@@ -23,6 +23,8 @@ class SystemCanvas {
   // Saves a lab file and returns its path; throws on failure. `before`: the previous save of this
   // system, which is replaced; its path is empty for a new system.
   std::function<std::string(const std::string& text, const SavedLab& before)> save;
+  std::function<void()> on_review = [] {};
+  std::function<void()> draw_brief = [] {};  // Above the properties of the whole system.
   DraftStore kept;
   std::string missing_kinds_note;  // Shown above the mechanisms while some are not built.
 
@@ -34,6 +36,10 @@ class SystemCanvas {
   // Opens the current run's system and selects the selected node's group.
   void edit_running_system(const RunView& run, core::NodeId selected,
                            const std::vector<guide::Lab>& labs);
+  // Opens the design's draft, with any edits that were not reviewed. Throws guide::BadLab.
+  void edit_design(const std::string& id, const std::string& text);
+  // Brings the design's draft up to date, if it has one.
+  void follow_design(const std::string& id, const std::string& text, ActionQueue& actions);
   void close() {
     open_ = false;
     running_.reset();
@@ -63,6 +69,8 @@ class SystemCanvas {
   void run_draft(ActionQueue& actions);
   void exit_editor(ActionQueue& actions);
   void begin(Draft fresh);
+  const Draft* find_draft(const std::string& id) const;
+  Draft draft_for_design(const std::string& id, const std::string& text) const;
 
   MechanismShelf shelf_;
   Diagram diagram_;
@@ -86,7 +94,8 @@ class SystemCanvas {
   // Derived from the draft and cached until it changes.
   std::string thought_of_;  // Cache key: contents_of() the draft.
   bool drops_steps_ = false;
-  std::string wrong_;  // Why it cannot run.
+  bool is_design_ = false;  // It has requirements.
+  std::string wrong_;       // Why it cannot run.
   std::vector<Diagnostic> troubles_;
   catalog::Capacity estimate_;
   float diagnostic_height_ = 0;  // Height of the error card in the previous frame.

@@ -34,12 +34,17 @@ std::string format_load(const catalog::GroupLoad& load, bool own_pace) {
 }  // namespace
 
 std::string capacity_verdict(const world::System& system, const catalog::Capacity& estimate) {
-  if (!estimate.has_model) return "No estimate with endpoints or topics; run it to measure";
+  if (estimate.unknown && (!estimate.first || estimate.offered <= estimate.holds))
+    return (estimate.first ? "At most " + format_per_second(estimate.holds) : "Unknown") +
+           ". A review measures the limit of " + system.groups[*estimate.unknown].name;
   if (!estimate.first) return "Unknown: the settings impose no limit";
   const std::string& first = system.groups[*estimate.first].name;
   if (estimate.offered > estimate.holds)
     return "No, only " + format_per_second(estimate.holds) + ". Bottleneck: " + first;
-  return "Up to " + format_per_second(estimate.holds) + ". Bottleneck: " + first;
+  const std::string cold =
+      estimate.holds_cold ? ", or " + format_per_second(*estimate.holds_cold) + " with cold caches"
+                          : "";
+  return "Up to " + format_per_second(estimate.holds) + cold + ". Bottleneck: " + first;
 }
 
 float CapacityCard::required_height(const world::System& system) const {
@@ -60,7 +65,7 @@ void CapacityCard::draw(const world::System& system, const catalog::Capacity& es
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float room = ImGui::GetContentRegionAvail().x;
   if (invisible_button("head", {room, px(20)})) open_ = !open_;
-  tooltip(open_ ? "Estimated from the settings. Queueing, retries and key skew lower the real "
+  tooltip(open_ ? "Estimated from the settings. Queueing, retries and rate limits lower the real "
                   "limit. Click to collapse."
                 : "Click to see each group.");
   ImDrawList& list = *ImGui::GetWindowDrawList();

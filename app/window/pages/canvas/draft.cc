@@ -8,12 +8,14 @@
 
 #include "app/window/pages/canvas/cells.h"
 #include "app/window/pages/canvas/handler_edits.h"
+#include "labs/analysis/review/design.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/markdown.h"
 #include "labs/guide/toml_parsing.h"
+#include "labs/guide/unfinished_system.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
@@ -157,6 +159,24 @@ Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
         draft.spots[i] = {static_cast<float>(x), static_cast<float>(y)};
   }
   return draft;
+}
+
+Draft draft_of_design(std::string id, const std::string& text) {
+  const guide::Lab lab = guide::read_outline("design", text).lab;
+  const std::string system = review::block_text(text, review::kSystemBlock);
+  Draft draft = make_draft(lab, lab.title, lab.seed,
+                           guide::parse_unfinished_system_toml(system, catalog::kind_resolver()));
+  draft.id = std::move(id);
+  return draft;
+}
+
+std::string design_text_of(const Draft& draft) {
+  const std::string text = lab_text(draft);
+  try {
+    return text == lab_text(draft_of_design("", draft.source)) ? draft.source : text;
+  } catch (const guide::BadLab&) {
+    return text;
+  }
 }
 
 std::size_t add_group(Draft& draft, const world::Kind& kind, BoxPosition spot) {

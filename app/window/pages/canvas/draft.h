@@ -39,6 +39,10 @@ Draft make_draft(std::string title, std::uint64_t seed, world::System system);
 // The same with the text of a lab, and with its boxes where that file says.
 Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
                  world::System system);
+// The design's system need not run yet. Throws guide::BadLab.
+Draft draft_of_design(std::string id, const std::string& text);
+// Its source if nothing was changed, and otherwise lab_text().
+std::string design_text_of(const Draft& draft);
 // Lays out a system: callers on the left, near the groups they call.
 std::vector<BoxPosition> auto_layout(const world::System& system);
 // The wanted position or, if that is taken, a free one below it.

@@ -22,6 +22,7 @@ void for_each_property(auto& system, const auto& visit) {
   visit("link.bandwidth", system.link.bandwidth);
   visit("disk.sync", system.disk.sync);
   visit("disk.files", system.disk.files);
+  visit("step_time", system.step_time);
   visit("judge", system.judge);
   world::GatewayLimits::fields(system.gateway, [&](std::string_view name, auto& limit) {
     visit("gateway." + std::string(name), limit);

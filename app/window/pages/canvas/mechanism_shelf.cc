@@ -31,9 +31,14 @@ bool matches_search(const world::Kind& kind, std::string_view search) {
   const auto is_feature = [&](const core::SettingInfo& info) {
     return !info.flaw && matches(core::setting_prefix(info.name));
   };
+  // What a store measures names its parts, such as its log.
+  const auto is_part = [&](const auto* metric) {
+    return about.purpose == core::NodeCategory::data && matches(metric->name);
+  };
   return std::ranges::any_of(std::array{about.title, about.name, about.summary, about.products},
                              matches) ||
-         std::ranges::any_of(kind.settings, is_feature);
+         std::ranges::any_of(kind.settings, is_feature) ||
+         std::ranges::any_of(kind.metrics, is_part);
 }
 
 }  // namespace
@@ -107,10 +112,12 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
       const core::Descriptor& about = kind->descriptor;
       if (is_building_block(*kind) != building_blocks || !matches_search(*kind, search_)) continue;
       if (search_.empty() && !about.variant_of.empty()) continue;
-      if (std::exchange(purpose, about.purpose) != about.purpose) {
+      const bool has_one_heading = !building_blocks && !search_.empty();
+      if (has_one_heading ? !purpose : purpose != about.purpose) {
         gap(8);
-        section_heading(core::name_of(about.purpose));
+        section_heading(has_one_heading ? "Parts of single labs" : core::name_of(about.purpose));
       }
+      purpose = about.purpose;
       offer(std::string(about.title),
             kind->help +
                 (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),

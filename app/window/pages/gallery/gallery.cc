@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 #include <utility>
 
+#include "app/window/pages/gallery/reference_view.h"
 #include "app/window/panels/guide/guide.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/text/strings.h"
 
 namespace window {
@@ -43,6 +46,35 @@ void draw_challenge_tiles(const guide::Lab& lab, const library::LabProgress& pro
                    ui().fonts.small);
     if (tile.pressed)
       actions.enqueue(OpenLab{.lab = lab.name, .seed = {}, .settings = {}, .challenge = i});
+  }
+}
+
+// A result of the search that is no lab.
+struct SearchHit {
+  std::string id, title, note;
+  UiAction open;
+};
+
+std::vector<SearchHit> pages_and_templates(const std::vector<std::string>& ids) {
+  std::vector<SearchHit> hits;
+  for (const std::string& id : ids) {
+    for (const reference::Page& page : reference::pages())
+      if (id == kReferenceResult + page.name)
+        hits.push_back({id, page.title, "Reference · " + page.summary, OpenReference{page.name}});
+    for (const catalog::Template& item : catalog::templates())
+      if (const std::string name(item.name); id == kTemplateResult + name)
+        hits.push_back({id, std::string(item.title), "Template · " + std::string(item.help),
+                        OpenLab{.lab = name, .seed = {}, .settings = {}}});
+  }
+  return hits;
+}
+
+void draw_search_hits(std::span<const SearchHit> hits, ActionQueue& actions) {
+  TileGrid grid(280, 64);
+  for (const SearchHit& hit : hits) {
+    const Tile tile = grid.add(hit.id);
+    tile.draw_label(hit.title, hit.note);
+    if (tile.pressed) actions.enqueue(hit.open);
   }
 }
 
@@ -85,10 +117,19 @@ void Gallery::draw(const std::vector<guide::Lab>& labs, const ProgressByLab& pro
   ImGui::EndChild();
 }
 
+void Gallery::show_reference(const std::string& page) {
+  go_to({Section::Kind::reference});
+  if (const reference::Page* const found = reference::find_page(page))
+    reference_ = std::make_shared<ReferenceView>(*found);
+}
+
+bool Gallery::busy() const { return reference_ && search_.empty() && reference_->busy(); }
+
 void Gallery::go_to(Section section) {
   section_ = section;
   search_.clear();
   review_ = {};
+  reference_.reset();
   focused_ = 0;
   keys_used_ = false;
   scroll_to_top_ = true;
@@ -119,9 +160,14 @@ void Gallery::draw_search_box() {
 void Gallery::draw_search_results(const Frame& frame) {
   if (const guide::Term* const term = guide::find_term(catalog::glossary(), strings::trim(search_)))
     draw_definition(*term);
-  const LabCards found = cards_named(frame.cards, index_.find(frame.labs, search_));
+  const std::vector<std::string>& found = index_.find(frame.labs, search_);
   if (found.empty()) muted_text("No lab matches. Try fewer words.");
-  draw_labs(found, frame.actions);
+  // More than one row of these would push the labs out of sight.
+  const std::vector<SearchHit> hits = pages_and_templates(found);
+  const std::size_t above = std::min<std::size_t>(hits.size(), 3);
+  draw_search_hits(std::span(hits).first(above), frame.actions);
+  draw_labs(cards_named(frame.cards, found), frame.actions);
+  draw_search_hits(std::span(hits).subspan(above), frame.actions);
 }
 
 void Gallery::draw_section(const Frame& frame) {
@@ -145,6 +191,8 @@ void Gallery::draw_section(const Frame& frame) {
     case Section::Kind::challenges:
       draw_gallery_heading("Challenges", "A goal, a budget and a score to beat. No instructions.");
       return draw_challenges(frame);
+    case Section::Kind::reference:
+      return reference_ ? reference_->draw(frame.actions) : draw_reference_index(frame.actions);
     case Section::Kind::review:
       draw_gallery_heading("Review mistakes",
                            "Wrong predictions stay here until you get them right.");

@@ -2,6 +2,7 @@
 // What it offers is data: see labs/guide/syllabus.h.
 #pragma once
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,8 @@
 #include "labs/guide/syllabus.h"
 
 namespace window {
+
+class ReferenceView;
 
 // What is left from earlier work.
 struct StartupNotices {
@@ -35,12 +38,14 @@ class Gallery {
   void draw(const std::vector<guide::Lab>& labs, const ProgressByLab& progress,
             const std::vector<library::RunEntry>& runs, ActionQueue& actions,
             const StartupNotices& offers = {});
+  void show_reference(const std::string& page);
+  bool busy() const;  // A reference page is being measured.
 
   std::map<std::string, LabBuildStatus> builds;  // For each lab that is not ready.
 
  private:
   struct Section {
-    enum class Kind : std::uint8_t { start, subject, path, challenges, review } kind{};
+    enum class Kind : std::uint8_t { start, subject, path, challenges, review, reference } kind{};
     std::size_t index = 0;  // Of the subject or path.
     bool operator==(const Section&) const = default;
   };
@@ -87,6 +92,7 @@ class Gallery {
   std::string search_;  // Its results cover the section.
   LabSearch index_;
   MistakeReview review_;
+  std::shared_ptr<ReferenceView> reference_;  // Null: the section lists the pages.
   struct DeletedLab {
     std::string path, title;
     double at = 0;

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "labs/analysis/reference/page.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/text/strings.h"
 
 namespace window {
@@ -86,6 +88,11 @@ std::vector<std::string> ranked_labs(sqlite3* index, const std::string& query) {
   for (const std::string& name : match(" OR "))
     if (found.size() < kEnoughResults && std::ranges::count(found, name) == 0)
       found.push_back(name);
+  // The reference pages of the mechanisms that it names.
+  for (const std::string& name : run_statement(index, "select name from labs(?) order by rank",
+                                               {"title: (" + strings::join(terms, " OR ") + ")"}))
+    if (name.starts_with(kReferenceResult) && std::ranges::count(found, name) == 0)
+      found.push_back(name);
   return found;
 }
 
@@ -103,6 +110,13 @@ void LabSearch::build_index(const std::vector<guide::Lab>& labs) {
     run_statement(db, "insert into labs values (?, ?, ?, ?, ?, ?)",
                   {lab.name, lab.title, lab.summary, keywords_of(lab), prose_of(lab),
                    lab.steps.empty() ? "0" : "1"});
+  const char* const insert = "insert into labs values (?, ?, ?, '', '', '0')";
+  for (const reference::Page& page : reference::pages())
+    run_statement(db, insert, {kReferenceResult + page.name, page.title, page.summary});
+  for (const catalog::Template& item : catalog::templates())
+    run_statement(db, insert,
+                  {kTemplateResult + std::string(item.name), std::string(item.title),
+                   std::string(item.help)});
   run_statement(db, "commit");
 }
 

@@ -11,6 +11,9 @@ struct sqlite3;
 
 namespace window {
 
+// It also finds reference pages and templates, whose names begin with these.
+inline constexpr char kReferenceResult[] = "reference:", kTemplateResult[] = "template:";
+
 class LabSearch {
  public:
   // The names of the labs that have every word of the query, the best first. The query may be a

@@ -1,4 +1,7 @@
 // The gallery's sidebar: Start, the subjects with the user's progress, and ways to practice.
+#include <algorithm>
+#include <cmath>
+
 #include "app/window/pages/gallery/gallery.h"
 
 namespace window {
@@ -6,17 +9,19 @@ namespace {
 
 bool sidebar_row(const std::string& title, bool selected, const std::string& note = "",
                  Color note_color = 0) {
-  const bool pressed = invisible_button(title.c_str(), {ImGui::GetContentRegionAvail().x, px(29)});
+  // Rows move closer in a low window, so that the last ones stay in sight.
+  const float height = std::floor(std::clamp(ImGui::GetWindowHeight() / 33, px(22), px(29)));
+  const bool pressed = invisible_button(title.c_str(), {ImGui::GetContentRegionAvail().x, height});
   const ImVec2 at = ImGui::GetItemRectMin(), end = ImGui::GetItemRectMax();
+  const float top = std::floor(at.y + (height - px(17)) / 2);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   if (selected || ImGui::IsItemHovered())
     list.AddRectFilled(at, end, faded(theme().raised, selected ? 1 : 0.5f), px(6));
   ImFont* const font = selected ? ui().fonts.strong : ui().fonts.body;
   const float room = end.x - at.x - text_size(note, ui().fonts.small).x - px(28);
-  draw_text(list, {at.x + px(12), at.y + px(6)}, ellipsize_to_width(title, room, font),
-            theme().text, font);
+  draw_text(list, {at.x + px(12), top}, ellipsize_to_width(title, room, font), theme().text, font);
   if (!note.empty())
-    draw_text(list, {end.x - px(10), at.y + px(7)}, note, note_color, ui().fonts.small, 1);
+    draw_text(list, {end.x - px(10), top + px(1)}, note, note_color, ui().fonts.small, 1);
   add_test_probe("section:" + title, at, end);
   return pressed;
 }
@@ -42,11 +47,13 @@ void Gallery::draw_sidebar(const Frame& frame) {
   }
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(0, 1));
   draw_link("Start", {}, 0, 0);
+  draw_link("Reference", {Section::Kind::reference}, 0, 0);
   sidebar_heading("Subjects");
   draw_subject_links(frame, false);
   sidebar_heading("Practice");
   draw_subject_links(frame, true);
   draw_link("Challenges", {Section::Kind::challenges}, won, challenges);
+  if (sidebar_row("Design exercises", false)) frame.actions.enqueue(OpenDesign{});
   if (sidebar_row("Transaction desk", false)) frame.actions.enqueue(OpenDialog{"desk"});
   draw_link("Review mistakes", {Section::Kind::review}, 0, mistakes);
   ImGui::PopStyleVar();

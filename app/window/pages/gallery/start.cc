@@ -85,6 +85,9 @@ void Gallery::draw_paths(const Frame& frame) {
     tile.draw_progress(count_finished(cards), cards.size());
     if (tile.pressed) go_to({Section::Kind::path, i});
   }
+  const Tile tile = grid.add("path:design");
+  tile.draw_label("From one server to a planet", "one growing system, on the canvas");
+  if (tile.pressed) frame.actions.enqueue(OpenDesign{});
 }
 
 void Gallery::draw_continue(const Frame& frame) {

@@ -81,7 +81,11 @@ std::optional<std::string> edit_value_inline(const ControlRow& row, const Settin
                                              const ControlOptions& how, ActiveEdit& holding) {
   const auto typed = [&] { return value_from_typed(info, holding.value); };
   const std::string why = how.refuse != nullptr ? how.refuse(how.who, info.name, typed()) : "";
-  if (holding.focus) focus_next_field();
+  if (holding.focus) {
+    // Dear ImGui selects the text only if it does not remember a cursor in this field.
+    GImGui->InputTextState.ID = 0;
+    focus_next_field();
+  }
   text(row.label);
   text_field("type " + row.label, holding.value, row.shown, 0, !why.empty());
   const bool left = ImGui::IsItemDeactivated();

@@ -31,7 +31,7 @@ void CurrentRun::open(std::unique_ptr<session::Session> session, const std::stri
   context_.actions.enqueue(StopAtViolation{context_.preferences.stop_at_violation});
   context_.actions.enqueue(SetSlowMotion{context_.preferences.slow_down});
   context_.actions.enqueue(SetRunFileSizeLimit{context_.preferences.run_limit});
-  if (!loaded_path.empty()) loaded_path_ = loaded_path;
+  loaded_path_ = loaded_path;
 }
 
 void CurrentRun::close() {

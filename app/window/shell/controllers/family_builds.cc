@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "app/window/pages/design/design_page.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/reference/page.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
@@ -56,7 +58,29 @@ void FamilyBuilds::start() {
   if (context_.platform.build_command.empty()) return;
   builder_ = std::make_unique<library::BackgroundBuilder>(
       context_.platform.build_command, library::unbuilt_libraries(), context_.platform.wake);
-  catalog::set_builder([this](const std::string& name) { return builder_->prioritize(name); });
+  catalog::set_builder([this, window = std::this_thread::get_id()](const std::string& name) {
+    const std::lock_guard lock(missed_mutex_);
+    if (std::this_thread::get_id() != window && std::ranges::count(missed_, name) == 0)
+      missed_.push_back(name);
+    return builder_->prioritize(name);
+  });
+}
+
+// Which families a fix or a suggestion needs shows only while it is tried. It is then tried again.
+void FamilyBuilds::poll_missed_families() {
+  std::unique_lock lock(missed_mutex_);
+  if (missed_.empty()) return;
+  const library::BuildStatus status = combined_status(*builder_, missed_);
+  pages_.design->build_note =
+      "This needs mechanisms that are not compiled yet: " + strings::join_list(missed_) + ". " +
+      build_status_text(status) + ". " +
+      (status.state == BuildState::failed ? build_error_excerpt(status.error)
+                                          : "It goes on by itself when they are ready.");
+  if (!std::ranges::all_of(missed_, catalog::is_ready)) return;
+  missed_.clear();
+  lock.unlock();
+  pages_.design->build_note.clear();
+  pages_.design->work.restart_tasks();
 }
 
 // A file that cannot be read needs none: opening it reports what is wrong.
@@ -66,6 +90,9 @@ std::vector<std::string> FamilyBuilds::kinds_needed_by(const WindowAction& actio
     if (ask->dialog == "desk") return {"database", "users"};
     if (ask->dialog == "new" && builder_) return pages_.canvas.kept.kinds_needed_by_latest_draft();
   }
+  if (const auto* const open = std::get_if<OpenReference>(&action))
+    if (const reference::Page* const page = reference::find_page(open->page))
+      return reference::kinds_needed_by(*page);
   if (const auto* const run = std::get_if<OpenRun>(&action)) runs = {run->path};
   if (const auto* const run = std::get_if<ExportRun>(&action)) runs = {run->path};
   if (const auto* const compared = std::get_if<CompareRuns>(&action)) runs = compared->paths;
@@ -117,6 +144,7 @@ void FamilyBuilds::poll() {
     std::visit([this](const auto& action) { context_.actions.enqueue(action); }, delayed_->action);
     delayed_.reset();
   }
+  poll_missed_families();
   pages_.gallery.builds.clear();
   for (const auto& [lab, families] : labs_.unbuilt_families_by_lab()) {
     if (!builder_) {

@@ -2,6 +2,7 @@
 // them.
 #pragma once
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,7 @@ class FamilyBuilds {
   };
 
   std::vector<std::string> kinds_needed_by(const WindowAction& action) const;
+  void poll_missed_families();
 
   const ShellContext context_;
   LabList& labs_;
@@ -37,6 +39,8 @@ class FamilyBuilds {
   std::unique_ptr<library::BackgroundBuilder> builder_;  // Null if nothing is built.
   std::size_t built_count_ = 0;  // The builder's count when the labs were last read.
   std::optional<DelayedAction> delayed_;
+  std::mutex missed_mutex_;
+  std::vector<std::string> missed_;  // What background tasks have asked for in vain.
 };
 
 }  // namespace window

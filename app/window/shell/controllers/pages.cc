@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/crash_report.h"
+#include "app/window/pages/design/design_page.h"
 #include "app/window/pages/desk/desk.h"
 #include "app/window/shell/top_bar.h"
 #include "app/window/widgets/widgets.h"
@@ -12,7 +13,10 @@ namespace window {
 
 Pages::Pages(const ShellContext& context, CurrentRun& run, LabList& labs,
              const ProgressTracker& progress)
-    : context_(context),
+    : design(std::make_unique<DesignPage>(
+          context.platform.folders.data.empty() ? "" : context.platform.folders.data + "/designs",
+          context.platform.wake, context.actions)),
+      context_(context),
       run_(run),
       labs_(labs),
       progress_(progress),
@@ -22,6 +26,7 @@ Pages::Pages(const ShellContext& context, CurrentRun& run, LabList& labs,
     labs_.reload();
     return path;
   };
+  connect_design_and_canvas();
 }
 
 Pages::~Pages() = default;
@@ -33,11 +38,15 @@ void Pages::load_saved_state() {
   canvas.kept = DraftStore(data + "/drafts");
 }
 
+void Pages::poll() { design->work.poll(); }
+
 bool Pages::busy() const {
-  return compare_.busy() ||
+  return compare_.busy() || (page_ == Page::labs && gallery.busy()) ||
          (page_ == Page::workbench && (run_.workbench.checks.busy() || desk_->busy() ||
                                        (!editor_in_front() && run_.workbench.is_settling())));
 }
+
+bool Pages::is_reviewing() const { return page_ == Page::design && design->work.busy(); }
 
 bool Pages::editor_in_front() const {
   return page_ == Page::workbench && (canvas.is_open() || desk_->is_open());
@@ -49,10 +58,12 @@ void Pages::go_to(Page page) {
     if (page_ == Page::workbench) run_.pause();
     context_.library.rescan_runs();
   }
+  if (page == Page::design) take_over_canvas_edits();
   page_ = page;
 }
 
 void Pages::show_run() {
+  evidence_.reset();
   canvas.close();
   desk_->close();
   go_to(Page::workbench);
@@ -77,6 +88,16 @@ void Pages::edit_system() {
   run_.player()->handle_action(GoLive{}, run_.selection, context_.actions);
   canvas.edit_running_system(run_.player()->view(), run_.selection.node, labs_.all());
   go_to(Page::workbench);
+}
+
+void Pages::edit_design() {
+  try {
+    canvas.edit_design(design->work.id(), design->work.text());
+    desk_->close();
+    context_.actions.enqueue(GoToPage{Page::workbench});
+  } catch (const guide::BadLab& bad) {
+    context_.actions.enqueue(ShowToast{std::string("It cannot be edited: ") + bad.what(), true});
+  }
 }
 
 void Pages::show_sweep(const SweepFolder& sweep) {
@@ -142,12 +163,16 @@ void Pages::draw_top_bar() {
   list.AddLine({0, px(kTopBarHeight) - 1}, {width, px(kTopBarHeight) - 1}, theme().line);
   draw_program_name();
   auto chosen = static_cast<std::size_t>(page_);
-  if (segmented_control("places", {"Labs", "Workbench", "Runs"}, chosen))
+  const ImVec2 padding = ImGui::GetStyle().FramePadding;
+  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, {width < px(900) ? px(4) : padding.x, padding.y});
+  if (segmented_control("places", {"Labs", "Workbench", "Design", "Runs"}, chosen))
     context_.actions.enqueue(GoToPage{static_cast<Page>(chosen)});
+  ImGui::PopStyleVar();
   if (page_ == Page::workbench && desk_->is_open()) desk_->draw_header(context_.actions);
   else if (page_ == Page::workbench && canvas.is_open()) canvas.draw_header(context_.actions);
   else if (page_ == Page::workbench && run_.player())
     draw_playback_controls(run_.player()->view(), run_.selection, context_.actions);
+  else if (page_ == Page::design) design->draw_header();
   draw_search_field(context_.actions);
   draw_help_and_preferences_buttons(context_.actions);
 }
@@ -162,6 +187,9 @@ void Pages::draw_page(bool opening_file, float bottom_margin) {
     case Page::labs:
       gallery.draw(labs_.all(), context_.library.progress(), context_.library.runs(),
                    context_.actions, startup_notices(opening_file));
+      break;
+    case Page::design:
+      design->draw();
       break;
     case Page::runs:
       if (compare_.is_open()) compare_.draw(context_.actions);
@@ -183,6 +211,7 @@ void Pages::draw_page(bool opening_file, float bottom_margin) {
 }
 
 void Pages::draw_workbench() {
+  draw_evidence_bar();
   const RunView view = run_.player()->view();
   run_.workbench.draw(view, progress_.for_lab(view.lab.name), context_.preferences, run_.selection,
                       context_.actions);

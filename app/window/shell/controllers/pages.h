@@ -1,5 +1,5 @@
-// The pages (Labs, Workbench and Runs), the editors and reports that can cover them, and navigation
-// between them.
+// The pages (Labs, Workbench, Design and Runs), the editors and reports that can cover them, and
+// navigation between them.
 #pragma once
 #include <memory>
 #include <string>
@@ -17,6 +17,7 @@
 
 namespace window {
 
+class DesignPage;
 class TransactionDesk;
 
 class Pages {
@@ -30,14 +31,19 @@ class Pages {
   void load_saved_state();
 
   Page current() const { return page_; }
+  void poll();
   bool busy() const;
+  bool is_reviewing() const;
   bool editor_in_front() const;  // The canvas or the desk covers the workbench.
 
   void go_to(Page page);
   void show_run();  // Closes the editors and goes to the workbench.
   void show_desk();
   void show_new_system();
-  void edit_system();  // Of the current run.
+  void edit_system();                         // Of the current run.
+  void show_design(const std::string& name);  // See OpenDesign.
+  // Above the current run: which figure it is behind, and the way back.
+  void show_evidence_bar(const review::Evidence& run, Page origin);
   void show_sweep(const SweepFolder& sweep);
   void compare_current_run();
   void compare_files(const std::vector<std::string>& paths);
@@ -55,8 +61,19 @@ class Pages {
 
   Gallery gallery;
   SystemCanvas canvas;
+  const std::unique_ptr<DesignPage> design;
 
  private:
+  struct EvidenceBar {
+    std::string caption;
+    Page origin;
+  };
+
+  void edit_design();
+  void connect_design_and_canvas();
+  void review_draft();
+  void take_over_canvas_edits();
+  void draw_evidence_bar();
   void draw_canvas();
   StartupNotices startup_notices(bool opening_file) const;
 
@@ -69,6 +86,7 @@ class Pages {
   std::unique_ptr<TransactionDesk> desk_;
   ComparePage compare_;
   SweepPage sweep_page_;
+  std::optional<EvidenceBar> evidence_;
   std::string crash_report_;  // Empty if there is none, or if it was dismissed.
 };
 

@@ -75,6 +75,28 @@ void RerunJob::start_what_if(const compare::WhatIf& what_if) {
              .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
 }
 
+// It can be repeated at any time, so it gets no file among the user's runs.
+void RerunJob::start_evidence(const review::Evidence& evidence) {
+  if (job_ || evidence.empty()) return;
+  const auto work = [this, evidence, origin = pages_.current(),
+                     program =
+                         context_.platform.program](library::Task& task) -> std::function<void()> {
+    const replay::Recipe recipe = review::recipe_of(evidence, program);
+    const auto made = replay::record_recipe(recipe, "", task.progress_callback()).recording;
+    return [this, evidence, origin, made] {
+      launcher_.open_session(std::make_unique<session::Session>(made));
+      pages_.show_evidence_bar(evidence, origin);
+      run_.selection.to = evidence.end;
+      run_.selection.follow = false;
+      context_.actions.enqueue(Seek{evidence.focus});
+    };
+  };
+  job_ = Job{.title = "Repeating the run behind this figure",
+             .error_prefix = "Cannot repeat this run: ",
+             .path = "",
+             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+}
+
 void RerunJob::poll() {
   if (!job_ || !job_->task->done()) return;
   const Job run = *std::exchange(job_, std::nullopt);

@@ -1,4 +1,4 @@
-// Derives a new run from the current one in the background: a shrunk run, or a what-if run. One job
+// Makes a run in the background: a shrunk run, a what-if run, or the run behind a figure. One job
 // runs at a time.
 #pragma once
 #include <functional>
@@ -18,6 +18,7 @@ class RerunJob {
 
   void start_shrink();
   void start_what_if(const compare::WhatIf& what_if);
+  void start_evidence(const review::Evidence& evidence);
   bool busy() const { return job_.has_value(); }
   void cancel() { job_.reset(); }  // Waits for the job's thread.
   void poll();

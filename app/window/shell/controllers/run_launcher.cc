@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "app/library/atomic_file.h"
+#include "app/library/design_text.h"
 #include "app/window/panels/guide/guide_page.h"
 #include "labs/engine/catalog/labs.h"
 
@@ -19,6 +20,16 @@ std::uint64_t seed_of_next_try(const guide::Lab& lab, const guide::Challenge& ch
   std::uint64_t seed = lab.seed;
   for (std::size_t i = 0; i < tries; ++i) seed = guide::next_seed(challenge, seed);
   return seed;
+}
+
+// If the file cannot be read, opening it as a lab says why.
+bool is_design_file(const std::string& path) {
+  try {
+    const guide::Lab lab = catalog::load_outline(path).lab;
+    return lab.steps.empty() && library::has_requirements(lab.text);
+  } catch (const guide::BadLab&) {
+    return false;
+  }
 }
 
 }  // namespace
@@ -143,7 +154,8 @@ void RunLauncher::poll() {
                    if (seek) context_.actions.enqueue(*seek);
                  },
                  [&](const LabFile&) {
-                   context_.actions.enqueue(OpenLab{path, {}, false, {}});
+                   if (is_design_file(path)) context_.actions.enqueue(OpenDesign{path});
+                   else context_.actions.enqueue(OpenLab{path, {}, false, {}});
                  },
                  [&](const SweepFolder& sweep) { pages_.show_sweep(sweep); },
                  [&](const ThemeFile&) { context_.actions.enqueue(SetTheme{path}); },

@@ -7,14 +7,6 @@
 namespace world {
 namespace {
 
-// So that a single monitor does not fail together with the primary that it watches.
-std::vector<core::Location> places_of(const System& system, const Group& group) {
-  const Group* const owner = system.find(group.owner);
-  if (!group.place.empty() || owner == nullptr) return group.place;
-  if (group.cells > 1) return owner->place;
-  return {owner->place.rbegin(), owner->place.rend()};
-}
-
 void locate_group(const Group& group, const std::vector<core::Location>& places,
                   std::vector<core::Location>& zones) {
   std::map<core::Region, std::size_t> placed;
@@ -56,6 +48,18 @@ std::size_t count_zones(const Group& group) {
 }
 
 }  // namespace
+
+// So that a single monitor does not fail together with the primary that it watches.
+std::vector<core::Location> places_of(const System& system, const Group& group) {
+  const Group* const owner = system.find(group.owner);
+  if (!group.place.empty() || owner == nullptr) return group.place;
+  if (group.cells > 1) return owner->place;
+  if (owner->place.size() == 1 && owner->place[0].zone == core::Zone::any) {
+    const core::Region region = owner->place[0].region;
+    return {{region, core::Zone::c}, {region, core::Zone::b}, {region, core::Zone::a}};
+  }
+  return {owner->place.rbegin(), owner->place.rend()};
+}
 
 core::Locations locate_nodes(const System& system) {
   const auto first =

@@ -6,6 +6,9 @@
 
 namespace world {
 
+// Its own, or for a companion without any, those of its owner.
+std::vector<core::Location> places_of(const System& system, const Group& group);
+
 // The zone of each node. The nodes of a group take its places in turn, and within a region its
 // zones; a cell is in one place as a whole. A companion goes where its owner is, last place first,
 // and any other group without a place into the system's first region. Empty if no group has a place.

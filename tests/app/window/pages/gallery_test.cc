@@ -353,7 +353,7 @@ TEST(Gallery, ListsEveryChallengeWithItsBestScore) {
 TEST(Gallery, AsksForANewExperiment) {
   Browsing b;
   b.tester.frame();
-  b.tester.click("entry:Design a system");
+  b.tester.click("entry:Draw a system");
   ASSERT_EQ(wanted<OpenDialog>(b.commands).size(), 1u);
   EXPECT_EQ(wanted<OpenDialog>(b.commands)[0].dialog, "new");
 }

@@ -430,7 +430,7 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
     paint_padlock(list, to_imvec(lock.at),
                   std::to_string(lock.from) + "-" + std::to_string(lock.to));
   for (const auto& item : drawing.switches) paint_breaker(list, item);
-  for (const auto& gate : drawing.gates) paint_limiter(list, gate);
+  for (const auto& gate : drawing.gates) paint_limiter(list, gate, drawing.nodes);
   paint_messages(list, drawing, names, 1 - flow * 0.85f, under);
   paint_message_losses(list, drawing, names);
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i)

@@ -81,7 +81,8 @@ std::string node_headline(const DrawnNode& node);  // Its role and its problem, 
 float key_tiles_width(const DrawnNode& node, float room);
 void paint_key_tiles(ImDrawList& list, const DrawnNode& node, Point at, float room);
 void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at);
-void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter);
+void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter,
+                   const std::vector<DrawnNode>& nodes);
 
 // Basic shapes.
 void paint_pill(ImDrawList& list, const Box& box, Color back, Color edge);

@@ -106,7 +106,8 @@ void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at) {
 }
 
 // `25 of 25` or `≤ 100/s`, with its name above. A full gate and its rejections are red.
-void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
+void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter,
+                   const std::vector<DrawnNode>& nodes) {
   const Theme& t = theme();
   ImFont* const font = ui().fonts.small;
   const std::string text = drawn_limiter.gate.a_second
@@ -114,6 +115,11 @@ void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter) {
                                : std::to_string(drawn_limiter.gate.inside) + " of " +
                                      std::to_string(drawn_limiter.gate.room);
   const Point half{text_size(text, font).x / 2 + px(7), px(9)};
+  // On a short line, a card would cover its text.
+  for (const DrawnNode& node : nodes) {
+    const Point reach = node.half + half - Point{px(12), px(6)};
+    if (node.box && Box{node.at - reach, node.at + reach}.contains(drawn_limiter.at)) return;
+  }
   const ImVec2 least = to_imvec(drawn_limiter.at - half),
                greatest = to_imvec(drawn_limiter.at + half);
   const Color edge = drawn_limiter.full() ? t.bad : t.strong_line;

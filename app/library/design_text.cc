@@ -1,0 +1,63 @@
+#include "app/library/design_text.h"
+
+#include "labs/analysis/advice/exercise.h"
+#include "labs/analysis/capacity/capacity.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/catalog/templates.h"
+#include "labs/guide/markdown.h"
+
+namespace library {
+
+std::string load_design_text(const std::string& name_or_path) {
+  const bool is_template =
+      std::ranges::count(catalog::templates(), name_or_path, &catalog::Template::name) > 0;
+  for (const advice::Exercise& exercise : advice::exercises())
+    if (name_or_path == "exercise:" + exercise.name ||
+        (name_or_path == exercise.name && !is_template))
+      return exercise.text;
+  return catalog::load_outline(name_or_path).lab.text;
+}
+
+bool has_requirements(std::string_view text) {
+  return !review::block_text(text, review::kRequirementsBlock).empty();
+}
+
+std::string with_default_requirements(const std::string& text) {
+  constexpr double kUnknownLoad = 100;  // For users who set their own pace.
+  if (has_requirements(text)) return text;
+  const catalog::Capacity capacity =
+      catalog::estimate_capacity(guide::read_lab("design", text, catalog::kind_resolver()).system);
+  const double load = capacity.own_pace || capacity.offered < 1 ? kUnknownLoad : capacity.offered;
+  return review::with_entries(text, review::kRequirementsBlock,
+                              {{"load", review::wording::rate(load)}});
+}
+
+std::string with_requirements_of(std::string_view other, std::string text) {
+  for (const auto block : {review::kRequirementsBlock, review::kAssumptionsBlock})
+    text = review::with_block(text, block, review::block_text(other, block));
+  return text;
+}
+
+std::string with_new_system(std::string_view text, std::string_view system) {
+  std::string changed = review::with_block(text, review::kSystemBlock, system);
+  try {
+    guide::read_lab("design", changed, catalog::kind_resolver());
+  } catch (const guide::BadLab&) {
+    for (const guide::Block& block : guide::read_markdown(changed))
+      if (guide::heading_title(block, "## ")) return changed.substr(0, block.offset);
+  }
+  return changed;
+}
+
+bool same_system(std::string_view a, std::string_view b) {
+  return review::block_text(a, review::kSystemBlock) == review::block_text(b, review::kSystemBlock);
+}
+
+std::string design_title(std::string_view text) {
+  for (const guide::Block& block : guide::read_markdown(text))
+    if (const auto title = guide::heading_title(block, "# ")) return std::string(*title);
+  return "Untitled";
+}
+
+}  // namespace library

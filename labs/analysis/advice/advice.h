@@ -1,0 +1,40 @@
+// From requirements to two or three systems that could meet them, each of them reviewed.
+#pragma once
+#include "labs/analysis/review/review.h"
+
+namespace advice {
+
+struct Candidate {
+  std::string title;
+  std::string text;                                                              // A whole design.
+  std::vector<std::string> reasons{}, gives_up{}, avoid{}, monitor{}, limits{};  // Sentences.
+  std::vector<std::string> labs{};  // The names of those that teach its mechanisms.
+  review::Report report{};
+};
+
+// Requirements that cannot be met together.
+struct Conflict {
+  std::vector<review::Topic> topics;
+  std::string sentence;  // Why, and what to write instead.
+  review::Evidence run{};
+};
+
+struct Advice {
+  std::vector<Candidate> candidates{};  // In the end, those that pass come first, by their cost.
+  std::vector<Conflict> conflicts{};
+  double progress = 0;  // From 0 to 1.
+  bool is_complete = false;
+};
+
+// As review::Options.
+struct Options {
+  unsigned threads = 0;
+  std::function<bool()> go_on = [] { return true; };
+  std::function<void(const Advice&)> on_progress = [](const Advice&) {};
+};
+
+// Throws review::BadRequirement.
+Advice advise(const review::Entries& requirements, const review::Entries& assumptions,
+              const Options& options = {});
+
+}  // namespace advice

@@ -1,0 +1,125 @@
+#include "labs/analysis/advice/sizing.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "labs/analysis/capacity/capacity.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/text/strings.h"
+#include "mechanisms/core/text.h"
+
+namespace advice {
+namespace {
+
+// At the peak. It leaves room for the loss of one place in three.
+constexpr double kTargetUtilization = 0.6;
+// A system has at most 1,000 nodes.
+constexpr std::size_t kMaxStoreNodes = 360, kMaxTierNodes = 90;
+
+std::size_t units_for(double utilization) {
+  return static_cast<std::size_t>(std::max(1.0, std::ceil(utilization / kTargetUtilization)));
+}
+
+std::string place_list(const std::vector<core::Location>& places) {
+  std::vector<std::string> texts;
+  for (const core::Location place : places) texts.push_back(core::location_text(place));
+  return "[\"" + strings::join(texts, "\", \"") + "\"]";
+}
+
+std::string describe_places(const std::vector<core::Location>& places) {
+  std::vector<std::string> titles;
+  for (const core::Location place : places)
+    if (std::ranges::count(titles, title_of(place.region)) == 0)
+      titles.emplace_back(title_of(place.region));
+  return (titles.size() == 1 && places.size() > 1 ? "three zones of " : "") +
+         strings::join_list(titles);
+}
+
+core::Duration longest_round_trip(const std::vector<core::Location>& from,
+                                  const std::vector<core::Location>& to) {
+  core::Duration longest{};
+  for (const core::Location a : from)
+    for (const core::Location b : to)
+      longest = std::max(longest, round_trip_between(a.region, b.region));
+  return longest;
+}
+
+// Groups with workers grow by one node in each of their places at a time.
+std::vector<std::string> counts_for_peak(const world::System& system, const Needs& needs) {
+  const catalog::Capacity estimate = catalog::estimate_capacity(system);
+  std::vector<std::string> counts;
+  for (std::size_t i = 0; i < system.groups.size(); ++i) {
+    const world::Group& group = system.groups[i];
+    const catalog::GroupLoad& load = estimate.groups[i];
+    if (load.capacity <= 0) continue;
+    const double at_peak =
+        load.offered / load.capacity * needs.requirements.peak / estimate.offered;
+    const std::size_t places = std::max<std::size_t>(group.place.size(), 1);
+    const std::size_t needed = places * units_for(at_peak * static_cast<double>(group.count) /
+                                                  static_cast<double>(places));
+    if (needed > group.count)
+      counts.push_back(group.name + ".count=" + std::to_string(std::min(needed, kMaxTierNodes)));
+  }
+  return counts;
+}
+
+// How many groups of its size the store needs for the peak.
+std::size_t groups_for(const Blueprint& blueprint, const Needs& needs) {
+  const double messages = (1 - needs.write_share) * blueprint.read_messages +
+                          needs.write_share * blueprint.write_messages;
+  const double step_time = std::chrono::duration<double>(needs.assumptions.step_time).count();
+  const std::size_t nodes = needs.places(blueprint.layout).size() * blueprint.nodes_per_place;
+  return std::min(units_for(needs.requirements.peak * messages * step_time),
+                  kMaxStoreNodes / nodes);
+}
+
+}  // namespace
+
+std::size_t shards_for(const Blueprint& blueprint, const Needs& needs) {
+  return needs.has(Need::transactions) ? 1 : groups_for(blueprint, needs);  // None can span shards.
+}
+
+std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& needs) {
+  using std::chrono::milliseconds;
+  constexpr double kMaxRate = 1000;  // For a run by hand. A review sets its own rates.
+  const std::vector<core::Location> places = needs.places(blueprint.layout);
+  std::vector<core::Location> users;
+  for (const core::Region region : needs.users) users.push_back({.region = region});
+  const core::Duration among_nodes = longest_round_trip(places, places);
+  const core::Duration election = std::max<core::Duration>(milliseconds(150), 4 * among_nodes);
+  const double rate =
+      std::min(needs.requirements.load, kMaxRate) / static_cast<double>(users.size());
+  const std::pair<std::string_view, std::string> variables[] = {
+      {"$user_places", place_list(users)},
+      {"$user_nodes", std::to_string(users.size())},
+      {"$rate", core::text(std::ceil(rate))},
+      {"$reads", core::text(std::round(1e4 * (1 - needs.write_share)) / 1e4)},
+      {"$home", std::string(name_of(needs.home))},
+      {"$places", place_list(places)},
+      {"$where", describe_places(places)},
+      {"$nodes", std::to_string(places.size() * blueprint.nodes_per_place)},
+      {"$all_but_one", std::to_string(places.size() * blueprint.nodes_per_place - 1)},
+      {"$all_nodes",
+       std::to_string(places.size() * blueprint.nodes_per_place * groups_for(blueprint, needs))},
+      {"$shards", std::to_string(shards_for(blueprint, needs))},
+      {"$election", core::text(election) + ".." + core::text(2 * election)},
+      {"$peer_timeout", core::text(among_nodes + milliseconds(48))},
+      {"$call_timeout",
+       core::text(longest_round_trip(users, places) + among_nodes + milliseconds(246))}};
+  for (const auto& [name, value] : variables)
+    text = strings::replace_all(std::move(text), name, value);
+  return text;
+}
+
+std::string build_system(const Blueprint& blueprint, const Needs& needs) {
+  world::System system = guide::parse_system_toml(fill_in(blueprint.system, blueprint, needs),
+                                                  catalog::kind_resolver());
+  std::vector<std::string> settings;
+  for (const std::string& setting : blueprint.settings)
+    settings.push_back(fill_in(setting, blueprint, needs));
+  guide::apply_settings(system, settings);
+  guide::apply_settings(system, counts_for_peak(system, needs));
+  return guide::format_system_toml(std::move(system));
+}
+
+}  // namespace advice

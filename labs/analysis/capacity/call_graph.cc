@@ -1,0 +1,268 @@
+#include "labs/analysis/capacity/call_graph.h"
+
+#include <algorithm>
+#include <map>
+
+#include "labs/engine/world/wiring.h"
+#include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/endpoint/route.h"
+
+namespace catalog {
+namespace {
+
+using SettingTable = std::map<std::string, std::string>;
+
+// The entries of one of its tables of settings, such as `on.`, with those that it has by default.
+SettingTable table_of(const world::Group& group, std::string_view prefix) {
+  SettingTable table;
+  for (const auto* values : {&group.contract.default_entries, &group.settings})
+    for (const auto& [name, value] : *values)
+      if (name.starts_with(prefix)) table[name.substr(prefix.size())] = value;
+  return table;
+}
+
+// As weights and routes name it.
+std::string public_name(const std::string& request) {
+  const bool is_store = request == handlers::kRead || request == handlers::kWrite;
+  return is_store ? std::string(core::kStoreRequests) : request;
+}
+
+bool serves(const world::Group& group, const std::string& request) {
+  const core::Offer& offer = group.contract.offer;
+  if (public_name(request) == core::kStoreRequests) return offer.is_store();
+  return request == handlers::kPublish ? offer.is_topic() : offer.has_endpoint(request);
+}
+
+std::string request_of(const handlers::Action& action, const world::Group& callee,
+                       const std::string& received) {
+  if (callee.contract.offer.has_endpoint(action.operation)) return action.operation;
+  if (action.operation == handlers::kPublish && !action.arguments.empty())
+    return action.arguments[0];
+  const bool reads = action.operation == handlers::kForward
+                         ? received == handlers::kRead
+                         : action.operation == name_of(core::Function::get) ||
+                               action.operation == name_of(core::Function::find);
+  return std::string(reads ? handlers::kRead : handlers::kWrite);
+}
+
+// The share of each kind of request.
+std::map<std::string, double> request_mix(const world::Group& users, double read_share) {
+  std::map<std::string, double> mix;
+  for (const auto& [name, weight] : table_of(users, "request.")) core::parse(weight, mix[name]);
+  for (const core::Connection& connection : users.connections) {
+    if (!connection.calls) continue;
+    for (const std::string& endpoint : connection.offer.endpoints) mix.emplace(endpoint, 1);
+    if (connection.offer.is_topic()) mix.emplace(handlers::kPublish, 1);
+  }
+  if (mix.empty()) mix.emplace(core::kStoreRequests, 1);
+  if (const auto store = mix.extract(std::string(core::kStoreRequests))) {
+    mix.emplace(handlers::kRead, store.mapped() * read_share);
+    mix.emplace(handlers::kWrite, store.mapped() * (1 - read_share));
+  }
+  std::erase_if(mix, [](const auto& entry) { return entry.second <= 0; });
+  double total = 0;
+  for (const auto& [name, weight] : mix) total += weight;
+  for (auto& [name, weight] : mix) weight /= total;
+  return mix;
+}
+
+// The most specific one that takes the request; one without a group if none does.
+routes::Route route_for(const world::Group& group, const std::string& name, SettingTable headers) {
+  headers.emplace("path", "/" + name + "/key");
+  const auto specificity = [](const routes::Route& route) {
+    return std::tuple(route.host.size(), route.path.size(), route.headers.size());
+  };
+  routes::Route best;
+  for (const auto& [route_name, text] : table_of(group, routes::kSettingPrefix)) {
+    routes::Route route;
+    if (!parse_route(text, route).empty()) continue;
+    const bool matches = route.has_conditions() ? route.matches_host(headers["host"]) &&
+                                                      route.matches_path(headers["path"]) &&
+                                                      std::ranges::includes(headers, route.headers)
+                                                : route_name == name;
+    if (matches && specificity(route) >= specificity(best)) best = route;
+  }
+  return best;
+}
+
+class CallTracer {
+ public:
+  explicit CallTracer(const world::System& system) : groups_(system.groups) {
+    for (const world::Group& group : groups_)
+      graph_.loads.push_back(group.kind->load_model(group.settings, group.shard_size()));
+    for (std::size_t group = 0; group < groups_.size(); ++group) start_at(group);
+  }
+  CallGraph take() { return std::move(graph_); }
+
+ private:
+  using Visit = CallGraph::Visit;
+  using Call = CallGraph::Call;
+  using CacheUse = CallGraph::CacheUse;
+  using CacheWrite = core::LoadModel::CacheWrite;
+  using Forwarding = core::LoadModel::Forwarding;
+
+  void start_at(std::size_t group);
+  std::optional<std::size_t> trace(std::size_t origin, std::size_t group,
+                                   const std::string& request);
+  void add_call(Visit& from, std::size_t group, const std::string& request, Call call);
+  void run_action(Visit& visit, std::size_t step, const handlers::Action& action);
+  void deliver(Visit& visit);
+  void pass_on(Visit& visit);
+  std::vector<std::size_t> callees_of(const Visit& visit, const routes::Route& route) const;
+  std::size_t cache_index(const CallGraph::Cache& cache);
+  std::optional<std::size_t> group_index(const std::string& name) const;
+
+  const std::vector<world::Group>& groups_;
+  CallGraph graph_;
+  // Empty while its calls are being traced.
+  std::map<std::tuple<std::size_t, std::size_t, std::string>, std::optional<std::size_t>> traced_;
+};
+
+void CallTracer::start_at(std::size_t group) {
+  const auto first_visit = [&](const std::string& request) -> Visit& {
+    const std::size_t index = *trace(group, group, request);
+    return graph_.visits[index];
+  };
+  if (const auto& source = graph_.loads[group].source)
+    for (const auto& [request, share] : request_mix(groups_[group], source->read_share))
+      first_visit(request).user_share = share;
+  for (const auto& [name, steps] : table_of(groups_[group], handlers::kSettingPrefix))
+    if (const auto trigger = handlers::parse_trigger(name);
+        trigger && trigger->period > core::Duration{})
+      first_visit(name).timer_rate = static_cast<double>(groups_[group].count) /
+                                     std::chrono::duration<double>(trigger->period).count();
+}
+
+std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t group,
+                                             const std::string& request) {
+  const auto [entry, is_new] = traced_.try_emplace({origin, group, request});
+  if (!is_new) return entry->second;
+  Visit visit{.origin = origin, .group = group, .request = request};
+  const SettingTable texts = table_of(groups_[group], handlers::kSettingPrefix);
+  if (texts.contains(request)) {
+    handlers::parse_handler(texts.at(request), visit.handler);
+    for (std::size_t step = 0; step < visit.handler.size(); ++step)
+      for (const handlers::Action& action : visit.handler[step]) run_action(visit, step, action);
+  } else if (groups_[group].kind->descriptor.provides.contains(core::Interface::topic) &&
+             !groups_[group].kind->calls_interfaces()) {
+    deliver(visit);
+  } else if (texts.empty() && graph_.loads[group].forwarding != Forwarding::none) {
+    pass_on(visit);
+  }
+  entry->second = graph_.visits.size();
+  graph_.visits.push_back(std::move(visit));
+  return entry->second;
+}
+
+void CallTracer::add_call(Visit& from, std::size_t group, const std::string& request, Call call) {
+  const auto visit = trace(from.origin, group, request);
+  if (!visit) return;
+  call.visit = *visit;
+  from.calls.push_back(std::move(call));
+}
+
+void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Action& action) {
+  const auto callee = group_index(action.group);
+  if (!callee) return;
+  const std::string request = request_of(action, groups_[*callee], visit.request);
+  Call call{.is_awaited = action.via != handlers::kOutbox, .step = step, .action = action};
+  const CacheWrite on_write = graph_.loads[visit.group].cache_write;
+  if (const auto cache = group_index(action.via); cache && graph_.loads[*cache].cache) {
+    call.cache = cache_index({.group = *cache, .model = *graph_.loads[*cache].cache});
+    if (request == handlers::kRead || on_write != CacheWrite::keep)
+      add_call(visit, *cache, request, {.step = step});
+    if (request == handlers::kRead) {
+      call.cache_use = CacheUse::fetch;
+      add_call(visit, *cache, std::string(handlers::kWrite),
+               {.is_awaited = false, .cache_use = CacheUse::fill, .cache = call.cache});
+    } else if (on_write == CacheWrite::invalidate) {
+      call.cache_use = CacheUse::drop;
+    }
+  }
+  add_call(visit, *callee, request, std::move(call));
+}
+
+void CallTracer::deliver(Visit& visit) {
+  const world::Group& topic = groups_[visit.group];
+  for (const std::string& name : topic.to) {
+    const auto subscriber = group_index(name);
+    if (!subscriber || !world::is_subscription(topic, groups_[*subscriber])) continue;
+    const SettingTable texts = table_of(groups_[*subscriber], handlers::kSettingPrefix);
+    if (texts.empty())
+      add_call(visit, *subscriber, std::string(handlers::kWrite), {.is_awaited = false});
+    const bool takes_any =
+        topic.contract.offer.has_one_topic || visit.request == handlers::kPublish;
+    for (const auto& [handler, steps] : texts)
+      if (const auto trigger = handlers::parse_trigger(handler);
+          trigger && trigger->group == topic.name && (takes_any || trigger->topic == visit.request))
+        add_call(visit, *subscriber, handler, {.is_awaited = false});
+  }
+}
+
+void CallTracer::pass_on(Visit& visit) {
+  const world::Group& group = groups_[visit.group];
+  const core::LoadModel& load = graph_.loads[visit.group];
+  const routes::Route route =
+      route_for(group, public_name(visit.request), table_of(groups_[visit.origin], "header."));
+  Call call;
+  if (load.forwarding == Forwarding::misses && load.cache && !group.to.empty()) {
+    call.cache =
+        cache_index({.group = visit.group, .model = *load.cache, .is_partitioned = !load.source});
+    if (visit.request == handlers::kRead) call.cache_use = CacheUse::fetch;
+    if (visit.request == handlers::kWrite && load.cache_write == CacheWrite::invalidate)
+      call.cache_use = CacheUse::drop;
+  } else if (route.cache > core::Duration{} && visit.request != handlers::kWrite) {
+    call.cache = cache_index({.group = visit.group,
+                              .model = {.ttl = route.cache},
+                              .is_partitioned = false,
+                              .route = visit.request});
+    call.cache_use = CacheUse::fetch;
+  }
+  // A subscriber without handlers sends its results at its own pace, however many messages come.
+  const bool aggregates = std::ranges::any_of(group.connections, &core::Connection::subscribes);
+  const std::string& request = route.endpoint.empty() ? visit.request : route.endpoint;
+  const std::vector<std::size_t> callees = callees_of(visit, route);
+  double nodes = 0;
+  for (const std::size_t callee : callees) nodes += static_cast<double>(groups_[callee].count);
+  for (const std::size_t callee : callees) {
+    call.share = aggregates ? 0 : static_cast<double>(groups_[callee].count) / nodes;
+    add_call(visit, callee, request, call);
+  }
+  if (const auto mirror = group_index(route.mirror)) {
+    Call copy{.share = route.mirror_percent / 100.0, .is_awaited = false};
+    copy.action.fallback = "";  // Nothing depends on its answer.
+    add_call(visit, *mirror, request, copy);
+  }
+}
+
+std::vector<std::size_t> CallTracer::callees_of(const Visit& visit,
+                                                const routes::Route& route) const {
+  if (const auto routed = group_index(route.group)) return {*routed};
+  std::vector<std::size_t> connected, serving;
+  for (const std::string& name : groups_[visit.group].to) {
+    const auto callee = group_index(name);
+    if (!callee || groups_[*callee].kind->descriptor.is_auxiliary()) continue;
+    connected.push_back(*callee);
+    if (serves(groups_[*callee], visit.request)) serving.push_back(*callee);
+  }
+  return serving.empty() ? connected : serving;
+}
+
+std::size_t CallTracer::cache_index(const CallGraph::Cache& cache) {
+  for (std::size_t i = 0; i < graph_.caches.size(); ++i)
+    if (graph_.caches[i].group == cache.group && graph_.caches[i].route == cache.route) return i;
+  graph_.caches.push_back(cache);
+  return graph_.caches.size() - 1;
+}
+
+std::optional<std::size_t> CallTracer::group_index(const std::string& name) const {
+  const auto found = std::ranges::find(groups_, name, &world::Group::name);
+  if (found == groups_.end()) return std::nullopt;
+  return found - groups_.begin();
+}
+
+}  // namespace
+
+CallGraph trace_calls(const world::System& system) { return CallTracer(system).take(); }
+
+}  // namespace catalog

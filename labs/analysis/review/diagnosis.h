@@ -1,0 +1,33 @@
+// From what was measured to its cause: which weakness, in which group.
+#pragma once
+#include "labs/analysis/review/trials/consistency.h"
+#include "labs/analysis/review/trials/lost_writes.h"
+
+namespace review {
+
+struct Cause {
+  Weakness weakness;
+  std::vector<std::string> suspects{};  // Other groups in which a remedy might help.
+  double growth = 2;                    // If it lacks capacity: how many times as much it needs.
+  double severity = 1;                  // Less for an outage that ends.
+};
+using Causes = std::vector<Cause>;
+
+// A fault with all that came of it.
+struct Trial {
+  Fault fault;
+  Impact impact;
+  std::optional<WriteLoss> loss{};
+};
+
+Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
+Cause diagnose_latency(const LoadResult& load);
+Cause diagnose_staleness(const world::System& system, const ConsistencyResult& search);
+// For a lost node, zone or region, or a partition, from which the users have recovered late or never.
+Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
+Cause diagnose_loss(const world::System& system, const Trial& trial);
+// For a group that is slow or cut off: the harm beyond the requests that need it.
+Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial);
+std::optional<Cause> diagnose_retries(const Baseline& baseline, const Spike& spike);
+
+}  // namespace review

@@ -1,0 +1,33 @@
+// The run behind a figure. Runs are deterministic, so a review keeps only their inputs.
+#pragma once
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "mechanisms/core/time.h"
+
+namespace replay {
+struct Recipe;
+}
+
+namespace review {
+
+struct Evidence {
+  std::string title{};                          // "One node of `payment` dies"
+  std::shared_ptr<const std::string> system{};  // As in a `system` block. Null: there is no run.
+  std::uint64_t seed = 1;
+  std::vector<std::pair<core::Time, std::string>> commands{};
+  core::Time focus{};  // The moment to look at.
+  core::Time end{};
+  double scale = 1;  // Load and capacity were divided by this.
+
+  bool empty() const { return system == nullptr; }
+  bool is_estimate() const { return scale > 1; }
+};
+
+// For replay::record_recipe(). `program`: as in a run's header.
+replay::Recipe recipe_of(const Evidence& evidence, const std::string& program);
+// A lab file that `faultline run` plays in the same way.
+std::string lab_file_of(const Evidence& evidence);
+
+}  // namespace review

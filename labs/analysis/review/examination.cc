@@ -1,0 +1,44 @@
+#include "labs/analysis/review/examination.h"
+
+#include "labs/analysis/review/trials/cost.h"
+
+namespace review {
+
+const std::vector<LoadResult>& Examination::required_loads() {
+  if (!loads_.empty()) return loads_;
+  std::vector<double> rates{design_.requirements.load};
+  if (design_.requirements.peak > rates[0]) rates.push_back(design_.requirements.peak);
+  loads_ = runner_.map(rates,
+                       [&](double rate) { return measure_required_load(runner_, design_, rate); });
+  return loads_;
+}
+
+const Baseline& Examination::baseline() {
+  if (!baseline_) baseline_.emplace(runner_, design_, usual());
+  return *baseline_;
+}
+
+const std::vector<Trial>& Examination::trials(FaultType type) {
+  if (trials_.contains(type)) return trials_[type];
+  const Baseline& start = baseline();
+  const auto run_trial = [&](const Fault& fault) {
+    Trial trial{.fault = fault, .impact = try_fault(start, fault, is_thorough_)};
+    if (start.has_writes && endangers_data(start.warm->system(), fault))
+      trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);
+    return trial;
+  };
+  return trials_[type] = runner_.map(faults_of(start.warm->world(), type), run_trial);
+}
+
+const AvailabilityResult& Examination::availability() {
+  if (!availability_) availability_ = estimate_availability(runner_, design_, baseline(), usual());
+  return *availability_;
+}
+
+Cost Examination::cost() {
+  Cost cost = cost_of(design_, usual());
+  if (availability_) cost.outages = cost_of_outages(cost, availability_->figures.estimate);
+  return cost;
+}
+
+}  // namespace review

@@ -1,0 +1,42 @@
+// All that is measured of one design. Each measurement is made when it is first asked for, so that
+// trying a fix for one requirement costs only the runs that decide it.
+#pragma once
+#include "labs/analysis/review/diagnosis.h"
+#include "labs/analysis/review/trials/availability.h"
+
+namespace review {
+
+class Examination {
+ public:
+  // `is_thorough`: it also measures what no verdict depends on, and shrinks the runs that it finds.
+  Examination(Runner& runner, Design design, bool is_thorough = false)
+      : runner_(runner), design_(std::move(design)), is_thorough_(is_thorough) {}
+
+  Runner& runner() const { return runner_; }
+  const Design& design() const { return design_; }
+  bool is_thorough() const { return is_thorough_; }
+
+  const LoadResult& usual() { return required_loads().front(); }
+  const LoadResult& peak() { return required_loads().back(); }
+  const Baseline& baseline();
+  const std::vector<Trial>& trials(FaultType type);
+  const AvailabilityResult& availability();
+  Cost cost();
+
+  // What has been asked for so far.
+  const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
+  const std::optional<AvailabilityResult>& known_availability() const { return availability_; }
+
+ private:
+  const std::vector<LoadResult>& required_loads();
+
+  Runner& runner_;
+  Design design_;
+  bool is_thorough_;
+  std::vector<LoadResult> loads_;
+  std::optional<Baseline> baseline_;
+  std::map<FaultType, std::vector<Trial>> trials_;
+  std::optional<AvailabilityResult> availability_;
+};
+
+}  // namespace review

@@ -1,0 +1,274 @@
+#include "labs/analysis/review/fixes.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/remedies.h"
+#include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+
+namespace review {
+namespace {
+
+constexpr int kMaxAttempts = 12;
+constexpr std::size_t kMaxAlternatives = 5;
+
+using Type = Weakness::Type;
+using Changes = std::vector<Change>;
+
+struct Attempt {
+  Changes changes;
+  std::vector<std::string> titles;
+  std::shared_ptr<Examination> examination;
+  Judgment judgment;
+  bool is_enough() const { return judgment.verdict.status == Status::met; }
+};
+
+bool is_closer(const Attempt& one, const Attempt& other) {
+  return one.judgment.shortfall < 0.9 * other.judgment.shortfall;
+}
+
+bool lacks_capacity(const Attempt& attempt) {
+  return std::ranges::any_of(attempt.judgment.causes, [](const Cause& cause) {
+    return cause.weakness.type == Type::bottleneck || cause.weakness.type == Type::backlog ||
+           cause.weakness.type == Type::no_headroom;
+  });
+}
+
+// Its remedy has worked, and has brought the next weakness to light.
+bool has_other_causes(const Attempt& next, const Attempt& before) {
+  for (const Cause& now : next.judgment.causes)
+    for (const Cause& then : before.judgment.causes)
+      if (now.weakness.type == then.weakness.type && now.weakness.group == then.weakness.group)
+        return false;
+  return !next.judgment.causes.empty() && next.judgment.shortfall < 4 * before.judgment.shortfall;
+}
+
+// For each remedy that applies, its changes to all groups that are suspected.
+std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) {
+  std::set<std::string> groups(cause.suspects.begin(), cause.suspects.end());
+  groups.insert(cause.weakness.group);
+  std::vector<Changes> alternatives;
+  for (const Remedy& remedy : handbook().remedies) {
+    if (std::ranges::count(remedy.cures, cause.weakness.type) == 0) continue;
+    Design changed = design;
+    Changes changes;
+    for (const std::string& group : groups)
+      if (const Change change{&remedy, group, cause.growth}; !apply_change(change, changed).empty())
+        changes.push_back(change);
+    if (!changes.empty()) alternatives.push_back(changes);
+    if (alternatives.size() == kMaxAlternatives) break;
+  }
+  return alternatives;
+}
+
+auto find_same(Changes& changes, const Change& change) {
+  return std::ranges::find_if(changes, [&](const Change& other) {
+    return other.remedy == change.remedy && other.group == change.group;
+  });
+}
+
+// The nth step takes the nth alternative for every cause, or its last.
+std::vector<Changes> next_steps(const Causes& causes, const Design& design) {
+  std::vector<Changes> steps(kMaxAlternatives);
+  std::size_t most = 0;
+  for (const Cause& cause : causes) {
+    const std::vector<Changes> alternatives = alternatives_for(cause, design);
+    most = std::max(most, alternatives.size());
+    for (std::size_t i = 0; i < steps.size() && !alternatives.empty(); ++i)
+      for (const Change& change : alternatives[std::min(i, alternatives.size() - 1)])
+        if (find_same(steps[i], change) == steps[i].end()) steps[i].push_back(change);
+  }
+  steps.resize(most);
+  return steps;
+}
+
+// Growing a group twice is one change.
+Changes followed_by(Changes changes, const Changes& more) {
+  for (const Change& change : more) {
+    if (const auto same = find_same(changes, change); same != changes.end())
+      same->growth *= change.growth;
+    else changes.push_back(change);
+  }
+  return changes;
+}
+
+Attempt attempt(Examination& original, const Judgment& before, const Changes& changes) {
+  Attempt result;
+  Design design = original.design();
+  for (const Change& change : changes) {
+    const std::string title = apply_change(change, design);
+    if (title.empty()) continue;
+    result.changes.push_back(change);
+    result.titles.push_back(title);
+  }
+  result.examination = std::make_shared<Examination>(original.runner(), std::move(design));
+  result.judgment = judge(*result.examination, before.verdict.topic, before);
+  return result;
+}
+
+// A step that seemed to do nothing may have been needed for the next, or not.
+Attempt without_needless(Examination& original, Attempt enough, const Judgment& before,
+                         const Changes& doubtful) {
+  for (const Change& change : doubtful) {
+    Changes fewer = enough.changes;
+    const auto same = find_same(fewer, change);
+    if (same == fewer.end() || fewer.size() == 1) continue;
+    fewer.erase(same);
+    if (Attempt smaller = attempt(original, before, fewer); smaller.is_enough())
+      enough = std::move(smaller);
+  }
+  return enough;
+}
+
+Fix fix_of(Examination& original, const Attempt& best) {
+  Examination& fixed = *best.examination;
+  const Verdict& verdict = best.judgment.verdict;
+  const double latency_ms = fixed.usual().point.tail_ms - original.usual().point.tail_ms;
+  return {.changes = best.titles,
+          .effect = verdict.figure,
+          .sentence = verdict.sentence,
+          .is_enough = best.is_enough(),
+          .dollars = fixed.cost().total() - original.cost().total(),
+          .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
+          .system = block_text(fixed.design().text, kSystemBlock),
+          .run = verdict.run};
+}
+
+// Faults take long, so they are tried again only if a new kind has come in. The price speaks for itself.
+std::optional<Verdict> first_broken(const Attempt& fixed, const std::vector<Topic>& kept) {
+  const bool has_new_kind = std::ranges::any_of(
+      fixed.changes, [](const Change& change) { return !change.remedy->kind.empty(); });
+  for (const Topic topic : kept) {
+    const bool needs_faults = topic == Topic::availability || topic == Topic::survival;
+    if (topic == Topic::budget || (needs_faults && !has_new_kind)) continue;
+    if (Verdict verdict = judge(*fixed.examination, topic).verdict; verdict.status != Status::met)
+      return verdict;
+  }
+  return std::nullopt;
+}
+
+Fix with_warning(Fix fix, const Verdict& broken) {
+  fix.is_enough = false;
+  fix.effect += ", but misses \"" + broken.title + "\"";
+  fix.sentence += " But then \"" + broken.title + "\" is not met. " + broken.sentence;
+  return fix;
+}
+
+// One step smaller, with the factor by which that makes the rest busier. 0: it cannot be.
+double shrink_group(world::Group& group, const Assumptions& assumptions, std::size_t fewest) {
+  const std::string setting(group.kind->descriptor.workers.count);
+  if (const double workers = number_of(group, setting); workers > assumptions.node_workers) {
+    change_settings(
+        group, {{setting, std::to_string(std::max(assumptions.node_workers,
+                                                  static_cast<std::uint32_t>(workers * 0.75)))}});
+    return workers / number_of(group, setting);
+  }
+  const std::size_t before = group.count, size = group.shard_size();
+  const bool has_copies = !group.kind->calls_interfaces();
+  // Two copies have no majority when one is lost.
+  const std::size_t smaller = has_copies && size == 3 ? 1 : size - 1;
+  if (smaller >= fewest) group.count = smaller * group.cluster_count();
+  else if (group.shards > 1) group.count = size * --group.shards * group.cells;
+  else return 0;
+  return static_cast<double>(before) / static_cast<double>(group.count);
+}
+
+// Again and again, shrinks the group that is then least busy at the peak.
+world::System cheaper_system(Examination& original, std::size_t fewest) {
+  const Design& design = original.design();
+  const LoadResult& peak = original.peak();
+  world::System system = design.system;
+  std::map<std::string, double> busy;
+  for (const core::NodeId node : servers_of(peak.system)) {
+    double& most = busy[group_of(peak.system, node).name];
+    most = std::max(most, peak.usage.utilization(node));
+  }
+  const auto busy_if_shrunk = [&](world::Group group) {
+    const double factor = is_users(group) ? 0 : shrink_group(group, design.assumptions, fewest);
+    return factor == 0 ? 1 : busy[group.name] * factor;
+  };
+  for (double excess = original.cost().total() - *design.requirements.budget; excess > 0;) {
+    world::Group& group = *std::ranges::min_element(system.groups, {}, busy_if_shrunk);
+    if (busy_if_shrunk(group) > 0.8) break;
+    excess -= price_of_nodes(group, design.assumptions);
+    busy[group.name] *= shrink_group(group, design.assumptions, fewest);
+    excess += price_of_nodes(group, design.assumptions);
+  }
+  return system;
+}
+
+std::vector<std::string> describe_savings(const world::System& before, const world::System& after) {
+  std::vector<std::string> titles;
+  for (const world::Group& group : after.groups) {
+    const world::Group& old = *before.find(group.name);
+    const std::string workers =
+        " of " + setting_of(group, group.kind->descriptor.workers.count) + " workers";
+    if (group.count != old.count || group.settings != old.settings)
+      titles.push_back("Leave " + wording::group(group.name) + " " +
+                       strings::format_integer(group.count, "node") +
+                       (group.settings != old.settings ? workers : ""));
+  }
+  return titles;
+}
+
+}  // namespace
+
+std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
+                            const std::vector<Topic>& kept) {
+  Attempt current{.changes = {}, .titles = {}, .examination = nullptr, .judgment = missed};
+  Attempt closest = current;
+  std::optional<Fix> trade;  // It is enough, but breaks another requirement.
+  Changes doubtful;
+  for (int attempts = 0; attempts < kMaxAttempts;) {
+    std::optional<std::pair<Attempt, Changes>> best;
+    const Design& design = (current.examination ? *current.examination : original).design();
+    for (const Changes& step : next_steps(current.judgment.causes, design)) {
+      ++attempts;
+      Attempt next = attempt(original, current.judgment, followed_by(current.changes, step));
+      if (next.is_enough()) {
+        next = without_needless(original, std::move(next), current.judgment, doubtful);
+        const std::optional<Verdict> broken = first_broken(next, kept);
+        if (!broken) return fix_of(original, next);
+        if (!trade) trade = with_warning(fix_of(original, next), *broken);
+        continue;
+      }
+      // More capacity may only move the bottleneck, or be too little to show.
+      const bool goes_on = is_closer(next, current) || has_other_causes(next, current) ||
+                           (lacks_capacity(current) && lacks_capacity(next));
+      if (!best || goes_on || is_closer(next, best->first)) best.emplace(std::move(next), step);
+      if (goes_on) break;
+    }
+    if (!best || trade) break;
+    if (!is_closer(best->first, current)) doubtful = followed_by(doubtful, best->second);
+    current = std::move(best->first);
+    if (is_closer(current, closest)) closest = current;
+  }
+  if (trade || !closest.examination) return trade;
+  const std::optional<Verdict> broken = first_broken(closest, kept);
+  return broken ? std::nullopt : std::optional(fix_of(original, closest));
+}
+
+std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& kept) {
+  std::optional<Fix> fix;
+  for (std::size_t fewest = 3; fewest >= 1 && !(fix && fix->is_enough); --fewest) try {
+      const world::System system = cheaper_system(original, fewest);
+      const std::vector<std::string> titles = describe_savings(original.design().system, system);
+      if (titles.empty() || (fix && fix->changes == titles)) continue;
+      const auto smaller =
+          std::make_shared<Examination>(original.runner(), with_system(original.design(), system));
+      if (std::ranges::any_of(kept, [&](Topic topic) {
+            return judge(*smaller, topic).verdict.status != Status::met;
+          }))
+        break;
+      fix = fix_of(original, {.changes = {},
+                              .titles = titles,
+                              .examination = smaller,
+                              .judgment = judge(*smaller, Topic::budget)});
+    } catch (const guide::BadLab&) {
+      break;  // A group is too small for its settings.
+    }
+  return fix;
+}
+
+}  // namespace review

@@ -1,0 +1,199 @@
+#include "labs/analysis/review/remedies.h"
+
+#include <cmath>
+#include <utility>
+
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/regions/deployment.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+using Action = Remedy::Action;
+
+std::size_t resize(world::Group& group, std::size_t nodes) {
+  group.count = nodes * group.cluster_count();
+  return nodes;
+}
+
+void forget_connections_to(world::System& system, const std::string& name) {
+  for (world::Group& caller : system.groups)
+    std::erase_if(caller.settings, [&](const auto& entry) {
+      return entry.first.starts_with(world::connection_prefix(name));
+    });
+}
+
+// Its callers call these instead.
+void redirect_callers(world::System& system, const std::string& name,
+                      const std::vector<std::string>& instead) {
+  forget_connections_to(system, name);
+  for (world::Group& caller : system.groups) {
+    if (!caller.kind->calls_interfaces() || std::erase(caller.to, name) == 0) continue;
+    for (const std::string& other : instead)
+      if (std::ranges::count(caller.to, other) == 0) caller.to.push_back(other);
+    change_actions(caller, [&](handlers::Action& action) {
+      if (action.via == name) action.via.clear();
+      if (action.group == name && !instead.empty()) action.group = instead.front();
+    });
+  }
+}
+
+void remove_group(world::System& system, const world::Group group) {
+  redirect_callers(system, group.name, group.to);
+  std::erase_if(system.groups, [&](const world::Group& other) { return other.name == group.name; });
+}
+
+void change_kind(world::System& system, world::Group& group, const world::Kind& kind) {
+  const world::Group old = group;
+  group.kind = &kind;
+  group.settings.clear();
+  forget_connections_to(system, old.name);
+  const auto is_companion = [&](const world::Group& other) {
+    return other.kind->name == old.kind->descriptor.companion.kind &&
+           (other.owner == old.name || other.to == std::vector{old.name});
+  };
+  std::erase_if(group.to,
+                [&](const std::string& name) { return is_companion(*system.find(name)); });
+  std::erase_if(system.groups, is_companion);
+}
+
+void add_neighbor(world::System& system, world::Group& group, const world::Kind& kind,
+                  const Remedy& remedy) {
+  world::Group added{.name = group.name + "-" + kind.name,
+                     .kind = &kind,
+                     .to = {},
+                     .settings = {},
+                     .place = group.place,
+                     .cells = group.cells};
+  resize(added, std::max(remedy.nodes, group.place.size()));
+  if (remedy.action == Action::put_in_front) {
+    redirect_callers(system, group.name, {added.name});
+    added.to = {group.name};
+  } else {
+    group.to.push_back(added.name);
+  }
+  system.groups.push_back(std::move(added));
+}
+
+// Those of the system and of its users, and then the nearest others.
+std::vector<core::Location> choose_regions(const Design& design, std::size_t at_least) {
+  std::vector<core::Location> regions, others;
+  const auto add = [&](core::Region region) {
+    if (std::ranges::count(regions, region, &core::Location::region) == 0)
+      regions.push_back({.region = region});
+  };
+  for (const world::Group& group : design.system.groups)
+    for (const core::Location place : group.place) add(place.region);
+  std::ranges::for_each(design.requirements.users, add);
+  if (regions.empty()) add(core::Region::virginia);
+  for (std::size_t i = 1; i < names(core::Region{}).size(); ++i)
+    others.push_back({.region = static_cast<core::Region>(i)});
+  std::ranges::stable_sort(
+      others, {}, [&](core::Location other) { return core::round_trip(regions.front(), other); });
+  for (std::size_t i = 0; regions.size() < at_least; ++i) add(others[i].region);
+  return regions;
+}
+
+void spread_over_zones(world::System& system, core::Location home) {
+  for (world::Group& group : system.groups) {
+    if (is_users(group) || !group.owner.empty()) continue;
+    if (group.place.empty()) group.place = {home};
+    for (core::Location& place : group.place) place.zone = core::Zone::any;
+  }
+}
+
+// A caller stays in its region, so a group without data needs its nodes in each.
+std::size_t spread_over_regions(world::System& system, const std::vector<core::Location>& regions) {
+  for (world::Group& group : system.groups) {
+    if (is_users(group) || !group.owner.empty() || regions.size() == 1 || group.place == regions)
+      continue;
+    const std::size_t each =
+        (group.shard_size() - 1) / std::max<std::size_t>(group.place.size(), 1) + 1;
+    resize(group, group.kind->calls_interfaces() ? each * regions.size()
+                                                 : std::max(group.shard_size(), regions.size()));
+    group.place = regions;
+  }
+  return regions.size();
+}
+
+// Returns the number for its title. `group` may be gone afterwards.
+std::size_t act(const Change& change, const Design& design, world::System& system,
+                world::Group& group) {
+  const Remedy& remedy = *change.remedy;
+  const auto grown = [&](auto count) {
+    return static_cast<std::size_t>(std::ceil(static_cast<double>(count) * change.growth));
+  };
+  const std::size_t nodes = group.shard_size(), enough = std::max(nodes, remedy.nodes);
+  const std::string workers(group.kind->descriptor.workers.count);
+  const world::Kind* const kind = remedy.kind.empty() ? nullptr : catalog::find_kind(remedy.kind);
+  switch (remedy.action) {
+    case Action::replicate:
+      if (group.kind->replicated != nullptr) group.kind = group.kind->replicated;
+      [[fallthrough]];
+    case Action::spare:
+      return resize(group, enough);
+    case Action::add_nodes:
+      return resize(group, grown(nodes));
+    case Action::add_shards:
+      group.shards = grown(group.shards);
+      resize(group, nodes);
+      return group.shards;
+    case Action::add_workers:
+      change_settings(group, {{workers, std::to_string(grown(number_of(group, workers)))}});
+      return static_cast<std::size_t>(number_of(group, workers));
+    case Action::spread_regions:
+      return spread_over_regions(system, choose_regions(design, remedy.nodes));
+    case Action::spread_zones:
+      spread_over_zones(system, choose_regions(design, 1).front());
+      break;
+    case Action::become:
+      if (kind == nullptr) break;
+      resize(group, enough);
+      change_kind(system, group, *kind);
+      break;
+    case Action::put_in_front:
+      if (kind != nullptr && holds_data(group) && !is_cache(group))
+        add_neighbor(system, group, *kind, remedy);
+      break;
+    case Action::put_behind:
+      if (kind != nullptr && holds_data(group) && group.to.empty())
+        add_neighbor(system, group, *kind, remedy);
+      break;
+    case Action::remove:
+      remove_group(system, group);
+      break;
+    case Action::none:
+      break;
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::string apply_change(const Change& change, Design& design) try {
+  const Remedy& remedy = *change.remedy;
+  world::System system = design.system;
+  const auto group = std::ranges::find(system.groups, change.group, &world::Group::name);
+  if (group == system.groups.end() ||
+      (!remedy.kinds.empty() && std::ranges::count(remedy.kinds, group->kind->name) == 0))
+    return "";
+  if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";
+  // A companion that is changed must be spelled out.
+  if (!group->owner.empty() && remedy.action == Action::spare && group->shard_size() < remedy.nodes)
+    group->place = system.find(std::exchange(group->owner, ""))->place;
+  change_settings(*group, remedy.settings);
+  for (world::Group& caller : system.groups)
+    change_settings(caller, remedy.callers, world::connection_prefix(change.group));
+  const std::size_t number = act(change, design, system, *group);
+  if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";
+  design = with_system(design, system);
+  return strings::replace_all(strings::replace_all(remedy.title, "{n}", std::to_string(number)),
+                              "{}", wording::group(change.group));
+} catch (const guide::BadLab&) {
+  return "";
+}
+
+}  // namespace review

@@ -1,0 +1,234 @@
+#include "labs/analysis/review/review.h"
+
+#include <thread>
+#include <utility>
+
+#include "labs/analysis/review/fault_table.h"
+#include "labs/analysis/review/fixes.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/engine/catalog/labs.h"
+
+namespace review {
+namespace {
+
+unsigned thread_count(unsigned wanted) {
+  return wanted > 0 ? wanted : std::max(1u, std::thread::hardware_concurrency());
+}
+
+std::vector<LoadPoint> required_points(Examination& examination) {
+  if (&examination.usual() == &examination.peak()) return {examination.usual().point};
+  return {examination.usual().point, examination.peak().point};
+}
+
+void check_write_share(const Design& design) {
+  bool reads = false, writes = false;
+  for (const world::Group& users : design.system.groups)
+    for (const core::Guarantee& guarantee : users.contract.offer.guarantees) {
+      if (!is_users(users)) continue;
+      if (guarantee.endpoint == core::kStoreRequests) return;
+      (is_writing_endpoint(users, guarantee.endpoint) ? writes : reads) = true;
+    }
+  const std::optional<double> share = design.requirements.write_share;
+  if (share && reads != writes && *share != (writes ? 1 : 0))
+    throw BadRequirement("load", std::string("Load: ") + (writes ? "all" : "none") +
+                                     " of the users' endpoints write. Write the load without a "
+                                     "share of writes, or add an endpoint.");
+}
+
+// Fills in a report, with what is quickest and matters most first.
+class Reviewer {
+ public:
+  Reviewer(const Design& design, const Options& options)
+      : options_(options),
+        runner_{.threads = thread_count(options.threads), .go_on = options.go_on},
+        examination_(runner_, design, options.is_thorough),
+        report_{.title = design.title, .verdicts = pending_verdicts(design.requirements)} {
+    runner_.on_tick = [this] {
+      if (report_.runs != runner_.runs) publish();
+    };
+  }
+
+  Report run() {
+    try {
+      judge_all();
+      if (options_.tries_fixes) try_fixes();
+      if (options_.is_thorough) explore();
+      report_.is_complete = true;
+      report_.progress = 1;
+    } catch (const Cancelled&) {
+      for (Verdict& verdict : report_.verdicts)
+        if (verdict.status == Status::pending)
+          verdict = {.topic = verdict.topic,
+                     .title = verdict.title,
+                     .status = Status::not_measured,
+                     .sentence = "The review was cancelled."};
+    }
+    report_.activity.clear();
+    report_.runs = runner_.runs;
+    return report_;
+  }
+
+ private:
+  void judge_all() {
+    begin("Applying the load", 0.05);
+    report_.load.curve = required_points(examination_);
+    for (const Topic topic : {Topic::load, Topic::latency, Topic::budget}) judge_if_required(topic);
+    begin("Looking for the knee", 0.15);
+    if (options_.is_thorough) add_knee();
+    begin("Searching for stale reads", 0.2);
+    judge_if_required(Topic::consistency);
+    begin("Losing what it must survive", 0.35);
+    judge_if_required(Topic::survival);
+    begin("Drawing random faults", 0.55);
+    judge_if_required(Topic::availability);
+  }
+
+  void judge_if_required(Topic topic) {
+    const auto verdict = std::ranges::find(report_.verdicts, topic, &Verdict::topic);
+    if (verdict == report_.verdicts.end()) return;
+    const Judgment& judgment = judgments_[topic] = judge(examination_, topic);
+    *verdict = judgment.verdict;
+    if (verdict->status == Status::missed) add_weaknesses(judgment.causes);
+    collect();
+  }
+
+  void add_knee() {
+    LoadTest& test = report_.load;
+    find_knee(runner_, examination_.design(), test);
+    Verdict& verdict = report_.verdicts.front();
+    const auto knee = std::ranges::find(test.curve, test.knee, &LoadPoint::rate);
+    if (knee == test.curve.end()) return;
+    const std::string holds = (test.curve.back().holds ? "Holds at least " : "Holds up to about ") +
+                              wording::rate(test.knee) + ".";
+    if (verdict.status != Status::met) {
+      verdict.sentence = holds + " " + verdict.sentence;
+    } else if (test.knee >= examination_.design().requirements.peak) {
+      verdict.sentence = holds + (test.saturates.empty()
+                                      ? ""
+                                      : " " + wording::group(test.saturates) + " saturates first.");
+      verdict.run = knee->load_run;
+    }
+  }
+
+  void try_fixes() {
+    std::vector<Topic> met;
+    for (const Verdict& verdict : report_.verdicts)
+      if (verdict.status == Status::met) met.push_back(verdict.topic);
+    for (Verdict& verdict : report_.verdicts) {
+      if (verdict.status == Status::met) continue;
+      begin("Trying fixes: " + verdict.title, 0.8);
+      const bool is_budget = verdict.topic == Topic::budget;
+      verdict.fix = is_budget ? find_saving(examination_, met)
+                              : find_fix(examination_, judgments_[verdict.topic], met);
+      if (!verdict.fix && verdict.status == Status::missed)
+        verdict.sentence += is_budget ? " No node can go without missing another requirement."
+                                      : " No known remedy helps.";
+      if (verdict.fix && verdict.topic <= Topic::latency && options_.is_thorough)
+        add_curve(*verdict.fix);
+    }
+  }
+
+  void add_curve(Fix& fix) {
+    const std::optional<Fix>& for_load = report_.verdicts.front().fix;
+    if (for_load && for_load->system == fix.system) fix.curve = for_load->curve;
+    if (!fix.curve.empty()) return;
+    const Design& design = examination_.design();
+    const double peak = design.requirements.peak;
+    fix.curve = measure_curve(
+        runner_,
+        with_system(design, guide::parse_system_toml(fix.system, catalog::kind_resolver())),
+        {0.2 * peak, 0.6 * peak, peak, 1.3 * peak});
+  }
+
+  // What no requirement has asked for.
+  void explore() {
+    const bool holds = examination_.usual().point.holds;
+    begin("Trying ten times the load", 0.82);
+    const Spike spike = try_spike(examination_.design(), examination_.baseline());
+    report_.load.tenfold =
+        holds ? describe_spike(spike) : diagnose_overload(spike.during).weakness.sentence;
+    report_.load.tenfold_run = spike.after.run;
+    if (const auto storm = diagnose_retries(examination_.baseline(), spike))
+      add_weaknesses({*storm});
+    if (!holds) return;
+    for (const FaultType type : {FaultType::node_dies, FaultType::slow, FaultType::cut_off,
+                                 FaultType::zone_lost, FaultType::region_lost}) {
+      begin("Breaking each part", 0.97);
+      for (const Trial& trial : examination_.trials(type)) add_weaknesses(weaknesses_in(trial));
+      collect();
+    }
+    begin("Drawing random faults", 1);
+    examination_.availability();
+    collect();
+  }
+
+  // Nobody expects a system to outlive the only zone or region that it is in, unless they say so.
+  Causes weaknesses_in(const Trial& trial) {
+    const Baseline& baseline = examination_.baseline();
+    const FaultType type = trial.fault.type;
+    if (type == FaultType::slow || type == FaultType::cut_off)
+      return diagnose_side_effects(baseline, trial);
+    Causes causes;
+    if (!trial.impact.recovery &&
+        (type == FaultType::node_dies || examination_.trials(type).size() > 1))
+      causes.push_back(diagnose_outage(baseline, trial));
+    const auto& survival = examination_.design().requirements.survival;
+    if (trial.loss && trial.loss->lost > 0 && !(survival && survival->may_lose_writes))
+      causes.push_back(diagnose_loss(examination_.design().system, trial));
+    return causes;
+  }
+
+  void add_weaknesses(const Causes& causes) {
+    for (const Cause& cause : causes) {
+      const auto is_same = [&](const Weakness& known) {
+        return known.type == cause.weakness.type && known.group == cause.weakness.group;
+      };
+      if (std::ranges::none_of(report_.weaknesses, is_same))
+        report_.weaknesses.push_back(cause.weakness);
+    }
+  }
+
+  void collect() {
+    report_.cost = examination_.cost();
+    report_.faults = fault_table(examination_);
+    if (examination_.known_availability())
+      report_.availability = examination_.known_availability()->figures;
+  }
+
+  void begin(std::string activity, double progress_at_end) {
+    if (progress_at_end > stage_end_) report_.progress = std::exchange(stage_end_, progress_at_end);
+    report_.activity = std::move(activity);
+    publish();
+  }
+
+  // How many runs a stage needs is not known, so each takes a share of the way that is left.
+  void publish() {
+    report_.progress += (stage_end_ - report_.progress) / 20;
+    report_.runs = runner_.runs;
+    options_.on_progress(report_);
+  }
+
+  const Options& options_;
+  Runner runner_;
+  Examination examination_;
+  Report report_;
+  std::map<Topic, Judgment> judgments_;
+  double stage_end_ = 0;
+};
+
+}  // namespace
+
+Report run_review(const Design& design, const Options& options) {
+  check_write_share(design);
+  return Reviewer(design, options).run();
+}
+
+LoadTest run_load_test(const Design& design) {
+  Runner runner{.threads = thread_count(0), .go_on = [] { return true; }};
+  Examination examination(runner, design);
+  LoadTest test{.curve = required_points(examination)};
+  find_knee(runner, design, test);
+  return test;
+}
+
+}  // namespace review

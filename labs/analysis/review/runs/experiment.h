@@ -1,0 +1,65 @@
+// One run of a review. It notes its commands, so that it can be shown again. A copy has the same past and
+// goes on by itself, so that many faults can start from one warm system.
+#pragma once
+#include <atomic>
+
+#include "labs/analysis/compare/parallel_for.h"
+#include "labs/analysis/review/evidence.h"
+#include "labs/analysis/review/runs/monitor.h"
+#include "labs/engine/world/simulated.h"
+
+namespace review {
+
+struct Cancelled {};
+
+// What all experiments of a review share.
+struct Runner {
+  unsigned threads = 1;
+  std::function<bool()> go_on;
+  std::function<void()> on_tick = [] {};  // On the thread that waits in map().
+  std::atomic<std::size_t> runs = 0;
+
+  // The results of `work` for each item, in their order.
+  template <class Item, class Work>
+  auto map(const std::vector<Item>& items, const Work& work) {
+    std::vector<decltype(work(items[0]))> results(items.size());
+    compare::parallel_for(
+        items.size(), threads, [&](std::size_t i, const auto&) { results[i] = work(items[i]); },
+        [&](double) { on_tick(); });
+    return results;
+  }
+};
+
+class Experiment {
+ public:
+  // Runs until leaders are elected, with the users still off. Throws guide::BadLab.
+  Experiment(Runner& runner, const world::System& system, double scale, std::uint64_t seed = 1);
+  Experiment(const Experiment& other);
+
+  void start_users();
+  void multiply_load(double factor);      // Of the system's own.
+  bool give(const std::string& command);  // False if it is refused.
+  void run_for(core::Duration time);      // Throws Cancelled.
+  void add_listener(record::Listener& listener) { world_.add_listener(&listener); }
+
+  core::Time now() const { return world_.now(); }
+  double scale() const { return evidence_.scale; }
+  const world::World& world() const { return world_; }
+  const world::System& system() const { return world_.system(); }
+  const Monitor& monitor() const { return monitor_; }
+  Usage usage() const { return monitor_.usage(now()); }
+  Outcomes outcomes(core::Time from, core::Time until) const {
+    return monitor_.outcomes(from, until, now());
+  }
+  Evidence evidence(std::string title, core::Time focus);
+
+ private:
+  Runner& runner_;
+  std::vector<std::string> users_;  // The groups that were active.
+  Evidence evidence_;
+  world::SimulatedWorld world_;
+  Monitor monitor_;
+  bool is_counted_ = false;  // Among the runs: once it is evidence for anything.
+};
+
+}  // namespace review

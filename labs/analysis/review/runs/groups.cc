@@ -1,0 +1,131 @@
+#include "labs/analysis/review/runs/groups.h"
+
+#include "labs/engine/world/regions/deployment.h"
+#include "labs/text/strings.h"
+#include "mechanisms/core/text.h"
+
+namespace review {
+namespace {
+
+bool leads_to_store(const core::Connection& to) {
+  return to.calls && to.offer.is_store() && !to.offer.is_side_cache;
+}
+
+}  // namespace
+
+bool is_active(const world::Group& group) {
+  bool active = false;
+  return core::parse(setting_of(group, group.kind->descriptor.load.active), active) && active;
+}
+
+bool is_cache(const world::Group& group) {
+  return !is_users(group) && group.kind->load_model(group.settings, group.count).cache;
+}
+
+bool holds_data(const world::Group& group) {
+  return group.contract.offer.is_store() &&
+         group.kind->descriptor.provides.contains(core::Interface::store) &&
+         (is_cache(group) || std::ranges::none_of(group.connections, leads_to_store));
+}
+
+bool is_writing_endpoint(const world::Group& users, const std::string& endpoint) {
+  return std::ranges::any_of(
+      users.contract.offer.guarantees, [&](const core::Guarantee& guarantee) {
+        return guarantee.endpoint == endpoint && guarantee.property == core::Property::durable;
+      });
+}
+
+const world::Group& group_of(const world::System& system, core::NodeId node) {
+  std::size_t last = 0;
+  for (const world::Group& group : system.groups) {
+    last += group.count;
+    if (node <= last) return group;
+  }
+  return system.groups.back();
+}
+
+Nodes nodes_of(const world::System& system, const std::string& group) {
+  Nodes nodes;
+  core::NodeId node = 1;
+  for (const world::Group& other : system.groups)
+    for (std::size_t i = 0; i < other.count; ++i, ++node)
+      if (other.name == group) nodes.push_back(node);
+  return nodes;
+}
+
+Nodes servers_of(const world::System& system) {
+  Nodes servers;
+  for (const world::Group& group : system.groups)
+    if (!is_users(group))
+      std::ranges::copy(nodes_of(system, group.name), std::back_inserter(servers));
+  return servers;
+}
+
+std::string selector_of(const world::World& world, const Nodes& nodes) {
+  const auto name_at = [&](std::size_t i) { return world.nodes()[nodes[i] - 1].name; };
+  std::vector<std::string> ranges;
+  for (std::size_t first = 0, last = 0; first < nodes.size(); first = ++last) {
+    while (last + 1 < nodes.size() && nodes[last + 1] == nodes[last] + 1) ++last;
+    ranges.push_back(name_at(first) + (last > first ? ".." + name_at(last) : ""));
+  }
+  return strings::join(ranges, " ");
+}
+
+std::set<std::string> stores_behind(const world::System& system, const world::Group& group) {
+  std::set<std::string> stores, visited{group.name};
+  for (std::vector<const world::Group*> open{&group}; !open.empty();) {
+    const world::Group& next = *open.back();
+    open.pop_back();
+    if (holds_data(next) && !is_cache(next)) stores.insert(next.name);
+    for (const core::Connection& to : next.connections)
+      if (to.calls && visited.insert(to.group).second) open.push_back(system.find(to.group));
+  }
+  return stores;
+}
+
+bool spans_regions(const world::System& system) {
+  std::set<core::Region> regions;
+  for (const world::Group& group : system.groups)
+    for (const core::Location place : group.place) regions.insert(place.region);
+  return regions.size() > 1;
+}
+
+std::string setting_of(const world::Group& group, std::string_view setting) {
+  for (auto entry = group.settings.rbegin(); entry != group.settings.rend(); ++entry)
+    if (entry->first == setting) return entry->second;
+  const auto info = std::ranges::find(group.kind->settings, setting, &core::SettingInfo::name);
+  return info == group.kind->settings.end() ? "" : info->initial;
+}
+
+double number_of(const world::Group& group, std::string_view setting) {
+  double number = 0;
+  core::parse(setting_of(group, setting), number);
+  return number;
+}
+
+bool change_settings(world::Group& group, const core::SettingValues& settings,
+                     const std::string& prefix) {
+  bool has_changed = false;
+  for (const auto& [name, value] : settings) {
+    const std::string setting = prefix + name;
+    if (setting_of(group, setting) == value || !group.kind->check_setting(setting, value).empty())
+      continue;
+    std::erase_if(group.settings, [&](const auto& entry) { return entry.first == setting; });
+    group.settings.emplace_back(setting, value);
+    has_changed = true;
+  }
+  return has_changed;
+}
+
+void change_actions(world::Group& group, const std::function<void(handlers::Action&)>& change) {
+  for (auto& [name, text] : group.settings) {
+    handlers::Handler handler;
+    if (!handlers::without_version(name).starts_with(handlers::kSettingPrefix) ||
+        !handlers::parse_handler(text, handler).empty())
+      continue;
+    for (handlers::ParallelActions& step : handler) std::ranges::for_each(step, change);
+    text = handlers::format_handler(handler);
+  }
+}
+
+}  // namespace review

@@ -1,0 +1,229 @@
+#include "labs/analysis/review/runs/ledger.h"
+
+#include <utility>
+
+#include "labs/analysis/review/handbook.h"
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/text/strings.h"
+#include "mechanisms/interfaces/audit.h"
+
+namespace review {
+namespace {
+
+bool has_named_endpoints(const world::System& system) {
+  for (const world::Group& group : system.groups)
+    for (const core::Connection& to : group.connections)
+      if (is_users(group) && !to.offer.is_store() && to.calls) return true;
+  return false;
+}
+
+// An audited call is a process of its own.
+bool is_in_session(const core::Invocation& call) {
+  return call.process != call.id && !core::is_message_function(call.function);
+}
+
+// Not one that only stands between a service and its store.
+bool needs_audit(const world::Group& group) {
+  const core::Offer& offer = group.contract.offer;
+  return (!offer.is_store() || !offer.endpoints.empty()) &&
+         std::ranges::any_of(group.kind->admin_commands, [](const core::AdminCommand& command) {
+           return command.form.starts_with(interfaces::kReadBack);
+         });
+}
+
+// A hit in a cache becomes a read of the store that its value was written to. A read of a value that no
+// access has written tells nothing: a transaction or a stream job may have.
+void trace_values(Accesses& accesses) {
+  std::map<std::pair<std::string, std::string>, std::string> stores;  // By key and value.
+  std::set<std::string> computed;                                     // Keys, such as counters.
+  for (const Access& access : accesses) {
+    if (access.is_read() || !access.cache.empty()) continue;
+    stores.emplace(std::pair(access.key, access.call.value), access.store);
+    if (!sets_value(access.call.function) && access.call.function != core::Function::del)
+      computed.insert(access.key);
+  }
+  for (Access& access : accesses) {
+    if (!access.is_read() || !access.is_ok() || !access.result.value) continue;
+    const auto source = stores.find({access.key, *access.result.value});
+    if (source != stores.end() && !access.cache.empty()) access.store = source->second;
+    if (source == stores.end() && !computed.contains(access.key)) access.store.clear();
+  }
+  std::erase_if(accesses, [](const Access& access) { return access.store.empty(); });
+}
+
+}  // namespace
+
+world::System with_visible_accesses(world::System system) {
+  const bool is_audited = has_named_endpoints(system);
+  for (world::Group& group : system.groups) {
+    group.preload = 0;
+    if (is_users(group)) change_settings(group, handbook().users.traceable);
+    for (const core::Connection& to : group.connections)
+      if (to.offer.is_topic() ? to.calls : is_audited && needs_audit(group) && to.offer.is_store())
+        change_settings(group, {{std::string(interfaces::kAuditSetting), "on"}},
+                        world::connection_prefix(to.group));
+  }
+  return system;
+}
+
+std::string unseen_writes(const world::System& system) {
+  std::string clause;
+  if (!has_named_endpoints(system) || system.find(handlers::kMemory) != nullptr) return clause;
+  for (world::Group group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      if (action.group == handlers::kMemory &&
+          action.operation != core::name_of(core::Function::get) && !action.limit)
+        clause = "`" + group.name + "` keeps data in its memory, where it cannot be checked";
+      if (action.operation == core::name_of(core::Function::txn))
+        clause = "the transactions of `" + group.name + "` cannot be checked";
+    });
+  return clause;
+}
+
+Ledger::Ledger(Experiment& experiment)
+    : experiment_(experiment), is_audited_(has_named_endpoints(experiment.system())) {
+  experiment.add_listener(*this);
+}
+
+void Ledger::on_event(const record::Event& event, core::BytesView body) {
+  using record::EventKind;
+  if (event.kind == EventKind::violation && violation_.empty())
+    violation_.assign(body.begin(), body.end());
+  if (event.kind == EventKind::child) parents_[event.ref] = core::decode<std::uint64_t>(body);
+  if (event.kind == EventKind::invoke) {
+    indexes_[event.ref] = calls_.size();
+    calls_.push_back({.call = core::decode<core::Invocation>(body),
+                      .node = event.node,
+                      .began = event.at,
+                      .first_event = event.id});
+    continue_session(calls_.back());
+  }
+  if (event.kind != EventKind::complete || !indexes_.contains(event.ref)) return;
+  Access& access = calls_[indexes_[event.ref]];
+  access.result = core::decode<core::Completion>(body);
+  access.ended = event.at;
+  access.last_event = event.id;
+  if (access.result.outcome == core::Outcome::unknown && is_in_session(access.call))
+    interrupted_[event.node].push_back(std::exchange(access.call.process, access.call.id));
+}
+
+// After a request with an unknown outcome, a user goes on as a new process, yet still expects to see
+// its earlier writes. Users think equally long, so they come back in the order in which they gave up.
+void Ledger::continue_session(Access& access) {
+  if (!is_in_session(access.call)) return;
+  std::deque<std::uint64_t>& waiting = interrupted_[access.node];
+  const auto [session, is_new] = sessions_.emplace(access.call.process, access.call.process);
+  if (is_new && !waiting.empty()) {
+    session->second = waiting.front();
+    waiting.pop_front();
+  }
+  access.call.process = session->second;
+}
+
+// A write counts only from the user's answer: until then, the service may still be invalidating a cache.
+void Ledger::attribute_to_user(Access& access) const {
+  const auto parent = parents_.find(access.call.id);
+  if (parent == parents_.end() || !indexes_.contains(parent->second)) return;
+  const Access& request = calls_[indexes_.at(parent->second)];
+  if (!access.is_ok() || access.last_event > request.last_event) return;
+  if (!request.is_ok()) {
+    access.result = {.id = access.call.id, .outcome = core::Outcome::unknown};
+    return;
+  }
+  access.call.process = request.call.process;
+  if (access.is_read()) return;
+  access.ended = request.ended;
+  access.last_event = request.last_event;
+}
+
+Accesses Ledger::accesses() const {
+  const world::System& system = experiment_.system();
+  std::map<std::string, std::string> stores;  // By the group that is called.
+  for (const world::Group& group : system.groups) {
+    const std::set<std::string> behind = stores_behind(system, group);
+    stores[group.name] = behind.empty() ? group.name : *behind.begin();
+  }
+  Accesses result;
+  for (Access access : calls_) {
+    const world::Group& caller = group_of(system, access.node);
+    if (!core::is_store_function(access.call.function) || is_users(caller) == is_audited_) continue;
+    const std::size_t slash = is_audited_ ? access.call.key.find('/') : std::string::npos;
+    const world::Group* const callee =
+        is_audited_ ? system.find(access.call.key.substr(0, slash)) : &caller;
+    if (callee == nullptr) continue;
+    access.key = access.call.key.substr(slash + 1);
+    if (callee->contract.offer.is_side_cache) access.cache = callee->name;
+    else access.store = stores[callee->name];
+    if (is_audited_) attribute_to_user(access);
+    result.push_back(std::move(access));
+  }
+  trace_values(result);
+  return result;
+}
+
+// A subscriber reports each message that it gets as a child of its own trace.
+std::map<std::string, Deliveries> Ledger::deliveries() const {
+  const auto has_arrived = [&](std::uint64_t trace) {
+    return parents_.contains(trace) && parents_.at(trace) == trace;
+  };
+  std::map<std::string, Deliveries> topics;
+  for (const Access& send : calls_) {
+    const bool is_audit = send.call.process == send.call.id && parents_.contains(send.call.id);
+    if (send.call.function != core::Function::send || !send.is_ok() || !is_audit) continue;
+    Deliveries& topic = topics[send.call.key.substr(0, send.call.key.rfind('/'))];
+    topic.group = send.call.key.substr(0, send.call.key.find('/'));
+    ++(has_arrived(parents_.at(send.call.id)) ? topic.arrived : topic.missing);
+  }
+  std::erase_if(topics, [](const auto& entry) { return entry.second.arrived == 0; });
+  return topics;
+}
+
+void Ledger::empty_caches() {
+  for (const world::Group& group : experiment_.system().groups) {
+    if (is_users(group))
+      for (const auto& [setting, value] : handbook().users.uncached)
+        if (setting_of(group, setting) != value)
+          experiment_.give("set " + group.name + " " + setting + "=" + value);
+    if (!is_cache(group) || !holds_data(group)) continue;
+    experiment_.give("crash " + group.name);
+    experiment_.give("restart " + group.name);
+  }
+}
+
+void Ledger::read_again(const Access& access) {
+  const world::Group& group = group_of(experiment_.system(), access.node);
+  // Another cell has other values.
+  Nodes readers = group.cells > 1 ? Nodes{} : nodes_of(experiment_.system(), group.name);
+  readers.insert(readers.begin(), access.node);
+  const std::string verb(is_audited_ ? interfaces::kReadBack : core::name_of(core::Function::get));
+  for (const core::NodeId reader : readers)
+    if (experiment_.world().node(reader) != nullptr &&
+        experiment_.give("send " + std::to_string(reader) + " " + verb + " " + access.call.key))
+      return;
+}
+
+check::History history_of(const Accesses& accesses, std::optional<std::uint64_t> quiet) {
+  std::multimap<std::uint64_t, const Access*> events;
+  for (const Access& access : accesses) {
+    events.emplace(access.first_event, &access);
+    if (access.ended != core::Time::max()) events.emplace(access.last_event, &access);
+  }
+  check::History history;
+  std::map<std::uint64_t, std::uint64_t> busy_until;  // By process.
+  for (const auto& [event, access] : events) {
+    if (quiet && event > *quiet && !history.quiescent_since()) history.mark_quiescent();
+    if (event != access->first_event) {
+      history.end(access->result);
+      continue;
+    }
+    core::Invocation call = access->call;
+    call.key = access->store + "/" + access->key;
+    // A process does one thing at a time, but a handler may do several.
+    if (busy_until[call.process] > event) call.process = call.id;
+    busy_until[call.process] = access->last_event;
+    history.begin(call);
+  }
+  return history;
+}
+
+}  // namespace review

@@ -1,0 +1,81 @@
+// The reads and writes of a run, as the users come to see them. Where users call a store, these are their
+// own requests. A named endpoint does not show what it reads and writes, so there they are the services'
+// audited calls (interfaces/audit.h), each in the name of the user whose request has caused it.
+#pragma once
+#include <deque>
+
+#include "labs/analysis/check/history.h"
+#include "labs/analysis/review/runs/experiment.h"
+
+namespace review {
+
+// Whether the key then has the operation's value, and nothing of what it had before.
+constexpr bool sets_value(core::Function function) {
+  return function == core::Function::put || function == core::Function::create ||
+         function == core::Function::cas;
+}
+
+struct Access {
+  core::Invocation call;
+  core::Completion result{.outcome = core::Outcome::unknown};
+  core::NodeId node{};  // That made the call.
+  core::Time began{}, ended = core::Time::max();
+  std::uint64_t first_event = 0, last_event = ~std::uint64_t{0};
+  std::string store{}, key{};  // Two accesses with the same of both are about the same thing.
+  std::string cache{};         // That served it, if known.
+
+  bool is_ok() const { return result.outcome == core::Outcome::ok; }
+  bool is_read() const { return core::is_read(call.function); }
+  bool has_returned(const std::string& value) const {
+    return result.value == value || std::ranges::count(result.siblings, value) > 0;
+  }
+};
+using Accesses = std::vector<Access>;
+
+// Of the messages that a topic has acknowledged.
+struct Deliveries {
+  std::string group;
+  std::size_t arrived = 0, missing = 0;
+};
+
+// With audits where they are needed, and with stores that begin empty.
+world::System with_visible_accesses(world::System system);
+
+// Which writes a ledger cannot see, as a clause. Empty if it sees all.
+std::string unseen_writes(const world::System& system);
+
+class Ledger : public record::Listener {
+ public:
+  explicit Ledger(Experiment& experiment);  // Which must not run on without it.
+  Ledger(const Ledger&) = delete;
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView body) override;
+
+  Accesses accesses() const;                             // In the order in which they began.
+  std::map<std::string, Deliveries> deliveries() const;  // By topic, for those that anybody reads.
+  const std::string& violation() const { return violation_; }  // Of an invariant.
+
+  // So that read_again() gets what the stores have.
+  void empty_caches();
+  // Asks for its key, from the same node or else from another of that group.
+  void read_again(const Access& access);
+
+ private:
+  void continue_session(Access& access);
+  void attribute_to_user(Access& access) const;
+
+  Experiment& experiment_;
+  bool is_audited_;
+  Accesses calls_;
+  std::unordered_map<std::uint64_t, std::size_t> indexes_;    // By operation.
+  std::unordered_map<std::uint64_t, std::uint64_t> parents_;  // Likewise.
+  std::map<std::uint64_t, std::uint64_t>
+      sessions_;  // The first process of the same user, by process.
+  std::map<core::NodeId, std::deque<std::uint64_t>> interrupted_;  // Such sessions.
+  std::string violation_;
+};
+
+// Its operations have the indexes of the accesses. `quiet`: the last event before writes had settled.
+check::History history_of(const Accesses& accesses, std::optional<std::uint64_t> quiet);
+
+}  // namespace review

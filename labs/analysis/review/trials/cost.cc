@@ -1,0 +1,73 @@
+#include "labs/analysis/review/trials/cost.h"
+
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+
+namespace review {
+namespace {
+
+constexpr double kHoursInMonth = 730, kGigabyte = 1e9;
+
+// A store that outlives any node has the data on all, unless a setting says on how many.
+double copies_in(const world::Group& store) {
+  const auto nodes = static_cast<double>(store.shard_size());
+  if (const double copies = number_of(store, store.kind->descriptor.copies_setting); copies > 0)
+    return std::min(copies, nodes);
+  return store.kind->descriptor.properties.contains(core::Property::available) ? nodes : 1;
+}
+
+// The stores share the data equally.
+double stored_bytes(const Design& design) {
+  double stores = 0, copies = 0;
+  for (const world::Group& group : design.system.groups) {
+    if (!holds_data(group) || is_cache(group)) continue;
+    ++stores;
+    copies += copies_in(group);
+  }
+  return design.requirements.data_bytes * (stores > 0 ? copies / stores : 1);
+}
+
+}  // namespace
+
+double price_of_nodes(const world::Group& group, const Assumptions& assumptions) {
+  if (is_users(group) || group.kind->descriptor.is_sidecar) return 0;
+  const double size =
+      number_of(group, group.kind->descriptor.workers.count) / assumptions.node_workers;
+  return static_cast<double>(group.count) * std::max(1.0, size) * assumptions.node_price;
+}
+
+Cost cost_of(const Design& design, const LoadResult& usual) {
+  const Assumptions& prices = design.assumptions;
+  Cost cost{.outage_hour = design.requirements.load * 3600 * prices.failed_request_price,
+            .run = usual.point.load_run};
+  for (const world::Group& group : design.system.groups) {
+    if (is_users(group)) continue;
+    cost.items.push_back({wording::group(group.name), strings::format_integer(group.count, "node"),
+                          price_of_nodes(group, prices)});
+    cost.nodes += cost.items.back().dollars;
+  }
+  const auto add_bytes = [&](const char* title, double bytes, double price) {
+    if (bytes > 0)
+      cost.items.push_back({title, strings::format_bytes(bytes), bytes / kGigabyte * price});
+    return bytes / kGigabyte * price;
+  };
+  cost.storage = add_bytes("Storage, with all copies", stored_bytes(design), prices.storage_price);
+  if (design.requirements.data_bytes == 0)
+    cost.items.push_back({"Storage", "no size of the data is given", 0});
+  const double runs_in_month =
+      usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usual.usage.length);
+  cost.traffic += add_bytes("Traffic between zones", usual.usage.zone_bytes * runs_in_month,
+                            prices.zone_traffic_price);
+  cost.traffic += add_bytes("Traffic between regions", usual.usage.region_bytes * runs_in_month,
+                            prices.region_traffic_price);
+  cost.traffic += add_bytes("Traffic to users", usual.usage.user_bytes * runs_in_month,
+                            prices.user_traffic_price);
+  return cost;
+}
+
+double cost_of_outages(const Cost& cost, double availability) {
+  return cost.outage_hour * kHoursInMonth * (1 - availability);
+}
+
+}  // namespace review

@@ -1,0 +1,28 @@
+// Whether a fault loses writes or messages that were acknowledged. That takes a run of its own, in which the users stop
+// at the fault: later writes would cover the loss up. A machine's last messages often die with it, so a
+// victim is cut off from its peers 200 ms before it crashes.
+#pragma once
+#include "labs/analysis/review/trials/faults.h"
+
+namespace review {
+
+struct WriteLoss {
+  std::size_t checked = 0;  // Acknowledged writes whose keys could be read again.
+  std::size_t unread_keys = 0;
+  std::uint64_t lost = 0;
+  std::string store{};  // That lost one.
+  Evidence run{};       // If any is lost, its focus is a read that shows it.
+
+  bool is_measured() const { return lost > 0 || (checked > 0 && unread_keys == 0); }
+};
+// In the system at its real size.
+inline std::uint64_t lost_in_full(const WriteLoss& loss) {
+  return loss.lost * static_cast<std::uint64_t>(loss.run.scale);
+}
+
+bool endangers_data(const world::System& system, const Fault& fault);
+// If the users did not recover from the fault, it is repaired before the keys are read.
+WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
+                            const Fault& fault, const Impact& impact);
+
+}  // namespace review

@@ -1,0 +1,298 @@
+#include "labs/analysis/review/verdicts.h"
+
+#include <cmath>
+
+#include "labs/analysis/fuzz/system_target.h"
+#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+constexpr double kFarOff = 1e9;  // The shortfall of a system that fails without any fault.
+
+Verdict verdict_of(Status status, std::string figure, std::string sentence, Evidence run) {
+  return {.status = status,
+          .figure = std::move(figure),
+          .sentence = std::move(sentence),
+          .run = std::move(run)};
+}
+
+Judgment missed_for(Causes causes, std::string figure, double shortfall) {
+  const Weakness first = causes.front().weakness;
+  return {.verdict = verdict_of(Status::missed, std::move(figure), first.sentence, first.run),
+          .causes = std::move(causes),
+          .shortfall = shortfall};
+}
+
+// A saturated node does not show how much more it needs, but the same node under less load does.
+Cause overload_at(Examination& examination, const LoadResult& load) {
+  Cause cause = diagnose_overload(load);
+  const LoadPoint& usual = examination.usual().point;
+  if (usual.holds && usual.busiest == cause.weakness.group)
+    cause.growth = std::max(1.3, usual.utilization * load.point.rate / usual.rate / 0.7);
+  return cause;
+}
+
+Judgment judge_load(Examination& examination) {
+  const LoadResult& load = examination.peak().point.holds && !examination.usual().point.holds
+                               ? examination.usual()
+                               : examination.peak();
+  const LoadPoint& point = load.point;
+  if (!point.holds)
+    return missed_for(
+        {overload_at(examination, load)},
+        point.served < 0.99 * point.rate ? wording::rate(point.served) + " served" : "overloaded",
+        1 + load.outcomes.all.failed_share());
+  return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
+                                "Holds " + wording::rate(point.rate) + ", with " +
+                                    wording::group(point.busiest) + " " +
+                                    wording::percent(point.utilization) + " busy.",
+                                point.load_run)};
+}
+
+Judgment judge_latency(Examination& examination) {
+  const Requirements::Latency& required = *examination.design().requirements.latency;
+  const double limit_ms = core::to_ms(required.limit);
+  const bool is_peak =
+      examination.peak().point.tail_ms > limit_ms || examination.usual().point.tail_ms <= limit_ms;
+  const LoadResult& load = is_peak ? examination.peak() : examination.usual();
+  const double tail_ms = load.point.tail_ms;
+  if (static_cast<double>(load.latency_samples) * (1 - required.share) < 1)
+    return {.verdict = verdict_of(Status::not_measured, "",
+                                  "The users send too few such requests to time.", load.point.run),
+            .shortfall = kFarOff};
+  const std::string figure = wording::milliseconds(tail_ms);
+  const std::string sentence = "p" + strings::format_general(100 * required.share, 3) + " is " +
+                               figure + " at " + wording::rate(load.point.rate) + ".";
+  if (tail_ms <= limit_ms)
+    return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
+  Judgment missed = missed_for(
+      {load.point.holds ? diagnose_latency(load) : overload_at(examination, load)}, figure,
+      std::isinf(tail_ms) ? kFarOff * (1 + load.outcomes.all.failed_share()) : tail_ms);
+  if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
+  return missed;
+}
+
+Judgment judge_without_baseline(Examination& examination) {
+  return {.verdict =
+              verdict_of(Status::not_measured, "",
+                         "No fault was tried, since it does not hold the usual load without one.",
+                         examination.usual().point.run),
+          .shortfall = kFarOff};
+}
+
+Judgment judge_availability(Examination& examination) {
+  if (!examination.usual().point.holds) return judge_without_baseline(examination);
+  const double required = *examination.design().requirements.availability;
+  const auto& [figures, worst, calm] = examination.availability();
+  const double calm_requests = calm.outcomes.all.requests;
+  std::size_t runs = 0;
+  for (const Availability::Cause& cause : figures.causes) runs += cause.runs;
+  const Status status = figures.low >= required       ? Status::met
+                        : figures.estimate < required ? Status::missed
+                                                      : Status::not_measured;
+  Judgment result{.verdict = verdict_of(
+                      status, wording::nines(figures.estimate),
+                      wording::nines(figures.estimate) + " over " +
+                          strings::format_integer(runs, "run") + " with random faults (" +
+                          wording::nines(figures.low) + " to " +
+                          wording::nines(figures.high, /*rounds_up=*/true) + ").",
+                      worst.empty() ? examination.usual().point.run : worst.front().second.run)};
+  if (status == Status::met && calm_requests * (1 - required) < 2)
+    result.verdict.sentence +=
+        " That leaves out errors without any fault, if they are rarer than " +
+        wording::percent(3 / calm_requests) + ".";
+  if (status == Status::met) return result;
+  result.shortfall = 1 - figures.estimate;
+  // The fewest causes without which there would be room to spare.
+  double excess = (result.shortfall - 0.8 * (1 - required)) * kSecondsInYear;
+  for (std::size_t i = 0; i < worst.size() && (i == 0 || excess > 0); ++i) {
+    const auto& [fault, impact] = worst[i];
+    result.causes.push_back(fault.victims.empty()
+                                ? diagnose_overload(calm)
+                                : diagnose_outage(examination.baseline(), {fault, impact}));
+    excess -= figures.causes[i].downtime_seconds;
+  }
+  result.verdict.sentence +=
+      " " + (status == Status::missed ? result.causes.front().weakness.sentence
+                                      : "That is too close to tell.");
+  return result;
+}
+
+// Why the system's own parts do not promise the required consistency. Empty if they do, or do not say.
+std::string declared_doubt(const Design& design) {
+  if (std::string unseen = unseen_writes(design.system); !unseen.empty()) return unseen;
+  if (design.requirements.consistency != Consistency::linearizable) return "";
+  for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
+    if (guarantee.property == core::Property::linearizable && !guarantee.holds)
+      return guarantee.reason;
+  return "";
+}
+
+// Over copies that may lag, an anomaly can take three faults in the right order.
+bool needs_long_search(const Design& design) {
+  return design.requirements.consistency != Consistency::eventual &&
+         std::ranges::any_of(design.system.groups, [](const world::Group& group) {
+           return holds_data(group) &&
+                  !group.kind->descriptor.properties.contains(core::Property::linearizable);
+         });
+}
+
+Judgment judge_consistency(Examination& examination) {
+  const Design& design = examination.design();
+  const std::string doubt = declared_doubt(design);
+  ConsistencyResult search =
+      search_consistency(examination.runner(), design,
+                         design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1),
+                         examination.is_thorough());
+  if (search.is_broken)
+    return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
+  const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
+                            ", in " + strings::format_integer(search.runs, "run") +
+                            " with random faults";
+  if (search.reads > 0 && 2 * search.runs > design.assumptions.search_runs && doubt.empty())
+    return {.verdict = verdict_of(Status::met, "no anomaly", found + ".", search.run)};
+  search.sentence =
+      !search.sentence.empty() ? "It could not be checked: " + search.sentence + "."
+      : search.reads == 0
+          ? "No request reads what another has written to a store, so there is nothing to check."
+          : found + ", but nothing guarantees that (" + doubt + ").";
+  Judgment result = missed_for({diagnose_staleness(design.system, search)}, "", 1);
+  result.verdict.status = Status::not_measured;
+  return result;
+}
+
+std::vector<FaultType> faults_to_survive(Disaster disaster) {
+  if (disaster == Disaster::restart) return {FaultType::restart};
+  if (disaster == Disaster::partition) return {FaultType::node_dies, FaultType::partition};
+  std::vector<FaultType> types{FaultType::node_dies};
+  if (disaster >= Disaster::zone) types.push_back(FaultType::zone_lost);
+  if (disaster == Disaster::region) types.push_back(FaultType::region_lost);
+  return types;
+}
+
+Causes failures_to_survive(Examination& examination, FaultType type) {
+  const Requirements::Survival& required = *examination.design().requirements.survival;
+  Causes causes;
+  for (const Trial& trial : examination.trials(type)) {
+    // Without errors, a wait is all right.
+    const auto outage =
+        required.within > core::Duration{} ? trial.impact.outage() : trial.impact.recovery;
+    if (!outage || *outage > required.within)
+      causes.push_back(diagnose_outage(examination.baseline(), trial));
+    if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
+      causes.push_back(diagnose_loss(examination.design().system, trial));
+  }
+  std::ranges::stable_sort(causes, {}, [](const Cause& cause) { return cause.weakness.type; });
+  return causes;
+}
+
+Judgment describe_survival(Examination& examination, const std::vector<FaultType>& types) {
+  const Requirements::Survival& required = *examination.design().requirements.survival;
+  Impact slowest{.recovery = core::Duration{}};
+  std::size_t read_back = 0, unread = 0;
+  std::uint64_t lost = 0;
+  bool is_seamless = true;
+  for (const FaultType type : types) {
+    for (const Trial& trial : examination.trials(type)) {
+      if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
+      if (trial.impact.recovery > core::Duration{}) is_seamless = false;
+      if (!trial.loss) continue;
+      ++(trial.loss->is_measured() ? read_back : unread);
+      lost = std::max(lost, lost_in_full(*trial.loss));
+    }
+  }
+  const std::string time = wording::time(*slowest.outage());
+  const std::string figure = is_seamless ? "no errors" : "back in " + time;
+  const std::string recovery = !is_seamless ? "Service resumes within " + time + "."
+                               : slowest.stall > core::Duration{}
+                                   ? "No request fails, but some wait " + time + "."
+                                   : "No request fails.";
+  const std::string unseen = unseen_writes(examination.design().system);
+  const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
+  if (examination.baseline().has_writes && !is_checked && !required.may_lose_writes)
+    return {
+        .verdict = verdict_of(Status::not_measured, figure,
+                              recovery + " But " +
+                                  (unseen.empty() ? "not all writes could be read back" : unseen) +
+                                  ". If that is all right, add \", may lose writes\".",
+                              slowest.run),
+        .shortfall = 1};
+  const std::string writes = lost > 0
+                                 ? " It loses up to " + strings::format_integer(lost, "write") + "."
+                             : is_checked ? " No acknowledged write is lost."
+                                          : "";
+  return {.verdict = verdict_of(Status::met, figure, recovery + writes, slowest.run)};
+}
+
+Judgment judge_survival(Examination& examination, std::size_t first) {
+  if (!examination.usual().point.holds) return judge_without_baseline(examination);
+  const std::vector<FaultType> types =
+      faults_to_survive(examination.design().requirements.survival->disaster);
+  for (std::size_t tried = 0; tried < types.size(); ++tried) {
+    const std::size_t i = (first + tried) % types.size();
+    const Causes causes = failures_to_survive(examination, types[i]);
+    if (causes.empty()) continue;
+    // Failing a smaller disaster is much further from the goal.
+    double shortfall = 0;
+    for (const Cause& cause : causes)
+      shortfall += cause.severity * (1 << 8 * (types.size() - 1 - i));
+    Judgment missed = missed_for(causes, core::text(causes.front().weakness.type), shortfall);
+    missed.disasters_survived = i;
+    return missed;
+  }
+  return describe_survival(examination, types);
+}
+
+Judgment judge_budget(Examination& examination) {
+  const Cost cost = examination.cost();
+  const double excess = cost.total() - *examination.design().requirements.budget;
+  const std::string storage =
+      cost.storage > 0 ? ", " + wording::dollars(cost.storage) + " for storage" : "";
+  return {.verdict = verdict_of(
+              excess > 0 ? Status::missed : Status::met, wording::dollars(cost.total()),
+              wording::dollars(cost.total()) + " a month: " +
+                  strings::format_integer(servers_of(examination.design().system).size(), "node") +
+                  storage + ", and " + wording::dollars(cost.traffic) + " for traffic.",
+              cost.run),
+          .shortfall = std::max(0.0, excess)};
+}
+
+std::string title_of(Topic topic, const Requirements& requirements) {
+  return topic == Topic::survival ? "Survives a " + core::text(requirements.survival->disaster)
+                                  : strings::capitalize(core::text(topic));
+}
+
+}  // namespace
+
+std::vector<Verdict> pending_verdicts(const Requirements& required) {
+  const std::array is_given{true,
+                            required.latency.has_value(),
+                            required.availability.has_value(),
+                            required.consistency.has_value(),
+                            required.survival.has_value(),
+                            required.budget.has_value()};
+  std::vector<Verdict> verdicts;
+  for (std::size_t i = 0; i < is_given.size(); ++i)
+    if (const auto topic = static_cast<Topic>(i); is_given[i])
+      verdicts.push_back({.topic = topic, .title = title_of(topic, required)});
+  return verdicts;
+}
+
+Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
+  Judgment result = topic == Topic::load           ? judge_load(examination)
+                    : topic == Topic::latency      ? judge_latency(examination)
+                    : topic == Topic::availability ? judge_availability(examination)
+                    : topic == Topic::consistency  ? judge_consistency(examination)
+                    : topic == Topic::survival
+                        ? judge_survival(examination, before.disasters_survived)
+                        : judge_budget(examination);
+  result.verdict.topic = topic;
+  result.verdict.title = title_of(topic, examination.design().requirements);
+  return result;
+}
+
+}  // namespace review

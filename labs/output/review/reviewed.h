@@ -1,0 +1,35 @@
+// A design with its report, and the words in which the window, the terminal and HTML sum them up.
+#pragma once
+#include "labs/analysis/advice/exercise.h"
+#include "labs/analysis/review/report.h"
+#include "labs/analysis/review/wording.h"
+
+namespace reports {
+
+namespace wording = review::wording;
+
+struct Reviewed {
+  review::Design design;
+  review::Report report{};
+  const advice::Exercise* exercise = nullptr;  // The one that it answers.
+  std::string broken_rule{};
+
+  bool passes() const { return report.passes() && broken_rule.empty(); }
+  // Dollars a month, once it passes its exercise.
+  std::optional<double> score() const;
+};
+// With an empty report. Throws guide::BadLab.
+Reviewed read_for_review(std::string name, std::string_view text);
+
+inline constexpr std::string_view kEstimateNote =
+    "* An estimate, from a run in which load and capacity were scaled down.";
+
+std::string tail_name(const review::Requirements& all);  // p99
+std::string headline(const review::Report& report);      // Meets 4 of 6 requirements
+std::string fix_label(const review::Fix& fix);           // Add 2 nodes to `payment`: 190 ms, +$280
+std::string exercise_result(const Reviewed& reviewed);   // Empty if it answers none.
+// With the asterisk of kEstimateNote, if that applies.
+std::string mark_estimate(std::string figure, const review::Evidence& run);
+std::string scale_note(const review::Evidence& run);  // Empty if it was not scaled down.
+
+}  // namespace reports

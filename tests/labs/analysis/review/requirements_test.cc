@@ -1,0 +1,84 @@
+#include "tests/labs/analysis/review/designs.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(Requirements, AreReadAsPeopleWriteThem) {
+  const Requirements read = parse_requirements(
+      {{"load", "86.4 million a day, peaks of 12,500 requests per second, 80% reads"},
+       {"latency", "p99.9 of writes < 0.25s"},
+       {"availability", "99.95%"},
+       {"consistency", "Strong"},
+       {"survive", "a region, within 2 min, may lose writes"},
+       {"budget", "$120k a year"},
+       {"users", "Tokyo, Europe, eu-west-1"},
+       {"data", "1.5 TB"}});
+  EXPECT_DOUBLE_EQ(read.load, 1000);
+  EXPECT_DOUBLE_EQ(read.peak, 12'500);
+  EXPECT_NEAR(*read.write_share, 0.2, 1e-9);
+  EXPECT_DOUBLE_EQ(read.latency->share, 0.999);
+  EXPECT_EQ(read.latency->limit, 250ms);
+  EXPECT_EQ(read.latency->of, Requirements::Latency::Of::writes);
+  EXPECT_DOUBLE_EQ(*read.availability, 0.9995);
+  EXPECT_EQ(read.consistency, Consistency::linearizable);
+  EXPECT_EQ(read.survival->disaster, Disaster::region);
+  EXPECT_EQ(read.survival->within, 2min);
+  EXPECT_TRUE(read.survival->may_lose_writes);
+  EXPECT_DOUBLE_EQ(*read.budget, 10'000);
+  EXPECT_EQ(read.users, (std::vector{core::Region::tokyo, core::Region::ireland}));
+  EXPECT_DOUBLE_EQ(read.data_bytes, 1.5e12);
+}
+
+TEST(Requirements, EveryExampleIsValid) {
+  for (const RequirementField& field : requirement_fields())
+    for (const std::string_view example : field.examples)
+      EXPECT_NO_THROW(
+          parse_requirements({{std::string(field.key), std::string(example)}, {"load", "1/s"}}))
+          << example;
+}
+
+TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
+  const std::pair<std::string, std::string> wrong[] = {{"load", ""},
+                                                       {"load", "2000"},
+                                                       {"load", "5 GB/s"},
+                                                       {"load", "-3/s"},
+                                                       {"load", "1,5/s"},
+                                                       {"load", "500/s, peaks of 100/s"},
+                                                       {"load", "1e400/s"},
+                                                       {"load", "5/s, 140 % writes"},
+                                                       {"latency", "250 ms"},
+                                                       {"latency", "99 % under 250"},
+                                                       {"latency", "100 % under 1 s"},
+                                                       {"latency", "99 % of writes under 1 s"},
+                                                       {"availability", "0.999"},
+                                                       {"availability", "100 %"},
+                                                       {"consistency", "good"},
+                                                       {"survive", "two zones"},
+                                                       {"survive", "a zone, quickly"},
+                                                       {"budget", "$6000"},
+                                                       {"budget", "6000 euros a month"},
+                                                       {"users", "Mars"},
+                                                       {"data", "500"},
+                                                       {"latancy", "x"}};
+  for (const auto& [key, text] : wrong) try {
+      parse_requirements({{key, text}, {"load", "1/s, 0 % writes"}});
+      ADD_FAILURE() << key << " = " << text;
+    } catch (const BadRequirement& bad) {
+      EXPECT_EQ(bad.key, key);
+      EXPECT_NE(std::string(bad.what()).find("Write"), std::string::npos) << bad.what();
+    }
+}
+
+TEST(DesignText, AnEditKeepsTheRest) {
+  const std::string text = "# Mine\n\nBefore.\n\n```system\n# a comment\n```\n\nAfter.\n";
+  const Entries entries{{"load", "5/s"}, {"budget", "\"$1\""}};
+  const std::string with = with_entries(text, kRequirementsBlock, entries);
+  EXPECT_EQ(read_entries(with, kRequirementsBlock), entries);
+  EXPECT_EQ(with_block(with, kSystemBlock, "new"), edited(with, "# a comment", "new"));
+  EXPECT_TRUE(with.starts_with("# Mine\n\nBefore.\n") && with.ends_with("After.\n"));
+}
+
+}  // namespace
+}  // namespace review

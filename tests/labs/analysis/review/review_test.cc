@@ -1,0 +1,245 @@
+#include <atomic>
+
+#include "labs/analysis/review/handbook.h"
+#include "labs/analysis/review/runs/monitor.h"
+#include "labs/engine/catalog/kinds.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/replay/recipe.h"
+#include "labs/guide/runner.h"
+#include "tests/labs/analysis/review/designs.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(Review, TheKneeIsWhereTheWorkersAreFull) {
+  const LoadTest test = run_load_test(design_of(kOneServer, {{"load", "100/s"}}));
+  EXPECT_GT(test.knee, 680);
+  EXPECT_LT(test.knee, 820);
+  EXPECT_EQ(test.saturates, "app");
+}
+
+TEST(Review, AStoreWithoutWorkersHasAKneeToo) {
+  const LoadTest test =
+      run_load_test(design_of(kOneServer, {{"load", "100/s"}}, {{"step_time", "2ms"}}));
+  EXPECT_EQ(test.saturates, "db");
+  EXPECT_LT(test.knee, 520);
+}
+
+// Each of two nodes is down for 6 hours a year, the zone for one, and the region for a quarter.
+TEST(Review, AvailabilityAgreesWithTheRatesOfFaults) {
+  const Report report =
+      quick_review(design_of(kOneServer, {{"load", "150/s"}, {"availability", "99.9 %"}}));
+  const Availability& found = report.availability.value();
+  EXPECT_NEAR((1 - found.estimate) * 8766, 13.25, 0.1);
+  EXPECT_TRUE(found.low <= found.estimate && found.estimate <= found.high);
+  EXPECT_EQ(report.verdicts[1].status, Status::missed);
+  EXPECT_NEAR(*report.cost->outages, 13.25 / 12 * 3600 * 150 * 0.002, 15);
+}
+
+TEST(Review, CostsFollowTheAssumptions) {
+  const Entries required{{"load", "200/s"}, {"data", "100 GB"}};
+  const Cost cost = *quick_review(design_of(kCachedStore, required,
+                                            {{"node_price", "10"}, {"node_workers", "1000"}}))
+                         .cost;
+  EXPECT_DOUBLE_EQ(cost.nodes, 90);
+  EXPECT_DOUBLE_EQ(cost.storage, 3 * 100 * 0.1);
+  EXPECT_GT(
+      cost.traffic,
+      quick_review(design_of(kCachedStore, required, {{"zone_traffic_price", "0"}})).cost->traffic);
+}
+
+TEST(Review, AFigureComesBackWhenItsRunIsShown) {
+  const Report report =
+      quick_review(design_of(kCachedStore, {{"load", "150/s"}, {"survive", "one node"}}));
+  const FaultResult& fault = report.faults.front();
+  ASSERT_GT(fault.recovery, 1s);
+  EXPECT_LT(std::chrono::abs(fault.detection.value() - *fault.recovery), 1s);
+
+  const replay::Recipe recipe = recipe_of(fault.run, "test");
+  replay::RecipeRunner again(recipe);
+  Monitor replayed(again.world());
+  again.world().add_listener(&replayed);
+  again.advance_to(recipe.end, [] { return false; });
+
+  const guide::Lab lab = guide::read_lab("shown", lab_file_of(fault.run), catalog::kind_resolver());
+  world::SimulatedWorld world(lab.system, lab.seed);
+  guide::RunStats stats(world.nodes());
+  Monitor played(world);
+  world.add_listener(&stats);
+  world.add_listener(&played);
+  EXPECT_TRUE(guide::run_lab(lab, world, stats, {}).passed());
+
+  for (const Monitor* monitor : {&replayed, &played})
+    EXPECT_EQ(monitor->outcomes(core::kStart, recipe.end, recipe.end).last_failure -
+                  fault.run.commands.back().first,
+              fault.recovery);
+}
+
+TEST(Review, ItsResultDoesNotDependOnTheThreads) {
+  const Design design =
+      design_of(edited(kOneServer, "count = 1", "count = 3"),
+                {{"load", "150/s"}, {"availability", "99.9 %"}, {"consistency", "linearizable"}},
+                {{"search_runs", "4"}});
+  const Report one = run_review(design, {.threads = 1, .is_thorough = false});
+  const Report many = run_review(design, {.threads = 5, .is_thorough = false});
+  EXPECT_TRUE(one.passes()) << summary_of(one);
+  EXPECT_EQ(summary_of(one), summary_of(many));
+  EXPECT_EQ(one.availability->low, many.availability->low);
+  EXPECT_LT(one.availability->low, one.availability->high);
+}
+
+TEST(Review, WhatACancelledOneHasNotMeasuredIsNotMet) {
+  std::atomic<bool> goes_on = true;
+  const Report report = run_review(
+      design_of(kCachedStore, {{"load", "150/s"}, {"survive", "one node"}}),
+      {.go_on = [&] { return goes_on.load(); },
+       .on_progress = [&](const Report& so_far) { goes_on = so_far.count(Status::met) == 0; }});
+  EXPECT_EQ(report.verdicts[0].status, Status::met);
+  EXPECT_EQ(report.verdicts[1].status, Status::not_measured);
+  EXPECT_FALSE(report.is_complete || report.passes());
+}
+
+TEST(Review, WritesThatItCannotSeeAreNotCalledSafe) {
+  const Report report = quick_review(design_of(
+      R"(group = [{ kind = "users", to = ["service"] }, { kind = "service", count = 2, on.save = ["memory.put"] }])",
+      {{"load", "150/s"}, {"consistency", "causal"}, {"survive", "one node"}}));
+  EXPECT_EQ(report.count(Status::not_measured), 2u) << summary_of(report);
+}
+
+TEST(Review, AFailoverCountsEvenIfUsersWaitItOut) {
+  const Report report = quick_review(design_of(
+      R"(group = [{ kind = "users", to = ["raft"], settings = { deadline = "9s" } },
+                  { kind = "raft", count = 3, settings = { election_timeout = "1s..2s" } }])",
+      {{"load", "150/s"}, {"survive", "one node, within 500 ms"}}));
+  EXPECT_EQ(report.verdicts[1].status, Status::missed) << summary_of(report);
+  EXPECT_GT(report.faults[0].recovery, 900ms);
+}
+
+TEST(Review, ShardsThatRefuseTransactionsAreNotSerializable) {
+  const std::string_view system =
+      R"(group = [{ kind = "users", to = ["raft"] }, { kind = "raft", shards = 1 }])";
+  const Entries required{{"load", "150/s"}, {"consistency", "serializable"}};
+  EXPECT_TRUE(quick_review(design_of(system, required)).passes());
+  EXPECT_FALSE(quick_review(design_of(edited(system, "1", "2"), required)).passes());
+}
+
+TEST(Review, ACacheHelpsAlthoughNobodyHasWrittenYet) {
+  const Report report = quick_review(
+      design_of(edited(kCachedStore, "\"1ms\"", "\"200ms\""), {{"load", "300/s, 0 % writes"}}));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+}
+
+TEST(Review, ASystemWithoutUsersIsRefused) {
+  EXPECT_THROW(quick_review(design_of(R"(group = [{ kind = "raft" }])", {{"load", "5/s"}})),
+               guide::BadLab);
+}
+
+TEST(Review, TheHandbookNamesOnlyWhatExists) {
+  std::set<std::string> known{""};
+  catalog::load_new_families();
+  for (const world::Kind* kind : catalog::kinds()) {
+    known.insert(kind->name);
+    for (const auto* list : {&kind->settings, &kind->connection_settings,
+                             &(kind->library ? kind->library : kind)->settings})
+      for (const core::SettingInfo& setting : *list) known.insert(setting.name);
+  }
+  const auto& [metrics, users, scaling, remedies] = handbook();
+  std::vector<core::SettingValues> settings = users.contention;
+  settings.insert(settings.end(), {users.steady, users.own_mix, users.connections, users.traceable,
+                                   users.uncached, users.statements, users.transactions});
+  std::vector<std::vector<std::string>> names{
+      scaling.divide, scaling.multiply, scaling.connections, {users.read_share}, {scaling.queue}};
+  for (const Remedy& remedy : remedies) {
+    settings.insert(settings.end(), {remedy.settings, remedy.callers});
+    names.insert(names.end(), {remedy.kinds, {remedy.kind}});
+  }
+  for (const core::SettingValues& list : settings)
+    for (const auto& [name, value] : list) EXPECT_TRUE(known.contains(name)) << name;
+  for (const auto& list : names)
+    for (const std::string& name : list) EXPECT_TRUE(known.contains(name)) << name;
+  for (const std::string& name : metrics.detection)
+    EXPECT_NE(catalog::find_metric(name), nullptr) << name;
+}
+
+struct Miss {
+  std::string name, system;
+  Entries requirements;  // The last verdict is the one that is missed.
+  friend void PrintTo(const Miss& miss, std::ostream* out) { *out << miss.name; }
+};
+
+class ReviewFix : public testing::TestWithParam<Miss> {};
+
+TEST_P(ReviewFix, HasTheEffectAndThePriceThatItSays) {
+  const Design design = design_of(GetParam().system, GetParam().requirements);
+  const Report before = quick_review(design, /*tries_fixes=*/true);
+  ASSERT_EQ(before.verdicts.back().status, Status::missed) << summary_of(before);
+  ASSERT_TRUE(before.verdicts.back().fix) << summary_of(before);
+  const Fix& fix = *before.verdicts.back().fix;
+  const Report after =
+      quick_review(read_design("fixed", with_block(design.text, kSystemBlock, fix.system)));
+  EXPECT_TRUE(fix.is_enough && after.passes()) << summary_of(before) << summary_of(after);
+  EXPECT_EQ(after.verdicts.back().figure, fix.effect);
+  EXPECT_DOUBLE_EQ(after.cost->total() - before.cost->total(), fix.dollars);
+}
+
+std::vector<Miss> misses() {
+  const std::string one(kOneServer), five = strings::replace_all(one, "count = 1", "count = 5");
+  const std::string memory =
+      R"(group = [{ kind = "users", to = ["service"] }, { kind = "service" }])";
+  return {
+      {"load", one, {{"load", "3,000/s"}}},
+      {"latency", one, {{"load", "750/s"}, {"latency", "99 % under 60 ms"}}},
+      {"distance",
+       one,
+       {{"load", "150/s"},
+        {"users", "Virginia, Tokyo"},
+        {"latency", "75 % of reads under 100 ms"}}},
+      {"availability", one, {{"load", "150/s"}, {"availability", "99.99 %"}}},
+      {"consistency",
+       std::string(kCachedStore),
+       {{"load", "150/s"}, {"consistency", "linearizable"}}},
+      {"restart", memory, {{"load", "150/s"}, {"survive", "a restart"}}},
+      {"seamless", five, {{"load", "150/s"}, {"survive", "one node, without errors"}}},
+      {"region", one, {{"load", "150/s"}, {"survive", "one region"}}},
+      {"partition", five, {{"load", "150/s"}, {"survive", "any partition, may lose writes"}}},
+      {"budget", five, {{"load", "150/s"}, {"survive", "one node"}, {"budget", "$750 a month"}}}};
+}
+INSTANTIATE_TEST_SUITE_P(Each, ReviewFix, testing::ValuesIn(misses()),
+                         testing::PrintToStringParamName());
+
+class ReviewScaling : public testing::TestWithParam<const char*> {};
+
+TEST_P(ReviewScaling, AgreesWithFullRunsWithinAFifth) {
+  const std::string text =
+      with_entries(catalog::load_lab(GetParam()).text, kRequirementsBlock, {{"load", "400/s"}});
+  Design design = read_design("scaled", text);
+  design.assumptions.simulated_rate = 1e6;
+  const LoadTest full = run_load_test(design);
+  design.requirements.load = design.requirements.peak = 0.4 * full.knee;
+  const Report at_full = quick_review(design);
+  design.assumptions.simulated_rate = full.knee / 8;
+  const LoadTest scaled = run_load_test(design);
+  const Report at_scale = quick_review(design);
+
+  EXPECT_NEAR(scaled.knee / full.knee, 1, 0.2);
+  EXPECT_TRUE(scaled.saturates == full.saturates || full.saturates.empty());
+  const LoadPoint &real = at_full.load.curve[0], &estimate = at_scale.load.curve[0];
+  EXPECT_TRUE(estimate.load_run.is_estimate() && !real.load_run.is_estimate());
+  // Under less load, a replicated log has smaller batches, and so looks busier than it is.
+  EXPECT_GT(estimate.utilization / real.utilization, 0.8);
+  EXPECT_LT(estimate.utilization / real.utilization,
+            design.system.find(real.busiest)->kind->works ? 1.2 : 1.5);
+  EXPECT_NEAR(estimate.tail_ms / real.tail_ms, 1, 0.2);
+  EXPECT_NEAR(at_scale.cost->traffic / at_full.cost->traffic, 1, 0.2);
+}
+INSTANTIATE_TEST_SUITE_P(Each, ReviewScaling,
+                         testing::Values("shop", "web-shop", "sharded-store", "raft-cluster",
+                                         "url-shortener"),
+                         [](const auto& test) {
+                           return strings::replace_all(test.param, "-", "_");
+                         });
+
+}  // namespace
+}  // namespace review
