@@ -52,6 +52,7 @@ SessionClient::Call LibraryProtocol::make_call(const Session& session, core::Rng
 void LibraryProtocol::begin(core::Step& step, Session& session) {
   auto& connection = session.own.connection;
   if (!connection) connection.emplace(servers_, session.slot);
+  connection->skip_server(silent_server_);
   if (connection->session_id() == 0)
     connection->open(step, options_.session_settings(), new_session(step));
   session.process = connection->session_id();
@@ -61,6 +62,12 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
   session.own.update.reset();
   for (const Function computed : {Function::append, Function::add, Function::insert, Function::txn})
     if (wants.function == computed) session.own.update.emplace(wants);
+}
+
+// A caller with a short deadline would give up before a new session had moved on by itself.
+void LibraryProtocol::abandon(core::Step& step, Session& session) {
+  silent_server_ = session.own.connection->server();
+  session.own.connection->close(step);
 }
 
 void LibraryProtocol::send(core::Step& step, Session& session) const {

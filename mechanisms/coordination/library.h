@@ -72,7 +72,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
                                   Session& session);
   static interfaces::CallResult end_operation(core::Step&, Session& session, const SessionReply& m,
                                               const core::Completion& completion);
-  static void abandon(core::Step& step, Session& session) { session.own.connection->close(step); }
+  void abandon(core::Step& step, Session& session);
 
   SessionId new_session(core::Step& step) const {
     return static_cast<SessionId>(id_) << kSessionBits | step.numbers->take();
@@ -89,6 +89,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   core::NodeId id_;
   std::vector<core::NodeId> servers_;
   Options options_;
+  core::NodeId silent_server_ = core::kNobody;  // The last that has left a call unanswered.
   // The latest states that any session saw, and when it first did. Ascending.
   std::deque<std::pair<Index, core::Time>> seen_indexes_;
   // By user, whose calls are served by any session of the pool, and outlive sessions that expire.

@@ -8,10 +8,12 @@ namespace coordination {
 
 void SessionClient::open(core::Step& step, const SessionSettings& settings, SessionId session) {
   const std::uint64_t connection = connection_;
+  const core::NodeId skipped = skipped_;
   *this = SessionClient(std::move(servers_), slot_);
   settings_ = settings;
   session_ = session;
   connection_ = connection;
+  server_ = skipped;
   secret_ = step.rng->next();
   connect(step);
 }

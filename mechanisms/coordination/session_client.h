@@ -65,6 +65,8 @@ class SessionClient {
   std::vector<NodeEvent> take_events() { return std::exchange(events_, {}); }
   // How long the session is guaranteed to last. Empty until a server has confirmed it.
   const std::optional<Lease>& lease() const { return lease_; }
+  // The next session that it opens begins at the server after this one.
+  void skip_server(core::NodeId server) { skipped_ = server; }
   core::NodeId server() const { return server_; }
   const SessionSettings& settings() const { return settings_; }
   // Leaves the session's timeout as the service has granted it.
@@ -103,6 +105,7 @@ class SessionClient {
   bool exists_ = false;        // A server has confirmed the session.
   Index last_seen_index_ = 0;
   core::NodeId server_ = core::kNobody;
+  core::NodeId skipped_ = core::kNobody;
   std::optional<Call> call_;
   std::vector<PendingWatch> watches_;
   std::vector<NodeEvent> events_;       // Not yet taken by the owner.

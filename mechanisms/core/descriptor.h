@@ -30,8 +30,9 @@ constexpr auto names(NodeCategory) {
 
 // The names of the settings through which the `load` command controls a client.
 struct LoadSettings {
-  std::string_view active{};  // Whether it issues operations on its own.
-  std::string_view rate{};    // How many per second; 0: at its own pace.
+  std::string_view active{};    // Whether it issues operations on its own.
+  std::string_view rate{};      // How many per second; 0: at its own pace.
+  std::string_view deadline{};  // How long it waits for an answer, if it ever gives up.
 };
 
 // The names of the settings that determine how many requests a node can serve.

@@ -12,7 +12,7 @@ inline constexpr core::Descriptor kUsers{
         "for a response.",
     .purpose = core::NodeCategory::traffic,
     .common = true,
-    .load = {.active = "active", .rate = "rate"},
+    .load = {.active = "active", .rate = "rate", .deadline = "deadline"},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
     .library_defaults = "timeout=1h",  // The library retries until their deadline.

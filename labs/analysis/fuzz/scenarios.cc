@@ -107,6 +107,12 @@ void add_random_operations(world::Group& users, const core::Rng& rng) {
       pick_random(more, {"mix.cas", "mix.counters", "mix.sets", "mix.transactions"}), "0.4");
 }
 
+// Some users give up before an attempt has ended. A separate generator leaves the other draws alone.
+static int draw_deadline_factor(const core::Rng& rng) {
+  core::Rng separate(core::derive_seed(core::Rng(rng).next(), "deadline"));
+  return pick_random(separate, {2, 20, 20, 20, 20});
+}
+
 world::Group store_users(const char* name, core::Duration timeout, double think, const char* reads,
                          const char* keys, bool patient, core::Rng& rng) {
   world::Group clients{
@@ -122,7 +128,7 @@ world::Group store_users(const char* name, core::Duration timeout, double think,
       {"mix.deletes", "0.05"},
       {"to.servers.attempt_timeout",
        core::text(scale_duration(timeout, patient ? 3.0 : pick_random(rng, {0.2, 0.5, 2.0})))},
-      {"deadline", core::text(timeout * 20)}};
+      {"deadline", core::text(timeout * draw_deadline_factor(rng))}};
   // Uses a separate generator, so that other seeds draw what they did before counters were added.
   if (core::Rng other = rng; other.chance(0.1)) use_counters_and_sets(clients);
   return clients;

@@ -110,6 +110,16 @@ std::optional<PowerCut> audit_for(Promise promise, bool is_asked, const world::S
   return cut.trial.readers.empty() ? std::nullopt : std::optional(std::move(cut));
 }
 
+// In half of the trials that lose a node of a replicated kind. How long a dead cache or an optional
+// service holds a request up is the choice of its caller. Across regions, a failover may rightly make every request much slower.
+void draw_deadline(Trial& trial, const world::System& system, core::Rng rng) {
+  if (world::spans_regions(system) || rng.chance(0.5)) return;
+  trial.deadline = catalog::pick_random(rng, {20ms, 50ms, 100ms, 200ms, 400ms});
+  for (const world::Group& group : system.groups)
+    if (const std::string_view setting = group.kind->descriptor.load.deadline; !setting.empty())
+      trial.deadline_settings.push_back(group.name + "." + std::string(setting));
+}
+
 // Empty if no endpoint is guaranteed to be available.
 Trial lost_node_of(const world::System& system, core::Rng& rng) {
   Trial trial;
@@ -120,14 +130,18 @@ Trial lost_node_of(const world::System& system, core::Rng& rng) {
     else fragile.insert(guarantee.endpoint);
   }
   std::erase_if(trial.endpoints, [&](const std::string& name) { return fragile.contains(name); });
-  std::vector<core::NodeId> servers;
+  std::vector<core::NodeId> servers, replicas;
   core::NodeId node = 0;
   for (const world::Group& group : system.groups)
     for (std::size_t i = 0; i < group.count; ++i) {
       ++node;
       if (!group.kind->descriptor.generates_load()) servers.push_back(node);
+      if (group.kind->descriptor.properties.contains(core::Property::available))
+        replicas.push_back(node);
     }
   if (!trial.endpoints.empty()) trial.lost_node = servers[rng.below(servers.size())];
+  if (std::ranges::count(replicas, trial.lost_node) > 0)
+    draw_deadline(trial, system, core::Rng(core::derive_seed(core::Rng(rng).next(), "deadline")));
   return trial;
 }
 

@@ -70,9 +70,29 @@ Endpoints measure_endpoints(world::SimulatedWorld& world) {
   return health.endpoints();
 }
 
+std::vector<std::string> deadline_commands(const Trial& trial, core::Duration deadline) {
+  std::vector<std::string> commands;
+  for (const std::string& setting : trial.deadline_settings)
+    commands.push_back("set " + setting + "=" + core::text(deadline));
+  return commands;
+}
+
+std::vector<std::string> calm_commands(const Trial& trial) {
+  std::vector<std::string> commands = deadline_commands(trial, trial.deadline / 2);
+  commands.emplace_back("mark calm");
+  return commands;
+}
+
+std::vector<std::string> loss_commands(const Trial& trial) {
+  std::vector<std::string> commands = deadline_commands(trial, trial.deadline);
+  commands.push_back("crash " + std::to_string(trial.lost_node));
+  return commands;
+}
+
 std::string lose_node(const Trial& trial, world::SimulatedWorld& world, core::Duration patience) {
+  for (const std::string& command : calm_commands(trial)) give_command(world, command);
   Endpoints before = measure_endpoints(world), now;
-  give_command(world, "crash " + std::to_string(trial.lost_node));
+  for (const std::string& command : loss_commands(trial)) give_command(world, command);
   std::vector<std::string> waiting = trial.endpoints;
   std::erase_if(waiting, [&](const std::string& name) { return before[name].served == 0; });
   for (core::Duration waited{}; waited < patience && !waiting.empty(); waited += kWindow) {
@@ -114,9 +134,8 @@ std::string trial_as_lab_steps(const Trial& trial, core::Duration patience, cons
   if (!trial.power_cut.empty())
     return step("The power fails", crash, kDowntime, "") +
            step("Nothing may be lost", "mark quiet\nrestart all", kReadTime, verdict);
-  return step("All is well", "mark calm", kWindow, "") +
-         step("A node is lost", "crash " + std::to_string(trial.lost_node), patience - kWindow,
-              "") +
+  return step("All is well", strings::join(calm_commands(trial), "\n"), kWindow, "") +
+         step("A node is lost", strings::join(loss_commands(trial), "\n"), patience - kWindow, "") +
          step("The others must serve", "mark failed over", kWindow,
               "ops failed == 0\nops unknown == 0\n" + verdict);
 }

@@ -21,6 +21,10 @@ struct Trial {
   // Or this node crashes for good, and these endpoints must soon be served as well as before.
   core::NodeId lost_node = core::kNobody;
   std::vector<std::string> endpoints{};
+  // Meanwhile the users wait only this long, by these settings, such as `users.deadline`. What counts
+  // as served before is measured at half of it, since the remaining nodes may be slower.
+  core::Duration deadline{};
+  std::vector<std::string> deadline_settings{};
 
   bool empty() const { return power_cut.empty() && lost_node == core::kNobody; }
 };

@@ -16,7 +16,7 @@ void LibraryProtocol::begin(core::Step& step, Session& session) const {
 std::vector<core::NodeId> LibraryProtocol::extra_targets(const Session& session,
                                                          core::NodeId target) const {
   std::vector<core::NodeId> others;
-  if (session.target == core::kNobody) return others;
+  if (session.target == core::kNobody && !silent_servers.contains(target)) return others;
   for (const auto id : replicas_)
     if (id != target) others.push_back(id);
   return others;

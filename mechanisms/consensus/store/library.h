@@ -27,9 +27,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   }
   clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const ClientReply& m,
                                   Session& session);
-  bool can_retry(const Session&) {
-    leader_ = core::kNobody;
-    return true;
+  void on_timeout(const Session& session) {
+    if (leader_ == session.target) leader_ = core::kNobody;
   }
   static interfaces::CallResult end_operation(core::Step&, Session& session, const ClientReply& m,
                                               const core::Completion&) {

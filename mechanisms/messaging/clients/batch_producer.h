@@ -99,6 +99,7 @@ class BatchProducer {
   core::NodeId id_;
   std::map<Partition, PartitionQueue> queues_;
   std::vector<Entry> early_;  // Held until the partitions are known.
+  void refresh_leaders(Step& step) { leaders_.request_metadata(step); }
 
  private:
   void start_batch(Step& step, Partition partition);

@@ -67,9 +67,13 @@ void CallPublisher::on_timer(Step& step, core::Timer<PublishTimer> timer) {
     entry->call.reset();
     // A retry must be the same batch as before, so the message can leave only one that is unsent.
     if (std::ranges::none_of(queue.batch,
-                             [](const Entry& other) { return other.call.has_value(); }))
+                             [](const Entry& other) { return other.call.has_value(); })) {
+      // The batch's own timeout, which would look for a new leader, ends with it.
+      refresh_leaders(step);
       end_batch(step, partition, {.outcome = core::Outcome::unknown});
-    else if (queue.requests == 0) queue.batch.erase(entry);
+    } else if (queue.requests == 0) {
+      queue.batch.erase(entry);
+    }
     return;
   }
 }

@@ -75,8 +75,13 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
   if (session.own.coordinator != core::kNobody) return session.own.coordinator;
   std::vector<core::NodeId> others = servers_;
   std::erase(others, session.target);
+  // Another region's quorum may lack the user's writes, so a first attempt leaves a silent region
+  // only if there is no time for a second.
+  if (session.call.timeout < 2 * settings_.library.attempt_timeout)
+    others = silent_servers.remove_from(std::move(others));
   // After a timeout any will do, for the whole region may be down.
   if (session.target == core::kNobody) others = step.locations.nearest(step.here, others);
+  others = silent_servers.remove_from(std::move(others));
   return others.empty() ? session.target : others[step.rng->below(others.size())];
 }
 

@@ -87,6 +87,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   }
   static clients::ReplyAction on_receive(core::Step&, core::NodeId from, const Reply&,
                                          Session& session);
+  static bool can_probe(const Session& session) { return !may_write(session); }
   static bool can_retry(const Session& session) { return !may_write(session); }
   std::optional<interfaces::CallResult> end_operation(core::Step& step, Session& session,
                                                       const Reply& m, const core::Completion&);

@@ -25,18 +25,10 @@ core::NodeId LibraryProtocol::pinned_server(const Session& session, core::NodeId
 }
 
 core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) const {
-  std::vector<core::NodeId> nodes = nodes_;
-  for (const core::NodeId node : suspected_) std::erase(nodes, node);
+  std::vector<core::NodeId> nodes = silent_servers.remove_from(nodes_);
   if (settings_.roam) return nodes[step.rng->below(nodes.size())];
   nodes = step.locations.nearest(step.here, nodes);
   return nodes[session.call.user % nodes.size()];
-}
-
-// Reads find out at no risk whether a node is back.
-std::vector<core::NodeId> LibraryProtocol::extra_targets(const Session& session,
-                                                         core::NodeId) const {
-  if (may_write(session) || settings_.library.only_server != 0) return {};
-  return suspected_;
 }
 
 Request LibraryProtocol::request(const Session& session) {
@@ -61,17 +53,6 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step&, Session& sess
   result.siblings = m.result.siblings;
   result.position = m.result.position;
   return result;
-}
-
-bool LibraryProtocol::can_retry(const Session& session) {
-  suspect(session.target);
-  return true;
-}
-
-void LibraryProtocol::suspect(core::NodeId node) {
-  trust(node);
-  suspected_.push_back(node);
-  if (suspected_.size() == nodes_.size()) suspected_.erase(suspected_.begin());
 }
 
 }  // namespace multi_leader

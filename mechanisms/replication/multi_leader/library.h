@@ -51,7 +51,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   void begin(core::Step& step, Session& session);
   static core::NodeId pinned_server(const Session& session, core::NodeId only_server);
   core::NodeId target(core::Step& step, const Session& session) const;
-  std::vector<core::NodeId> extra_targets(const Session& session, core::NodeId target) const;
+  static bool can_probe(const Session& session) { return !may_write(session); }
   static Request request(const Session& session);
   static bool matches_reply(const Reply& m, const Session& session) {
     return m.session == session.process && m.serial == session.own.serial;
@@ -59,35 +59,18 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   static clients::ReplyAction on_receive(core::Step&, core::NodeId, const Reply& m, Session&);
   interfaces::CallResult end_operation(core::Step&, Session& session, const Reply& m,
                                        const core::Completion&);
-  bool can_retry(const Session& session);
-  void abandon(core::Step&, const Session& session) { suspect(session.target); }
-  void trust(core::NodeId node) { std::erase(suspected_, node); }
 
  private:
   struct UserState {
     VersionVector read, written;
   };
-  void suspect(core::NodeId node);
 
   core::NodeId self_;
   std::vector<core::NodeId> nodes_;
   Options settings_;
-  std::vector<core::NodeId>
-      suspected_;  // Those that did not answer, the earliest first. Never all.
   clients::RecentMap<std::uint64_t, UserState> users_;
 };
 
-class Library : public clients::Library<LibraryProtocol> {
-  using Base = clients::Library<LibraryProtocol>;
-
- public:
-  using Base::Base;
-  using Base::on_message;
-  // Even a reply that comes too late to be used shows that its sender is back.
-  void on_message(Step& step, core::NodeId from, const Reply& m) {
-    protocol_.trust(from);
-    Base::on_message(step, from, m);
-  }
-};
+using Library = clients::Library<LibraryProtocol>;
 
 }  // namespace multi_leader

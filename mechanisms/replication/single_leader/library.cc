@@ -17,7 +17,9 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
   const bool pinned = sticky && user.written.index > 0 && step.now - user.wrote_at < settings_.pin;
   state.anywhere = session.wants.function == Function::get &&
                    settings_.read_from != ReadPreference::primary && !pinned;
-  if (state.anywhere && sticky && user.home == core::kNobody) user.home = random_replica(step);
+  if (state.anywhere && sticky &&
+      (user.home == core::kNobody || silent_servers.contains(user.home)))
+    user.home = random_replica(step);
   state.user = user;
 }
 
@@ -30,7 +32,7 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
 }
 
 core::NodeId LibraryProtocol::random_replica(core::Step& step) const {
-  std::vector<core::NodeId> some = nodes_;
+  std::vector<core::NodeId> some = silent_servers.remove_from(nodes_);
   if (settings_.read_from == ReadPreference::replicas && some.size() > 1)
     std::erase(some, primary_);
   if (settings_.read_from == ReadPreference::nearest)
@@ -52,10 +54,8 @@ Request LibraryProtocol::request(const Session& session) const {
           0};
 }
 
-bool LibraryProtocol::can_retry(Session& session) {
+void LibraryProtocol::on_timeout(const Session& session) {
   if (session.target == primary_) primary_ = core::kNobody;
-  users_[session.call.user].home = core::kNobody;
-  return true;
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,

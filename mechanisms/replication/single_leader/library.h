@@ -75,7 +75,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   }
   clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const Reply& m,
                                   Session& session);
-  bool can_retry(Session& session);
+  void on_timeout(const Session& session);
+  static bool can_probe(const Session& session) { return session.own.anywhere; }
   interfaces::CallResult end_operation(core::Step& step, Session& session, const Reply& m,
                                        const core::Completion&);
 

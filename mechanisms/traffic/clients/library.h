@@ -2,6 +2,10 @@
 // session from a bounded pool, follows redirects, and retries until the call's timeout. It records
 // no history: that is taken at the users.
 //
+// An attempt outlives a call whose caller has given up. Nothing more is sent for it, but its late
+// reply or its timeout still tells the library where to send the next call. Otherwise callers whose
+// deadline is shorter than an attempt would ask a dead leader forever.
+//
 // The store-specific parts are in library_protocol.h.
 #pragma once
 #include <algorithm>
@@ -37,6 +41,7 @@ class Library {
   using Step = core::Step;
   static constexpr auto& kMetrics = Protocol::kMetrics;
   static constexpr std::size_t kMaxWaiting = 10000;
+  static constexpr std::size_t kMaxOrphans = 64;
 
   Library(const core::Roster& roster, const Settings& settings, Durable)
       : self_(roster.self),
@@ -67,26 +72,40 @@ class Library {
   }
 
   void on_message(Step& step, core::NodeId from, const typename Protocol::Reply& m) {
+    protocol_.silent_servers.on_reply(from);
     const auto slot = std::ranges::find_if(slots_, [&](const Slot& candidate) {
       const Session& session = candidate.session;
-      return (session.open || kSendsItself) && protocol_.matches_reply(m, session);
+      return (session.open || candidate.is_orphan || kSendsItself) &&
+             protocol_.matches_reply(m, session);
     });
     if (slot == slots_.end()) return;
     Session& session = slot->session;
+    // A server that has just come back may be far behind, so the answer to a probe is not used.
+    if (from != session.target && std::ranges::count(slot->probed, from) > 0) return;
     const ReplyAction action = protocol_.on_receive(step, from, m, session);
+    if (slot->is_orphan) {
+      if (action.next != ReplyAction::Next::wait) release_slot(step, *slot, /*discard=*/true);
+      return;
+    }
     if (action.next == ReplyAction::Next::elsewhere) follow_redirect(step, session, from, action);
     if (action.next != ReplyAction::Next::end) return;
     std::optional<CallResult> result = protocol_.end_operation(step, session, m, action.result);
     if (!result) return begin_operation(step, session);
     const bool expired = action.result.outcome == core::Outcome::unknown;
     if (expired) discard_idle_sessions(step);
-    end_call(step, *slot, std::move(*result), expired);
+    end_call(step, *slot, std::move(*result));
+    release_slot(step, *slot, /*discard=*/expired);
   }
 
   void on_timer(Step& step, core::Timer<LibraryTimer> timer) {
     if (timer.kind == LibraryTimer::deadline) return give_up(step, timer.key);
-    Session& session = slots_[timer.key].session;
-    if (!session.open || !protocol_.can_retry(session)) return;
+    Slot& slot = slots_[timer.key];
+    Session& session = slot.session;
+    if (!std::exchange(slot.is_attempt_running, false)) return;
+    protocol_.silent_servers.on_timeout(session.target);
+    protocol_.on_timeout(session);
+    if (slot.is_orphan) return release_slot(step, slot, /*discard=*/true);
+    if (!protocol_.can_retry(session)) return;
     step.count(kRetries);
     session.hops = 0;
     send(step, session, core::TrafficClass::again);
@@ -100,6 +119,9 @@ class Library {
   struct Slot {
     Session session{};
     std::uint64_t call = 0;  // The number of the call that it serves; 0: none.
+    bool is_attempt_running = false;
+    bool is_orphan = false;              // Its call has ended, but not its last attempt.
+    std::vector<core::NodeId> probed{};  // The silent servers that got a copy of its operation.
   };
 
   core::NodeId self_;
@@ -113,7 +135,7 @@ class Library {
     return {.status = CallStatus::unavailable,
             .reason = "is not called: all sessions of its client library are busy"};
   }
-  std::size_t open_calls() const { return slots_.size() - idle_.size(); }
+  std::size_t open_calls() const { return slots_.size() - idle_.size() - orphans_; }
 
   core::NodeId pinned_server(const Session& session) const {
     const core::NodeId pinned = protocol_.pinned_server(session, settings_.only_server);
@@ -149,6 +171,16 @@ class Library {
     protocol_.begin(step, session);
     step.report_child_operation(session.call.trace, session.operation);
     send(step, session, core::TrafficClass::ordinary);
+    if constexpr (!kSendsItself) probe_silent_servers(step, slots_[session.slot]);
+  }
+
+  void probe_silent_servers(Step& step, Slot& slot) {
+    slot.probed.clear();
+    if (!protocol_.can_probe(slot.session) || pinned_server(slot.session) != core::kNobody) return;
+    slot.probed = protocol_.silent_servers.take_due_probes(step.now);
+    std::erase(slot.probed, slot.session.target);
+    for (const core::NodeId server : slot.probed)
+      step.send(server, protocol_.request(slot.session));
   }
 
   // To `suggested`, or else to the server that the protocol chooses.
@@ -168,6 +200,7 @@ class Library {
       send_to(target);
       std::ranges::for_each(others, send_to);
       step.set_timer(LibraryTimer::attempt, session.slot, settings_.attempt_timeout);
+      slots_[session.slot].is_attempt_running = true;
     }
   }
 
@@ -186,16 +219,27 @@ class Library {
     if (slot == slots_.end()) return;
     const CallStatus status =
         protocol_.may_write(slot->session) ? CallStatus::unknown : CallStatus::unavailable;
-    end_call(step, *slot, {.status = status, .reason = "does not answer in time"}, true);
+    end_call(step, *slot, {.status = status, .reason = "does not answer in time"});
+    if (!slot->is_attempt_running || orphans_ >= kMaxOrphans)
+      return release_slot(step, *slot, /*discard=*/true);
+    slot->is_orphan = true;
+    ++orphans_;
+    start_waiting_calls(step);
+  }
+
+  void end_call(Step& step, Slot& slot, CallResult result) {
+    answer(step, slot.session.call, std::move(result));
+    step.cancel_timer(LibraryTimer::deadline, std::exchange(slot.call, 0));
+    slot.session.open = false;
   }
 
   // `discard`: its last operation may still take effect, so the session must not start another.
-  void end_call(Step& step, Slot& slot, CallResult result, bool discard) {
+  void release_slot(Step& step, Slot& slot, bool discard) {
     Session& session = slot.session;
-    answer(step, std::exchange(session.call, {}), std::move(result));
-    step.cancel_timer(LibraryTimer::deadline, std::exchange(slot.call, 0));
-    if (!kSendsItself) step.cancel_timer(LibraryTimer::attempt, session.slot);
-    session.open = false;
+    session.call = {};
+    if (std::exchange(slot.is_attempt_running, false))
+      step.cancel_timer(LibraryTimer::attempt, session.slot);
+    if (std::exchange(slot.is_orphan, false)) --orphans_;
     idle_.push_back(session.slot);
     if (discard) discard_session(step, session);
     start_waiting_calls(step);
@@ -221,6 +265,7 @@ class Library {
   std::vector<std::size_t> idle_;  // Of slots_. The last is reused first, so few stay in use.
   std::map<std::uint64_t, interfaces::Call> waiting_;  // For a session, by their number.
   std::uint64_t last_call_ = 0;
+  std::size_t orphans_ = 0;  // Among slots_. They do not count toward `max_sessions`.
 };
 
 }  // namespace clients

@@ -32,6 +32,7 @@
 #include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/metrics.h"
+#include "mechanisms/traffic/clients/silent_servers.h"
 
 namespace clients {
 
@@ -143,6 +144,10 @@ class LibraryProtocol {
   static bool may_write(const Session& session) {
     return session.wants.function != core::Function::get;
   }
+  // `session.target` has not answered within the attempt's time. The call may have ended already.
+  static void on_timeout(const Session&) {}
+  // Whether the operation is a read that any server can answer, so that it can probe silent ones.
+  static bool can_probe(const Session&) { return false; }
   // Called after a timeout. False: a retry could apply the operation twice.
   static bool can_retry(const Session&) { return true; }
   // Servers to ask in addition to the target, when no single server can be trusted.
@@ -151,6 +156,8 @@ class LibraryProtocol {
   }
   // Called before a session whose last outcome is unknown is discarded.
   static void abandon(core::Step&, Session&) {}
+
+  SilentServers silent_servers;  // The library keeps this up to date.
 };
 
 }  // namespace clients

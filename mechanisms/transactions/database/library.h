@@ -66,7 +66,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   }
   clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const TransactionReply& m,
                                   Session& session);
-  bool can_retry(const Session& session);
+  void on_timeout(const Session& session);
   void on_table(const partitioning::Table& table) { table_ = table; }
 
  private:

@@ -41,10 +41,9 @@ core::NodeId LibraryProtocol::target(core::Step&, const Session& session) const 
   return leaders_.leader_of(home_node(session));
 }
 
-bool LibraryProtocol::can_retry(const Session& session) {
+void LibraryProtocol::on_timeout(const Session& session) {
   table_ = {};
   leaders_.on_timeout(home_node(session), session.target, databases_);
-  return true;
 }
 
 TransactionRequest LibraryProtocol::request(const Session& session) {

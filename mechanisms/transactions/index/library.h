@@ -29,9 +29,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   core::NodeId target(core::Step&, const Session& session) const {
     return leaders_.leader_of(home_node(session));
   }
-  bool can_retry(const Session& session) {
+  void on_timeout(const Session& session) {
     leaders_.on_timeout(home_node(session), session.target, shards_);
-    return true;
   }
   static Query request(const Session& session);
   static bool matches_reply(const QueryReply& m, const Session& session) {

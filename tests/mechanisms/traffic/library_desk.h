@@ -64,6 +64,7 @@ class LibraryDesk {
       if (send.to == kCaller) continue;
       request = step_.read<Request>(send.message).value();
       target = send.to;
+      break;  // Any others are probes.
     }
   }
 

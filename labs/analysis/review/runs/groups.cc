@@ -83,13 +83,6 @@ std::set<std::string> stores_behind(const world::System& system, const world::Gr
   return stores;
 }
 
-bool spans_regions(const world::System& system) {
-  std::set<core::Region> regions;
-  for (const world::Group& group : system.groups)
-    for (const core::Location place : group.place) regions.insert(place.region);
-  return regions.size() > 1;
-}
-
 std::string setting_of(const world::Group& group, std::string_view setting) {
   for (auto entry = group.settings.rbegin(); entry != group.settings.rend(); ++entry)
     if (entry->first == setting) return entry->second;

@@ -3,6 +3,7 @@
 #include <functional>
 #include <set>
 
+#include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/world.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -25,7 +26,6 @@ std::string selector_of(const world::World& world,
                         const Nodes& nodes);  // For a command: `S1..S3 C2`
 // The stores in which the group's requests end up.
 std::set<std::string> stores_behind(const world::System& system, const world::Group& group);
-bool spans_regions(const world::System& system);
 
 // Its default if it is not set; empty or 0 if the kind has no such setting.
 std::string setting_of(const world::Group& group, std::string_view setting);

@@ -20,13 +20,6 @@ void locate_group(const Group& group, const std::vector<core::Location>& places,
   }
 }
 
-bool spans_regions(const System& system) {
-  std::set<core::Region> regions;
-  for (const Group& group : system.groups)
-    for (const core::Location place : group.place) regions.insert(place.region);
-  return regions.size() > 1;
-}
-
 // 0 if its kind has no such setting.
 std::uint64_t copies_wanted(const Group& group) {
   const std::string_view setting = group.kind->descriptor.copies_setting;
@@ -48,6 +41,13 @@ std::size_t count_zones(const Group& group) {
 }
 
 }  // namespace
+
+bool spans_regions(const System& system) {
+  std::set<core::Region> regions;
+  for (const Group& group : system.groups)
+    for (const core::Location place : group.place) regions.insert(place.region);
+  return regions.size() > 1;
+}
 
 // So that a single monitor does not fail together with the primary that it watches.
 std::vector<core::Location> places_of(const System& system, const Group& group) {
