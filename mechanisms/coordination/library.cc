@@ -58,7 +58,7 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
   session.process = connection->session_id();
   session.operation = connection->call_number() + 1;  // That of its first call.
   const KvOperation& wants = session.wants;
-  session.own.seen_by_user = options_.sync ? 0 : seen_by(session.call.user);
+  session.own.seen_by_user = options_.sync ? 0 : seen_by(session.call);
   session.own.update.reset();
   for (const Function computed : {Function::append, Function::add, Function::insert, Function::txn})
     if (wants.function == computed) session.own.update.emplace(wants);
@@ -83,8 +83,6 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId 
   connection.take_events();
   if (!answer || !session.open) return {};
   note_seen_index(m.index, step.now);
-  Index& seen = seen_by(session.call.user);
-  seen = std::max(seen, m.index);
   if (answer->status == Status::expired || answer->status == Status::denied)
     return ReplyAction::end(core::Outcome::unknown);
   if (session.own.update) {
@@ -99,11 +97,11 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId 
   return ReplyAction::end(core::Outcome::ok, answer->found.value_or(ReadResult{}).data);
 }
 
-// A user who has been forgotten may have seen anything that this library has.
-Index& LibraryProtocol::seen_by(std::uint64_t user) {
-  Index& seen = seen_by_user_[user];
-  if (seen == 0 && !seen_indexes_.empty()) seen = seen_indexes_.back().first;
-  return seen;
+// A user without a token may have seen anything that this library has.
+Index LibraryProtocol::seen_by(const interfaces::Call& call) const {
+  const auto& counters = call.session.position_in(servers_.front());
+  if (!counters.empty()) return counters.begin()->second;
+  return seen_indexes_.empty() ? 0 : seen_indexes_.back().first;
 }
 
 void LibraryProtocol::note_seen_index(Index index, core::Time now) {
@@ -123,6 +121,13 @@ core::Duration LibraryProtocol::staleness(Index read, core::Time began) const {
 
 CallResult LibraryProtocol::end_operation(core::Step&, Session& session, const SessionReply& m,
                                           const core::Completion& completion) {
+  CallResult result = result_of(session, m, completion);
+  result.session.positions[servers_.front()][{}] = m.index;
+  return result;
+}
+
+CallResult LibraryProtocol::result_of(const Session& session, const SessionReply& m,
+                                      const core::Completion& completion) {
   switch (m.status) {
     case Status::ok:
       break;

@@ -16,7 +16,6 @@
 #include "mechanisms/coordination/update.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/traffic/clients/library.h"
-#include "mechanisms/traffic/clients/recent_map.h"
 
 namespace coordination {
 
@@ -70,8 +69,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   // Any reply within the session.
   clients::ReplyAction on_receive(core::Step& step, core::NodeId from, const SessionReply& m,
                                   Session& session);
-  static interfaces::CallResult end_operation(core::Step&, Session& session, const SessionReply& m,
-                                              const core::Completion& completion);
+  interfaces::CallResult end_operation(core::Step&, Session& session, const SessionReply& m,
+                                       const core::Completion& completion);
   void abandon(core::Step& step, Session& session);
 
   SessionId new_session(core::Step& step) const {
@@ -82,7 +81,9 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
 
  private:
   SessionClient::Call make_call(const Session& session, core::Rng& rng) const;
-  Index& seen_by(std::uint64_t user);
+  Index seen_by(const interfaces::Call& call) const;
+  static interfaces::CallResult result_of(const Session& session, const SessionReply& m,
+                                          const core::Completion& completion);
   void note_seen_index(Index index, core::Time now);
   core::Duration staleness(Index read, core::Time began) const;
 
@@ -92,8 +93,6 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   core::NodeId silent_server_ = core::kNobody;  // The last that has left a call unanswered.
   // The latest states that any session saw, and when it first did. Ascending.
   std::deque<std::pair<Index, core::Time>> seen_indexes_;
-  // By user, whose calls are served by any session of the pool, and outlive sessions that expire.
-  clients::RecentMap<std::uint64_t, Index> seen_by_user_;
 };
 
 class Library : public clients::Library<LibraryProtocol> {

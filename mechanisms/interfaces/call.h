@@ -18,6 +18,7 @@
 
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/interfaces/session_token.h"
 
 namespace interfaces {
 
@@ -31,13 +32,14 @@ namespace interfaces {
 struct Call {
   std::uint64_t id{};     // Echoed in the result.
   std::uint64_t trace{};  // The user's operation that it serves.
-  std::uint64_t user{};   // For guarantees that hold within one user's session.
+  std::uint64_t user{};   // Who has made that operation.
   core::Function function{};
   std::string key{}, value{};
   std::string expected{};  // For a cas.
   std::string topic{};
   core::Duration timeout{};  // Nobody waits for it any longer, so the library stops retrying.
-  FIELDS(Call, id, trace, user, function, key, value, expected, topic, timeout)
+  SessionToken session{};
+  FIELDS(Call, id, trace, user, function, key, value, expected, topic, timeout, session)
 };
 
 enum class CallStatus : std::uint8_t {
@@ -64,7 +66,8 @@ struct CallResult {
   // For a failure, a clause that follows the callee's name: "has too few replicas".
   std::string reason{};
   std::string position{};  // In the order of the whole store, as in core::Completion::version.
-  FIELDS(CallResult, id, status, value, siblings, version, reason, position)
+  SessionToken session{};
+  FIELDS(CallResult, id, status, value, siblings, version, reason, position, session)
 };
 
 // The library has found that a holder's lease may have ended.

@@ -10,6 +10,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/step.h"
+#include "mechanisms/interfaces/session_token.h"
 #include "mechanisms/partitioning/table.h"
 #include "mechanisms/resilience/shedding_queue.h"
 
@@ -48,8 +49,9 @@ struct Request {
   // The user's operation, if a handler made this request on its behalf and `operation` is its own.
   std::uint64_t trace{};
   std::map<std::string, std::string> headers{};  // As in HTTP, with names in lower case.
+  interfaces::SessionToken session{};            // What its user has seen.
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
-         attempt, version, epoch, lease, within, expected, endpoint, trace, headers)
+         attempt, version, epoch, lease, within, expected, endpoint, trace, headers, session)
   // Empty if it has none.
   std::string_view header(std::string_view name) const {
     for (const auto& [header_name, text] : headers)
@@ -113,9 +115,10 @@ struct Reply {
   std::uint64_t lease{};
   std::vector<std::string> siblings{};  // Further values of a get, from concurrent writes.
   std::string reason{};                 // Where and why it failed, if that was behind the sender.
+  interfaces::SessionToken session{};   // What the request has seen.
   static constexpr bool kReply = true;
   FIELDS(Reply, id, status, value, version, age, retry_after, items, missing, newer, lease,
-         siblings, reason)
+         siblings, reason, session)
   core::TrafficClass traffic() const {
     return is_answered(status) || status == Status::moved || status == Status::standby
                ? core::TrafficClass::ordinary

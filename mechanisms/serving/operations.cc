@@ -99,7 +99,8 @@ interfaces::Call to_library_call(const Request& request, core::Duration timeout)
           .value = request.value,
           .expected = request.expected,
           .topic = request.endpoint,
-          .timeout = timeout};
+          .timeout = timeout,
+          .session = request.session};
 }
 
 Reply to_reply(const interfaces::CallResult& result) {
@@ -112,6 +113,7 @@ Reply to_reply(const interfaces::CallResult& result) {
   reply.value = reply.status == Status::unsupported ? result.reason : result.value;
   reply.version = result.version;
   reply.siblings = result.siblings;
+  reply.session = result.session;
   return reply;
 }
 

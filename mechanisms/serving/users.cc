@@ -250,6 +250,7 @@ void Users::send(Step& step, std::size_t slot) {
       return;
     }
   }
+  if (!session_tokens_.empty()) request.session = session_tokens_[user_of(sessions_[slot], slot)];
   const auto connection =
       settings_.routing.connection_for(request_name(request), upstreams_.connections());
   if (connection)
@@ -277,6 +278,7 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
   Session& session = sessions_[slot];
   const Function function = session.wants.function;
   spans_.end(step, slot, reply);
+  if (!reply.session.positions.empty()) session_tokens_[user_of(session, slot)].join(reply.session);
   core::Completion completion = to_completion(function, reply);
   completion.id = session.operation;
   completion.version = std::move(position);

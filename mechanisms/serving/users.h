@@ -25,6 +25,7 @@
 #include "mechanisms/serving/request_mix.h"
 #include "mechanisms/serving/upstreams.h"
 #include "mechanisms/traffic/clients/outcomes.h"
+#include "mechanisms/traffic/clients/recent_map.h"
 
 namespace serving {
 
@@ -207,6 +208,7 @@ class Users {
   // The session that has just been answered without a call, as from the local cache.
   std::optional<std::pair<std::size_t, Reply>> local_answer_;
   std::map<std::string, std::uint64_t> newest_versions_;  // The newest version seen for each key.
+  clients::RecentMap<std::uint64_t, interfaces::SessionToken> session_tokens_;  // By user.
   Insides counts_;
   // One bit per recently finished request, and their count.
   std::uint64_t recent_successes_ = 0, recent_count_ = 0;

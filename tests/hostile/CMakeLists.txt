@@ -62,7 +62,7 @@ list(TRANSFORM gateways REPLACE "/[^/]*$" "")
 list(REMOVE_DUPLICATES gateways)
 
 execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
-units(sessions mechanisms/core mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
+units(sessions mechanisms/core mechanisms/interfaces mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/replication/crdt mechanisms/replication/multi_leader
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths

@@ -1,6 +1,26 @@
 #include "mechanisms/replication/multi_leader/library.h"
 
 namespace multi_leader {
+namespace {
+
+using Counters = interfaces::SessionToken::Counters;
+enum Meaning : std::uint8_t { kReadVector, kWriteVector };
+
+VersionVector to_vector(const Counters& counters, Meaning meaning) {
+  VersionVector vector;
+  for (const auto& [id, count] : counters)
+    if (id.meaning == meaning) vector.counts[{.node = id.replica, .life = id.life}] = count;
+  return vector;
+}
+
+Counters to_counters(const VersionVector& vector, Meaning meaning) {
+  Counters counters;
+  for (const auto& [replica, count] : vector.counts)
+    counters[{.meaning = meaning, .replica = replica.node, .life = replica.life}] = count;
+  return counters;
+}
+
+}  // namespace
 
 void LibraryProtocol::begin(core::Step& step, Session& session) {
   if (session.process == 0)
@@ -12,11 +32,13 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
   const auto wants = [&](SessionGuarantee one) {
     return settings_.session == one || settings_.session == all;
   };
-  const UserState& user = users_[session.call.user];
+  const Counters& seen = session.call.session.position_in(nodes_.front());
   const bool writes = may_write(session);
   session.own.after = {};
-  if (wants(writes ? monotonic_writes : read_your_writes)) session.own.after.join(user.written);
-  if (wants(writes ? writes_follow_reads : monotonic_reads)) session.own.after.join(user.read);
+  if (wants(writes ? monotonic_writes : read_your_writes))
+    session.own.after.join(to_vector(seen, kWriteVector));
+  if (wants(writes ? writes_follow_reads : monotonic_reads))
+    session.own.after.join(to_vector(seen, kReadVector));
 }
 
 // Another node could not tell a retried write from a new one, and an add would count twice.
@@ -47,11 +69,11 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId, cons
 
 interfaces::CallResult LibraryProtocol::end_operation(core::Step&, Session& session, const Reply& m,
                                                       const core::Completion&) {
-  UserState& user = users_[session.call.user];
-  (may_write(session) ? user.written : user.read).join(m.applied);
   interfaces::CallResult result = clients::to_call_result(session.call.function, m.result);
   result.siblings = m.result.siblings;
   result.position = m.result.position;
+  result.session.positions[nodes_.front()] =
+      to_counters(m.applied, may_write(session) ? kWriteVector : kReadVector);
   return result;
 }
 

@@ -1,11 +1,10 @@
 // The client library of a multi-leader store. A user stays with one of the nearest nodes while that
-// answers. For the session guarantees of Bayou (Terry et al., 1994, section 4), the library keeps
-// two version vectors for each user, and a node that is behind them lets the request wait.
+// answers. For the session guarantees of Bayou (Terry et al., 1994, section 4), a user's session
+// token has two version vectors, and a node that is behind them lets the request wait.
 #pragma once
 #include "mechanisms/replication/multi_leader/descriptors.h"
 #include "mechanisms/replication/multi_leader/messages.h"
 #include "mechanisms/traffic/clients/library.h"
-#include "mechanisms/traffic/clients/recent_map.h"
 
 namespace multi_leader {
 
@@ -61,14 +60,9 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
                                        const core::Completion&);
 
  private:
-  struct UserState {
-    VersionVector read, written;
-  };
-
   core::NodeId self_;
   std::vector<core::NodeId> nodes_;
   Options settings_;
-  clients::RecentMap<std::uint64_t, UserState> users_;
 };
 
 using Library = clients::Library<LibraryProtocol>;

@@ -4,6 +4,35 @@
 #include <bit>
 
 namespace single_leader {
+namespace {
+
+using Counters = interfaces::SessionToken::Counters;
+
+// A UserState as the counters of a session token.
+enum Meaning : std::uint8_t { kWrittenPosition, kReadPosition, kWriteTime, kHome };
+constexpr int kIndexBits = 40, kHomeBits = 32;
+
+std::uint64_t to_number(Position position) { return position.epoch << kIndexBits | position.index; }
+Position to_position(std::uint64_t number) {
+  return {.epoch = number >> kIndexBits, .index = number % (1ull << kIndexBits)};
+}
+
+UserState user_state_of(const Counters& counters) {
+  UserState user;
+  for (const auto& [id, count] : counters) {
+    if (id.meaning == kWrittenPosition) user.written = to_position(count);
+    if (id.meaning == kReadPosition) user.read = to_position(count);
+    // The time comes from another node, and must not overflow a difference.
+    if (id.meaning == kWriteTime)
+      user.wrote_at = core::kStart + core::Duration(count % (1ull << 62));
+    if (id.meaning != kHome) continue;
+    user.home = core::NodeId(static_cast<std::uint32_t>(count));
+    user.moves = static_cast<std::uint32_t>(count >> kHomeBits);
+  }
+  return user;
+}
+
+}  // namespace
 
 void LibraryProtocol::begin(core::Step& step, Session& session) {
   if (session.process == 0)
@@ -12,14 +41,17 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
   ++state.serial;
   if (session.wants.function != Function::get) ++state.writes;
   session.operation = clients::make_operation_id(session.process, state.serial);
-  UserState& user = users_[session.call.user];
+  UserState user = user_state_of(session.call.session.position_in(nodes_.front()));
   const bool sticky = settings_.session == SessionMode::sticky;
   const bool pinned = sticky && user.written.index > 0 && step.now - user.wrote_at < settings_.pin;
   state.anywhere = session.wants.function == Function::get &&
                    settings_.read_from != ReadPreference::primary && !pinned;
-  if (state.anywhere && sticky &&
-      (user.home == core::kNobody || silent_servers.contains(user.home)))
+  const bool has_home =
+      std::ranges::count(nodes_, user.home) > 0 && !silent_servers.contains(user.home);
+  if (state.anywhere && sticky && !has_home) {
     user.home = random_replica(step);
+    ++user.moves;
+  }
   state.user = user;
 }
 
@@ -81,17 +113,18 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step& step, Session&
                                                       const Reply& m, const core::Completion&) {
   interfaces::CallResult result = clients::to_call_result(session.call.function, m.result);
   if (result.status == interfaces::CallStatus::unknown) return result;
-  UserState& user = users_[session.call.user];
+  const UserState& user = session.own.user;
+  Counters& seen = result.session.positions[nodes_.front()];
+  if (user.moves > 0) seen[{kHome}] = std::uint64_t{user.moves} << kHomeBits | user.home;
   if (session.call.function == Function::get) {
-    check_read(step, session.own.user, m.at);
-    user.read = std::max(user.read, m.at);
+    check_read(step, user, m.at);
+    seen[{kReadPosition}] = to_number(m.at);
   } else {
     step.timing(kWriteLatency, core::to_ms(step.now - session.began));
-    user.written = std::max(user.written, m.at);
-    user.wrote_at = step.now;
+    seen[{kWrittenPosition}] = to_number(m.at);
+    seen[{kWriteTime}] = std::max(step.now - core::kStart, core::Duration{}).count();
   }
-  constexpr int kIndexBits = 40;
-  result.version = m.at.epoch << kIndexBits | m.at.index;
+  result.version = to_number(m.at);
   result.position = format_position(m.at);
   return result;
 }

@@ -1,14 +1,13 @@
 // The client library of a primary and its replicas. Each call is one command. It writes to the
 // primary, reads from the primary or from replicas, and reports the log position that served it. To
 // get session guarantees (Terry et al., 1994), a user either sends a token, the highest position that
-// it has seen, or relies on always reading from the same replica. They hold among the user's calls
-// that pass through this node.
+// it has seen, or relies on always reading from the same replica. Both travel with the user
+// (interfaces/session_token.h).
 #pragma once
 #include "mechanisms/replication/single_leader/descriptors.h"
 #include "mechanisms/replication/single_leader/messages.h"
 #include "mechanisms/replication/single_leader/metrics.h"
 #include "mechanisms/traffic/clients/library.h"
-#include "mechanisms/traffic/clients/recent_map.h"
 
 namespace single_leader {
 
@@ -46,6 +45,7 @@ struct LibrarySettings {
 // What a user has seen.
 struct UserState {
   core::NodeId home = core::kNobody;  // Sticky: the replica it reads from.
+  std::uint32_t moves = 0;            // How many homes it has had.
   core::Time wrote_at{};              // When its last write was acknowledged, if `written` is set.
   Position written{}, read{};         // The highest positions returned to it.
 };
@@ -87,8 +87,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   core::NodeId id_;
   std::vector<core::NodeId> nodes_;
   Options settings_;
-  core::NodeId primary_ = core::kNobody;  // As far as known.
-  clients::RecentMap<std::uint64_t, UserState> users_;
+  core::NodeId primary_ = core::kNobody;      // As far as known.
   std::uint64_t missed_ = 0, went_back_ = 0;  // A bit for each of the last 64 gets.
 };
 

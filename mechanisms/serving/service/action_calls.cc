@@ -23,6 +23,7 @@ void ActionCalls::begin(const Context& context, Job&& job) {
   if (job.fencing_token) {
     Request read = derive_request(request, Function::get);
     read.headers = request.headers;
+    read.session = request.session;
     return call(context, {std::move(job)}, Phase::stored_token, std::move(read));
   }
   const bool is_cached_read = job.cache && request.function == Function::get;

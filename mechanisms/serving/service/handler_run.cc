@@ -77,6 +77,7 @@ Request HandlerRun::request_for(const PlannedCall& call, const std::string& item
   request.criticality = request_.criticality;
   request.function = call.function;
   request.endpoint = call.endpoint;
+  request.session = request_.session;
   request.headers = request_.headers;
   request.headers.erase("path");  // It named this endpoint, not the next.
   const bool passes_value_on = request_.function == Function::call && call.value == "{value}";
@@ -136,6 +137,8 @@ void HandlerRun::note_effects(const Task& task) {
 }
 
 void HandlerRun::end_step() {
+  for (const Task& task : tasks_) seen_.join(task.reply->session);
+  request_.session.join(seen_);
   for (const Task& task : tasks_) note_effects(task);
   std::optional<std::string> result;
   std::optional<Reply> unmet;
@@ -166,8 +169,9 @@ void HandlerRun::end_step() {
 }
 
 Reply HandlerRun::final_reply() const {
-  if (!stopped_ && forwarded_) return *forwarded_;
-  Reply reply = stopped_.value_or(Reply{});
+  Reply reply = stopped_ ? *stopped_ : forwarded_.value_or(Reply{});
+  reply.session = seen_;
+  if (!stopped_ && forwarded_) return reply;
   if (!stopped_) reply.value = bindings_[static_cast<std::size_t>(Placeholder::result)];
   if (!stopped_ && request_.function == Function::get && has_read_ && reply.value.empty())
     reply.status = Status::absent;

@@ -76,6 +76,7 @@ class HandlerRun {
   std::optional<Reply> forwarded_;  // The last reply to the request itself.
   bool may_have_written_ = false;   // The forwarded request may have taken effect somewhere.
   bool has_read_ = false;           // One of its actions was a get.
+  interfaces::SessionToken seen_;   // What the replies so far have added to the session.
   std::vector<FollowUp> undo_, releases_;
 };
 

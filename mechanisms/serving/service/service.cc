@@ -121,6 +121,7 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
     request.endpoint = connection.group + "." + m.topic;
     request.key = m.key;
     request.value = m.value;
+    request.session = own_session_;
     if (m.trace != 0) step.report_child_operation(m.trace, m.trace);  // The trace goes on here.
     deliveries_[request.id] = {.library = from, .id = m.id, .since = step.now};
     queue_.on_request(step, core::kNobody, request);
@@ -138,6 +139,7 @@ void Service::start_periodic_handlers(Step& step, core::Duration period) {
     request.function = Function::call;
     request.endpoint = request.key = name;
     request.value = std::to_string(id_);
+    request.session = own_session_;
     timer_runs_[name] = request.id;
     queue_.on_request(step, core::kNobody, request);
   }
@@ -183,6 +185,7 @@ void Service::begin_handler(Step& step, Ticket ticket) {
 }
 
 void Service::on_own_reply(Step& step, const Reply& reply) {
+  own_session_.join(reply.session);
   const auto delivery = deliveries_.extract(reply.id);
   if (!delivery) {
     std::erase_if(timer_runs_, [&](const auto& run) { return run.second == reply.id; });

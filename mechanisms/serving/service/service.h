@@ -251,6 +251,8 @@ class Service {
   Scaler scaler_;
   Guard guard_;
   std::optional<std::string> shadow_write_;  // The key that a mirrored request has written.
+  interfaces::SessionToken
+      own_session_;  // Messages and timers have no user, so theirs is the node.
   bool is_subscribed_ = false;
   std::size_t lock_waiters_ = 0, lock_holders_ = 0;  // Among its runs.
   std::map<std::string, std::uint64_t> timer_runs_;  // By handler: the ID of its open request.

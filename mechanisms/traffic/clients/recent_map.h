@@ -15,6 +15,8 @@ class RecentMap {
     if (recent_.size() >= kGeneration) earlier_ = std::exchange(recent_, {});
     return recent_[key] = earlier ? std::move(earlier.mapped()) : Value{};
   }
+  bool empty() const { return recent_.empty(); }
+  friend bool operator==(const RecentMap&, const RecentMap&) = default;
 
  private:
   static constexpr std::size_t kGeneration = 10000;

@@ -18,12 +18,14 @@ class LibraryDesk {
   void call(const std::string& words, std::uint64_t user = 1) {
     KvOperation wants;
     ASSERT_TRUE(parse_operation(core::split_words(words), wants)) << words;
+    users_[calls_ + 1] = user;
     receive(kCaller, interfaces::Call{.id = ++calls_,
                                       .user = user,
                                       .function = wants.function,
                                       .key = wants.key,
                                       .value = wants.value,
-                                      .expected = wants.expected});
+                                      .expected = wants.expected,
+                                      .session = tokens_[user]});
   }
   void receive(core::NodeId from, const auto& message) {
     run([&] { library_.on_message(step_, from, message); });
@@ -60,6 +62,8 @@ class LibraryDesk {
     step_.rng = &rng_;
     step_.numbers = &numbers_;
     handler();
+    for (const CallResult& ended : step_.sent<CallResult>())
+      tokens_[users_[ended.id]].join_positions(ended.session);
     for (const auto& send : step_.sends) {
       if (send.to == kCaller) continue;
       request = step_.read<Request>(send.message).value();
@@ -73,6 +77,8 @@ class LibraryDesk {
   core::UniqueNumbers numbers_;
   core::Step step_;
   std::uint64_t calls_ = 0;
+  std::map<std::uint64_t, std::uint64_t> users_;              // By call.
+  std::map<std::uint64_t, interfaces::SessionToken> tokens_;  // By user.
 };
 
 }  // namespace clients
