@@ -20,6 +20,26 @@ const SessionToken::Counters& SessionToken::position_in(core::NodeId store) cons
   return found == positions.end() ? kNone : found->second;
 }
 
-void SessionToken::join(const SessionToken& other) { join_counters(positions, other.positions); }
+const SessionToken::Counters* SessionToken::context_of(const std::string& key,
+                                                       core::NodeId store) const {
+  const auto stores = contexts.find(key);
+  if (stores == contexts.end() || !stores->second.contains(store)) return nullptr;
+  return &stores->second.at(store);
+}
+
+SessionToken SessionToken::for_key(const std::string& key) const {
+  SessionToken token{.positions = positions};
+  if (const auto found = contexts.find(key); found != contexts.end()) token.contexts.insert(*found);
+  return token;
+}
+
+void SessionToken::join(const SessionToken& other) {
+  join_positions(other);
+  for (const auto& [key, stores] : other.contexts) join_counters(contexts[key], stores);
+}
+
+void SessionToken::join_positions(const SessionToken& other) {
+  join_counters(positions, other.positions);
+}
 
 }  // namespace interfaces

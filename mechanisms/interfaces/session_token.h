@@ -27,11 +27,19 @@ struct SessionToken {
   using ByStore = std::map<core::NodeId, Counters>;
 
   ByStore positions{};
-  FIELDS(SessionToken, positions)
+  // By key: the versions that this request has read from a store that keeps siblings. A write of the
+  // key replaces only those (Dynamo, section 4.4). They are dropped when the request ends.
+  std::map<std::string, ByStore> contexts{};
+  FIELDS(SessionToken, positions, contexts)
 
   // Empty if the user has seen nothing of this store.
   const Counters& position_in(core::NodeId store) const;
+  // Null if the request has not read this key there.
+  const Counters* context_of(const std::string& key, core::NodeId store) const;
+  // Without the contexts of other keys.
+  SessionToken for_key(const std::string& key) const;
   void join(const SessionToken& other);
+  void join_positions(const SessionToken& other);
 };
 
 }  // namespace interfaces

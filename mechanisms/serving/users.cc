@@ -278,7 +278,8 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
   Session& session = sessions_[slot];
   const Function function = session.wants.function;
   spans_.end(step, slot, reply);
-  if (!reply.session.positions.empty()) session_tokens_[user_of(session, slot)].join(reply.session);
+  if (!reply.session.positions.empty())
+    session_tokens_[user_of(session, slot)].join_positions(reply.session);
   core::Completion completion = to_completion(function, reply);
   completion.id = session.operation;
   completion.version = std::move(position);

@@ -12,8 +12,8 @@ namespace {
 using Tokens = std::span<const std::string>;
 
 constexpr std::size_t kMaxActions = 64;
-constexpr std::array<std::string_view, 8> kOptions{"via",   "fenced", "each", "above",
-                                                   "up-to", "limit",  "or",   "undo"};
+constexpr std::array<std::string_view, 9> kOptions{"via",   "fenced", "each", "above", "up-to",
+                                                   "limit", "merge",  "or",   "undo"};
 
 bool is_option(std::string_view token) { return std::ranges::count(kOptions, token) > 0; }
 
@@ -78,17 +78,31 @@ std::string parse_count(const std::string& option, Tokens& tokens,
   return "";
 }
 
+std::string parse_merge(Tokens& tokens, Merge& merge) {
+  if (tokens.empty() || !core::parse(tokens[0], merge.rule))
+    return "`merge` needs one of: union, newest, max, min";
+  tokens = tokens.subspan(1);
+  if (merge.rule != Merge::Rule::unite || tokens.empty() || is_option(tokens[0])) return "";
+  if (tokens[0].size() != 1)
+    return "`merge union` takes the one character that separates items, such as +";
+  merge.separator = tokens[0][0];
+  tokens = tokens.subspan(1);
+  return "";
+}
+
 // Consumes one option and its argument.
 std::string parse_option(Tokens& tokens, Action& action) {
   const std::string option = tokens[0];
   tokens = tokens.subspan(1);
   if (!is_option(option))
-    return "`" + option + "` is not one of: via, fenced, each, above, up-to, limit, or, undo";
+    return "`" + option +
+           "` is not one of: via, fenced, each, above, up-to, limit, merge, or, undo";
   if (option == "undo") return parse_invocation(tokens, action.undo.emplace());
   if (option == "fenced" || option == "each") {
     (option == "fenced" ? action.fenced : action.each) = true;
     return "";
   }
+  if (option == "merge") return parse_merge(tokens, action.merge.emplace());
   if (option == "above") return parse_count(option, tokens, action.above);
   if (option == "up-to") return parse_count(option, tokens, action.up_to);
   if (option == "limit") return parse_count(option, tokens, action.limit);
@@ -182,6 +196,9 @@ std::string format_action(const Action& action) {
   if (action.above) text += " above " + std::to_string(*action.above);
   if (action.up_to) text += " up-to " + std::to_string(*action.up_to);
   if (action.limit) text += " limit " + std::to_string(*action.limit);
+  if (action.merge) text += " merge " + core::text(action.merge->rule);
+  if (action.merge && action.merge->separator != ' ')
+    text += " " + quote_if_needed(std::string(1, action.merge->separator));
   if (action.fallback) text += " or " + quote_if_needed(*action.fallback);
   if (action.undo) text += " undo " + format_invocation(*action.undo);
   return text;

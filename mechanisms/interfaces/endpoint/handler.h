@@ -22,6 +22,7 @@
 //   each          runs once for each word of the last result, in parallel: a fan-out
 //   above N       runs only if the last result is a number above N; `up-to N`: only if it is not
 //   limit N       rejects the request if this `add` has counted beyond N
+//   merge RULE    how a get makes one value of siblings (merge.h)
 //   or VALUE      if the action fails, the handler goes on with this value
 //   undo ACTION   compensates if the handler fails and this action did or may have happened
 //
@@ -34,6 +35,7 @@
 #include <vector>
 
 #include "mechanisms/core/time.h"
+#include "mechanisms/interfaces/endpoint/merge.h"
 
 namespace handlers {
 
@@ -78,6 +80,7 @@ struct Action : Invocation {
   std::optional<std::uint64_t> above{}, up_to{}, limit{};
   std::optional<std::string> fallback{};
   std::optional<Invocation> undo{};
+  std::optional<Merge> merge{};
 
   bool is_work() const { return group.empty(); }
   core::Duration work_time() const;

@@ -41,14 +41,30 @@ std::set<std::string> union_of(const std::vector<Value>& values) {
   return elements;
 }
 
+interfaces::SessionToken token_for(const std::string& key, core::NodeId store,
+                                   const Versions& versions) {
+  interfaces::SessionToken token;
+  interfaces::SessionToken::Counters& counters = token.contexts[key][store];
+  for (const auto& [node, count] : versions.context().counts) counters[{.replica = node}] = count;
+  return token;
+}
+
 }  // namespace
 
 void LibraryProtocol::start_call(Session& session) {
   const interfaces::Call& call = session.call;
   session.own = {};
   session.wants = {.function = core::Function::get, .key = call.key, .value = "", .expected = ""};
-  if (call.function != core::Function::get && !settings_.read_first)
+  if (call.function == core::Function::get) return;
+  // Reading again would replace what others have written since the request's own read. A set is
+  // safe from that, because its write includes what it replaces.
+  const auto* const context = call.session.context_of(call.key, servers_.front());
+  if (context != nullptr && settings_.merge != SiblingMerge::set) {
+    Base::start_call(session);
+    for (const auto& [id, count] : *context) session.own.context.counts[id.replica] = count;
+  } else if (!settings_.read_first) {
     start_write(session, seen_[{call.user, call.key}]);
+  }
 }
 
 void LibraryProtocol::start_write(Session& session, const Versions& seen) const {
@@ -117,12 +133,17 @@ std::optional<CallResult> LibraryProtocol::end_operation(core::Step& step, Sessi
   if (!settings_.read_first) seen_[{call.user, call.key}] = m.versions;
   if (may_write(session)) {
     last_writes_[call.user] = {.key = call.key, .context = m.versions.context()};
-    return CallResult{};
+    // The request's next write may replace this one, but not a sibling that it has not read.
+    if (!call.session.contexts.contains(call.key) || m.versions.values().size() > 1)
+      return CallResult{};
+    return CallResult{.session = token_for(call.key, servers_.front(), m.versions)};
   }
   if (m.versions.values().size() > 1) step.count(kSiblingReads);
   if (call.function == core::Function::get) {
     check_read_back(step, call, m.versions);
-    return merge_siblings(m.versions);
+    CallResult result = merge_siblings(m.versions);
+    result.session = token_for(call.key, servers_.front(), m.versions);
+    return result;
   }
   if (call.function == core::Function::del && live_values(m.versions).empty())
     return CallResult{.status = CallStatus::absent};

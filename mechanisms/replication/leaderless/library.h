@@ -1,7 +1,7 @@
 // The client library of a leaderless cluster. A write carries the context of a read, and replaces
 // what that has seen; writes that have not seen each other become siblings, which a get returns or
-// merges (Dynamo, section 4.4: client-side reconciliation). By default a write first reads its key,
-// as Voldemort's client does.
+// merges (Dynamo, section 4.4: client-side reconciliation). If its request has not read the key, a
+// write by default does so first, as Voldemort's client does.
 //
 // Reads are retried after a timeout. Writes are not: a write applied twice would get two dots and
 // become its own sibling.

@@ -123,8 +123,10 @@ Result Leader::execute(Step& step, const Command& command) {
 Result Leader::perform(Step& step, const Command& command, std::vector<Update>& updates) {
   auto [result, operations] =
       prepare(command, map().at(command.key), settings_.merge, disk_.id, next_stamp(step));
+  const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
   for (const crdt::Operation& operation : operations)
-    updates.push_back(originate(step, command.key, operation));
+    updates.push_back(
+        originate(step, command.key, operation, keeps_unread ? &*command.context : nullptr));
   push(step, updates);
   report_gauges(step);
   if (!result.siblings.empty()) step.count(kSiblingReads);
@@ -141,12 +143,15 @@ std::uint64_t Leader::next_stamp(const Step& step) const {
   return std::max(static_cast<std::uint64_t>(clock.count()), disk_.state.stamp + 1);
 }
 
-Update Leader::originate(Step& step, const std::string& key, const crdt::Operation& operation) {
+Update Leader::originate(Step& step, const std::string& key, const crdt::Operation& operation,
+                         const VersionVector* context) {
   Update update{.dot = applied().next(disk_.id), .stamp = next_stamp(step), .key = key};
   // A collection that overtook its causes could uncover a version that one of them replaces.
   const bool as_operation =
       settings_.ship == Shipping::operations || std::holds_alternative<crdt::Collect>(operation);
-  if (as_operation) update.change = operation;
+  // An operation replaces all of its causes, so one that must replace less travels as a delta.
+  if (context != nullptr) update.change = map().delta_of(key, operation, update.dot, *context);
+  else if (as_operation) update.change = operation;
   else update.change = map().delta_of(key, operation, update.dot, applied());
   if (as_operation || settings_.causal) update.causes = applied();
   apply(step, update);

@@ -76,7 +76,8 @@ class Leader {
   void serve_waiting(Step& step);
   std::uint64_t next_stamp(const Step& step) const;
   // These two leave it to their callers to persist the update.
-  Update originate(Step& step, const std::string& key, const crdt::Operation& operation);
+  Update originate(Step& step, const std::string& key, const crdt::Operation& operation,
+                   const VersionVector* context = nullptr);
   void apply(Step& step, const Update& update);
   void on_key_changed(Step& step, const std::string& key, std::size_t versions_before);
   void report_gauges(Step& step) const;

@@ -53,11 +53,16 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
   return nodes[session.call.user % nodes.size()];
 }
 
-Request LibraryProtocol::request(const Session& session) {
+Request LibraryProtocol::request(const Session& session) const {
   const clients::KvOperation& wants = session.wants;
+  Command command{.function = wants.function, .key = wants.key, .value = wants.value};
+  const Counters* const context = session.call.session.context_of(wants.key, nodes_.front());
+  if (context != nullptr &&
+      (wants.function == core::Function::put || wants.function == core::Function::del))
+    command.context = to_vector(*context, kReadVector);
   return {.session = session.process,
           .serial = session.own.serial,
-          .command = {.function = wants.function, .key = wants.key, .value = wants.value},
+          .command = std::move(command),
           .after = session.own.after};
 }
 
@@ -74,6 +79,7 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step&, Session& sess
   result.position = m.result.position;
   result.session.positions[nodes_.front()] =
       to_counters(m.applied, may_write(session) ? kWriteVector : kReadVector);
+  if (!may_write(session)) result.session.contexts[session.call.key] = result.session.positions;
   return result;
 }
 

@@ -51,7 +51,7 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   static core::NodeId pinned_server(const Session& session, core::NodeId only_server);
   core::NodeId target(core::Step& step, const Session& session) const;
   static bool can_probe(const Session& session) { return !may_write(session); }
-  static Request request(const Session& session);
+  Request request(const Session& session) const;
   static bool matches_reply(const Reply& m, const Session& session) {
     return m.session == session.process && m.serial == session.own.serial;
   }

@@ -28,7 +28,9 @@ constexpr bool picks_a_winner(MergeRule rule) {
 struct Command {
   core::Function function{};
   std::string key{}, value{};
-  FIELDS(Command, function, key, value)
+  // What its client had read. Where siblings are kept, a put or a delete replaces only that.
+  std::optional<crdt::VersionVector> context{};
+  FIELDS(Command, function, key, value, context)
 };
 
 enum class Status : std::uint8_t { ok, absent, mismatch, expired };

@@ -77,12 +77,14 @@ Request HandlerRun::request_for(const PlannedCall& call, const std::string& item
   request.criticality = request_.criticality;
   request.function = call.function;
   request.endpoint = call.endpoint;
-  request.session = request_.session;
   request.headers = request_.headers;
   request.headers.erase("path");  // It named this endpoint, not the next.
   const bool passes_value_on = request_.function == Function::call && call.value == "{value}";
   if (call.function == Function::call && !passes_value_on) declare_body(request.headers);
   request.key = handlers::substitute(call.key, bindings);
+  // An endpoint may write any key. In a fan-out, that would copy each context for each item.
+  const bool has_one_key = call.function != Function::call || !item.empty();
+  request.session = has_one_key ? request_.session.for_key(request.key) : request_.session;
   if (call.function == Function::acquire) {
     request.value = holder_;
   } else if (call.function == Function::txn || call.function == Function::statements) {
@@ -159,6 +161,9 @@ void HandlerRun::end_step() {
     if (reply.status == Status::mismatch) unmet = reply;
     if (action.call.forwards) forwarded_ = reply;
     if (action.source.is_work()) continue;
+    if (!reply.siblings.empty())
+      reply.value =
+          action.source.merge.value_or(handlers::Merge{}).apply(reply.value, reply.siblings);
     has_read_ = has_read_ || action.call.function == Function::get;
     if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
     else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;

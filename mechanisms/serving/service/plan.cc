@@ -57,7 +57,7 @@ class Planner {
       if (error.empty() && source.undo) error = plan_undo(*source.undo, action.undo.emplace());
       if (error.empty()) error = action.uses_outbox() ? check_outbox(action) : plan_cache(action);
       if (error.empty() && source.fenced) error = check_fence(action);
-      if (error.empty()) error = check_counts(action);
+      if (error.empty()) error = check_options(action);
       if (!error.empty()) return error;
     }
     plan_.steps.back().push_back(std::move(action));
@@ -194,7 +194,9 @@ class Planner {
            "{id} in its key";
   }
 
-  static std::string check_counts(const PlannedAction& action) {
+  static std::string check_options(const PlannedAction& action) {
+    if (action.source.merge && (action.call.function != Function::get || action.call.forwards))
+      return "only `get` finds siblings, so only it can merge them";
     if (action.source.limit && action.call.function != Function::add)
       return "only `add` counts, so only it can have a limit";
     // Guarantees are derived from these, so they must not be skipped.

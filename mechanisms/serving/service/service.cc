@@ -185,7 +185,7 @@ void Service::begin_handler(Step& step, Ticket ticket) {
 }
 
 void Service::on_own_reply(Step& step, const Reply& reply) {
-  own_session_.join(reply.session);
+  own_session_.join_positions(reply.session);
   const auto delivery = deliveries_.extract(reply.id);
   if (!delivery) {
     std::erase_if(timer_runs_, [&](const auto& run) { return run.second == reply.id; });

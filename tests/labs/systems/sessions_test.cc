@@ -48,5 +48,73 @@ TEST(SessionGuarantees, HoldThroughAnyNodesBetweenAUserAndAStore) {
     }
 }
 
+std::string last_result(SystemRun& run, const std::string& request) {
+  run.stats.begin_step();
+  run.apply("send users " + request);
+  run.run_for(500ms);
+  return run.stats.last_value_read();
+}
+
+std::string cart_system(const std::string& services, const std::string& store) {
+  return group("users", "users", 1, "to = ['app']\nsettings = { active = false }") + services +
+         store;
+}
+
+TEST(Siblings, AReadModifyWriteLosesNoAcknowledgedItem) {
+  const std::string services[] = {
+      group("app", "service", 2,
+            "on.add = ['db.get', 'db.put {key} {result}+{value}']\non.view = ['db.get']"),
+      group("app", "service", 2,
+            "on.add = ['db.get merge union +', 'work 5ms', 'db.put {key} "
+            "{result}+{value}']\non.view = ['db.get']"),
+      group("app", "service", 2,
+            "on.add = ['data.load', 'data.save {key} {result}+{value}']\non.view = ['data.load']") +
+          group("data", "service", 3, "on.load = ['db.get merge union +']\non.save = ['db.put']")};
+  const std::string stores[] = {
+      group("db", "dynamo", 5), group("db", "dynamo", 3, "shards = 2"),
+      group("db", "multi-leader", 3, "settings = { merge = 'siblings' }"),
+      group("db", "multi-leader", 3, "settings = { merge = 'union', ship = 'operations' }")};
+  constexpr int kItems = 20;
+  for (const std::string& service : services)
+    for (const std::string& store : stores)
+      for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+        SystemRun run(cart_system(service, store), seed);
+        run.run_for(1s);
+        for (int item = 0; item < kItems; ++item) {
+          run.apply("send users call add cart (" + std::to_string(item) + ")");
+          run.run_for(1ms * seed);
+        }
+        run.run_for(1s);
+        ASSERT_EQ(run.metric("users", "user_answers_total"), kItems);
+        const std::string cart = last_result(run, "call view cart");
+        for (int item = 0; item < kItems; ++item)
+          ASSERT_NE(cart.find("(" + std::to_string(item) + ")"), cart.npos)
+              << item << " is not in " << cart << "\n"
+              << service << store;
+        EXPECT_EQ(run.stats.violation(), "");
+      }
+}
+
+TEST(Siblings, AHandlerSaysHowToMergeThem) {
+  for (const auto& [rule, expected] : {std::pair{"union", "9 10 -3 4"},
+                                       {"union ,", "9,10,-3,4"},
+                                       {"newest", "4"},
+                                       {"max", "10"},
+                                       {"min", "-3"}}) {
+    const std::string handlers =
+        "on.set = ['db.get', 'work 300ms', 'db.put']\non.view = ['db.get merge " +
+        std::string(rule) + "']";
+    SystemRun run(cart_system(group("app", "service", 4, handlers), group("db", "dynamo", 3)));
+    for (const char* value : {"9", "10", "-3", "4"}) {
+      run.run_for(50ms);
+      run.apply(std::string("send users call set k ") + value);
+    }
+    run.run_for(1s);
+    EXPECT_EQ(last_result(run, "call view k"), expected);
+    last_result(run, "call set k resolved");
+    EXPECT_EQ(last_result(run, "call view k"), "resolved");
+  }
+}
+
 }  // namespace
 }  // namespace systems::sessions
