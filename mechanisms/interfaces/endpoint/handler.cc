@@ -154,6 +154,14 @@ std::string substitute(std::string_view text, const Bindings& bindings) {
   return result;
 }
 
+std::size_t substituted_size(std::string_view text, const Bindings& bindings) {
+  std::size_t size = text.size();
+  for (std::size_t at = text.find('{'); at != text.npos; at = text.find('{', at + 1))
+    if (const auto placeholder = placeholder_at(text.substr(at)))
+      size = size - kPlaceholders[*placeholder].size() + bindings[*placeholder].size();
+  return size;
+}
+
 std::string_view without_version(std::string_view setting) {
   constexpr std::string_view kVersions = "versions.";
   return setting.starts_with(kVersions) ? setting.substr(setting.find('.', kVersions.size()) + 1)

@@ -56,6 +56,8 @@ inline constexpr std::array<std::string_view, 10> kPlaceholders{
     "{item}", "{token}", "{tick}",  "{tenant}", "{second}"};
 using Bindings = std::array<std::string, kPlaceholders.size()>;
 std::string substitute(std::string_view text, const Bindings& bindings);
+// The size of that, without building it.
+std::size_t substituted_size(std::string_view text, const Bindings& bindings);
 
 // A handler is a setting of its service: `on.checkout`.
 inline constexpr std::string_view kSettingPrefix = "on.";

@@ -20,6 +20,11 @@ bool may_have_happened(Status status) {
   return status == Status::ok || status == Status::timed_out;
 }
 
+std::string step_too_large(const std::string& verb) {
+  return "a step of a handler " + verb + " more than " +
+         std::to_string(HandlerRun::kMaxStepBytes >> 20) + " MiB";
+}
+
 bool is_over_limit(const handlers::Action& action, const Reply& reply) {
   std::uint64_t count = 0;
   return action.limit && reply.status == Status::ok && core::parse(reply.value, count) &&
@@ -57,13 +62,44 @@ const std::vector<HandlerRun::Task>& HandlerRun::begin_next_step() {
       tasks_.push_back({.action = &action, .item = std::move(item)});
   }
   ++next_step_;
-  if (tasks_.size() > kMaxItems) {
+  if (std::string error = step_error(); !error.empty()) {
     tasks_.clear();
-    stopped_ = make_reply(Status::failed,
-                          "a fan-out has more than " + std::to_string(kMaxItems) + " items");
+    stopped_ = make_reply(Status::failed, std::move(error));
   }
+  received_bytes_ = 0;
   waiting_ = tasks_.size();
   return tasks_;
+}
+
+// Why the current step must not begin. A handler that stores twice what it has read would fill the
+// memory within forty requests.
+std::string HandlerRun::step_error() {
+  if (tasks_.size() > kMaxItems)
+    return "a fan-out has more than " + std::to_string(kMaxItems) + " items";
+  std::size_t largest = 0, total = 0;
+  const auto measure = [&](std::string_view text) {
+    const std::size_t size = handlers::substituted_size(text, bindings_);
+    largest = std::max(largest, size);
+    total += size;
+  };
+  const auto measure_call = [&](const PlannedCall& call) {
+    if (call.forwards) return;
+    measure(call.key);
+    if (call.function != Function::get && call.function != Function::del) measure(call.value);
+  };
+  for (const Task& task : tasks_) {
+    const PlannedAction& action = *task.action;
+    binding(Placeholder::item) = task.item;
+    measure_call(action.call);
+    if (action.undo) measure_call(*action.undo);
+    if (action.source.fallback) measure(*action.source.fallback);
+  }
+  binding(Placeholder::item).clear();
+  for (const PlannedAction* action : next_outbox_actions()) measure_call(action->call);
+  if (largest > std::max({kMaxValueBytes, request_.key.size(), request_.value.size()}))
+    return "a handler builds a key or a value of more than " +
+           std::to_string(kMaxValueBytes >> 10) + " KiB";
+  return total > kMaxStepBytes ? step_too_large("sends") : "";
 }
 
 Request HandlerRun::request_for(const PlannedCall& call, const std::string& item) const {
@@ -122,6 +158,11 @@ const PlannedAction* HandlerRun::next_message() const {
 }
 
 void HandlerRun::on_reply(std::size_t task, Reply reply) {
+  received_bytes_ += reply.value.size();
+  if (received_bytes_ > kMaxStepBytes) {
+    std::string().swap(reply.value);
+    stopped_ = make_reply(Status::failed, step_too_large("receives"));
+  }
   tasks_[task].reply = std::move(reply);
   if (--waiting_ == 0) end_step();
 }

@@ -29,6 +29,10 @@ class HandlerRun {
     friend bool operator==(const FollowUp&, const FollowUp&) = default;
   };
   static constexpr std::size_t kMaxItems = 10'000;
+  // For a key or a value that it builds. One that came with the request may be larger.
+  static constexpr std::size_t kMaxValueBytes = 256 << 10;
+  // For all that one step sends, and again for all that it receives.
+  static constexpr std::size_t kMaxStepBytes = 16 << 20;
 
   // `holder`: a name for this run in the locks that it takes.
   HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now, std::string holder);
@@ -62,6 +66,7 @@ class HandlerRun {
   std::string& binding(handlers::Placeholder placeholder) {
     return bindings_[static_cast<std::size_t>(placeholder)];
   }
+  std::string step_error();
   void end_step();
   void note_effects(const Task& task);
 
@@ -72,6 +77,7 @@ class HandlerRun {
   std::size_t next_step_ = 0;
   std::vector<Task> tasks_;
   std::size_t waiting_ = 0;         // Tasks without a reply.
+  std::size_t received_bytes_ = 0;  // In the current step.
   std::optional<Reply> stopped_;    // The reply that ended it early.
   std::optional<Reply> forwarded_;  // The last reply to the request itself.
   bool may_have_written_ = false;   // The forwarded request may have taken effect somewhere.

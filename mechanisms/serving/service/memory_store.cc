@@ -1,8 +1,16 @@
 #include "mechanisms/serving/service/memory_store.h"
 
-#include "mechanisms/serving/operations.h"
-
 namespace serving {
+
+std::size_t MemoryStore::bytes_after(const WriteResult& result) const {
+  std::size_t bytes = bytes_;
+  for (const auto& [key, value] : result.writes) {
+    if (const auto old = values_.find(key); old != values_.end())
+      bytes -= key.size() + old->second.first.size();
+    if (value) bytes += key.size() + value->size();
+  }
+  return bytes;
+}
 
 Reply MemoryStore::execute(Step& step, const Request& request) {
   Reply reply;
@@ -25,6 +33,9 @@ Reply MemoryStore::execute(Step& step, const Request& request) {
     const auto found = values_.find(key);
     return found == values_.end() ? nullptr : &found->second.first;
   });
+  const std::size_t bytes = bytes_after(done);
+  if (bytes > kMaxBytes) return make_reply(Status::failed, "the memory of a service is full");
+  bytes_ = bytes;
   if (!done.writes.empty()) done.reply.version = ++versions_;
   else if (it != values_.end() && request.function != Function::txn)
     done.reply.version = it->second.second;

@@ -4,18 +4,24 @@
 #include <string>
 #include <utility>
 
-#include "mechanisms/serving/messages.h"
+#include "mechanisms/serving/operations.h"
 
 namespace serving {
 
 class MemoryStore {
  public:
+  // Beyond this, writes that need more room fail, as in Redis with `noeviction`.
+  static constexpr std::size_t kMaxBytes = 256 << 20;
+
   Reply execute(Step& step, const Request& request);
   friend bool operator==(const MemoryStore&, const MemoryStore&) = default;
 
  private:
+  std::size_t bytes_after(const WriteResult& result) const;
+
   std::map<std::string, std::pair<std::string, std::uint64_t>> values_;  // With their versions.
   std::uint64_t versions_ = 0;
+  std::size_t bytes_ = 0;  // Of all keys and values.
 };
 
 }  // namespace serving

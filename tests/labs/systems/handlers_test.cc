@@ -203,5 +203,34 @@ TEST(Handlers, AGroupCalledMemoryIsNotMistakenForANodesOwn) {
                   .is_healthy());
 }
 
+TEST(Handlers, NoValueGrowsWithoutLimit) {
+  for (const auto& [steps, reason] :
+       {std::pair{"'memory.get k', 'memory.put k x{result}{result}'", "256 KiB"},
+        {"'memory.get k', 'memory.append k x{result}'", "256 KiB"},
+        {"'memory.get k', 'memory.txn put k x{result}{result}'", "256 KiB"},
+        {"'memory.get k', 'memory.put k x{result}', 'memory.put k x{item}{item} each'", "256 KiB"},
+        {"'memory.append k {value}{value}{value}{value}{value}'", "256 KiB"}}) {
+    SystemRun run(users_of("app", "rate = 50, value_bytes = 60000") +
+                  service_with("app", "on.grow = [" + std::string(steps) + "]"));
+    run.run_for(1s);
+    const requests::EndpointHealth health = run.measure(300ms).total();
+    EXPECT_EQ(health.served, 0u) << steps;
+    EXPECT_NE(health.main_reason().find(reason), std::string::npos) << health.main_reason();
+  }
+}
+
+TEST(Handlers, AFanOutIsLimitedInBytes) {
+  std::string items;
+  for (int i = 0; i < 300; ++i) items += "big ";
+  for (const auto& [action, reason] : {std::pair{"put", "sends"}, {"get", "receives"}}) {
+    SystemRun run(users_of("app", "rate = 10, value_bytes = 60000") +
+                  service_with("app", "on.go = ['memory.put big', 'memory.put list \"" + items +
+                                          "\"', 'memory.get list', 'memory." + action +
+                                          " {item} each']"));
+    EXPECT_EQ(run.measure(500ms).total().main_reason(),
+              "a step of a handler " + std::string(reason) + " more than 16 MiB");
+  }
+}
+
 }  // namespace
 }  // namespace systems
