@@ -89,7 +89,7 @@ class Planner {
     if (arguments.size() > (has_value ? 2u : 1u))
       return in_ticks(source.operation) + " takes a key" + (has_value ? " and a value" : "") +
              ", and nothing more; put quotes around words that belong together";
-    if (call.function == Function::add) call.value = "1";
+    if (call.function == Function::add && arguments.size() == 1) call.value = "1";
     if (!arguments.empty()) call.key = arguments[0];
     if (arguments.size() > 1) call.value = arguments[1];
     return "";

@@ -1,4 +1,5 @@
 // Carries out the steps of a handler, and ends it.
+#include "mechanisms/interfaces/store/perform.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/routing.h"
 #include "mechanisms/serving/service/service.h"
@@ -26,6 +27,12 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (action.uses_outbox())
     return finish_task(step, ticket, index, {});  // The step before has put it there.
   Request request = open.run.request_for(action.call, task.item);
+  // A store would answer that a condition does not hold, which counts as served.
+  if (action.call.function == Function::add && !clients::add_counters("0", request.value))
+    return finish_task(
+        step, ticket, index,
+        make_reply(Status::failed, "`" + handlers::format_action(action.source) +
+                                       "` needs a whole number to add, as in `add {key} 1`"));
   if (is_shadow(queue_.find(ticket)->request) && has_effect(action.call, request)) {
     if (is_dry_run(ticket)) return finish_task(step, ticket, index, {});
     shadow_write_ = request.key;

@@ -232,5 +232,18 @@ TEST(Handlers, AFanOutIsLimitedInBytes) {
   }
 }
 
+TEST(Handlers, AnActionWithoutArgumentsTakesTheKeyAndTheValueOfTheRequest) {
+  for (const std::string operation : {"put", "add", "append", "insert", "create"}) {
+    SystemRun run(users_of("app", "active = false") +
+                  service_with("app", "on.go = ['memory." + operation + "', 'memory.get k']"));
+    EXPECT_EQ(result_of(run, "call go k 7"), "7") << operation;
+  }
+}
+
+TEST(Handlers, AddingWhatIsNoNumberFailsTheRequest) {
+  SystemRun run(users_of("app") + service_with("app", "on.go = ['memory.add k x{value}']"));
+  EXPECT_NE(run.measure(1s).total().main_reason().find("whole number"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace systems
