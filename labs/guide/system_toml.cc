@@ -289,6 +289,13 @@ const toml::table* find_section(const toml::table& root, const char* name, int f
   return node->as_table();
 }
 
+// They become ordinary settings, so that changing one entry later leaves the others alone.
+void set_omitted_entries(world::System& system) {
+  for (world::Group& group : system.groups)
+    for (auto& entry : std::exchange(group.contract.omitted_entries, {}))
+      group.settings.push_back(std::move(entry));
+}
+
 world::System parse_system_table(const toml::table& root, const KindResolver& kinds,
                                  int first_line) {
   reject_unknown_keys(
@@ -334,6 +341,7 @@ world::System parse_system_table(const toml::table& root, const KindResolver& ki
         ->settings.emplace_back(assignment.setting, assignment.value);
   world::add_implied_parts(system, kinds.find);
   world::connect_groups(system);
+  set_omitted_entries(system);
   if (count_nodes(system) > kMaxNodes) fail_at(*groups, first_line, too_many);
   check_settings(system, assignments, *groups->as_array(), first_line);
   return system;
@@ -453,6 +461,15 @@ std::string format_connection(const world::System& system, const world::Group& f
          settings;
 }
 
+// Left out of the file, these entries would no longer have their defaults.
+void spell_out_omitted_entries(world::Group& group) {
+  const core::Contract contract = world::contract_of(group);
+  for (const auto& entry : contract.default_entries)
+    if (std::ranges::count(contract.omitted_entries, entry.first,
+                           &world::SettingValues::value_type::first) > 0)
+      group.settings.push_back(entry);
+}
+
 // Empty if all of its settings have their defaults.
 template <class Settings>
 std::string format_section(const std::string& name, const Settings& settings) {
@@ -466,7 +483,10 @@ std::string format_section(const std::string& name, const Settings& settings) {
 }  // namespace
 
 std::string format_system_toml(world::System system) {
-  for (world::Group& group : system.groups) world::remove_wide_area_defaults(group);
+  for (world::Group& group : system.groups) {
+    world::remove_wide_area_defaults(group);
+    spell_out_omitted_entries(group);
+  }
   std::string out;
   if (!system.judge) out += "check = false\n";
   if (system.step_time != core::Duration{})

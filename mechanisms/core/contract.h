@@ -34,6 +34,8 @@ struct Contract {
   std::vector<Reference> references{};
   // The entries of its tables of settings that exist without being set, such as default handlers.
   SettingValues default_entries{};
+  // Those of them that a file sets by leaving them out of a table, with the value that this means.
+  SettingValues omitted_entries{};
   friend bool operator==(const Contract&, const Contract&) = default;
 };
 

@@ -55,9 +55,15 @@ core::Contract UsersSettings::contract(const core::GroupContext& group) const {
   for (const auto& [name, value] : header)
     if (std::ranges::any_of(name, [](char c) { return c >= 'A' && c <= 'Z'; }))
       result.error = "write the name of the header `" + name + "` in lower case";
+  // `{ a = 1 }` lists what users send, and `{ a = 0 }` what they do not.
+  const bool lists_requests =
+      std::ranges::any_of(request, [](const auto& entry) { return entry.second > 0; });
   if (const auto served = request_names(result.offer); served.size() > 1)
-    for (const std::string& name : served)
+    for (const std::string& name : served) {
       result.default_entries.emplace_back("request." + name, "1");
+      if (lists_requests && !request.contains(name))
+        result.omitted_entries.emplace_back("request." + name, "0");
+    }
   for (const core::Connection& connection : group.connections)
     if (connection.offer.is_topic() && !connection.offer.has_one_topic)
       result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});

@@ -1,6 +1,7 @@
 // What an answer to an exercise may not change.
 #include "labs/analysis/advice/duties.h"
 #include "labs/analysis/capacity/call_graph.h"
+#include "labs/analysis/review/handbook.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/text/strings.h"
@@ -24,6 +25,10 @@ std::map<std::string, std::string> fixed_settings(world::Group group) {
   for (const auto& [name, value] : group.settings)
     if (!name.starts_with(world::kConnectionSettings) && !name.starts_with(routes::kSettingPrefix))
       settings[name] = value;
+  // An endpoint that the answer adds gets the weight 0 by itself.
+  std::erase_if(settings, [](const auto& entry) {
+    return entry.first.starts_with(review::handbook().users.weights) && entry.second == "0";
+  });
   return settings;
 }
 

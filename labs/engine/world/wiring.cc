@@ -43,12 +43,6 @@ core::Offer declared_offer(const Group& group) {
   return offer;
 }
 
-core::Contract contract_of(const Group& group) {
-  return group.kind->contract(
-      group.settings,
-      group_context(group.name, group.shard_size(), group.connections, declared_offer(group)));
-}
-
 core::Connection make_connection(const System& system, const Group& callee) {
   return {
       .group = callee.name, .nodes = nodes_of(system, callee), .forwards = callee.kind->forwards};
@@ -240,6 +234,12 @@ void add_companion(System& system, std::size_t owner_index, const Kind& kind) {
 }
 
 }  // namespace
+
+core::Contract contract_of(const Group& group) {
+  return group.kind->contract(
+      group.settings,
+      group_context(group.name, group.shard_size(), group.connections, declared_offer(group)));
+}
 
 bool is_subscription(const Group& from, const Group& to) {
   return from.kind->descriptor.provides.contains(core::Interface::topic) &&

@@ -19,6 +19,9 @@ bool can_be_preloaded(const Kind& kind);
 void add_implied_parts(System& system,
                        const std::function<const Kind*(std::string_view)>& find_kind);
 
+// What its kind says of it, with its present settings and connections.
+core::Contract contract_of(const Group& group);
+
 // Works out what each group offers, and gives each caller a ConnectedKind. It must be called again
 // after any change of the system. connection_error() then reports what cannot work.
 void connect_groups(System& system);

@@ -106,7 +106,7 @@ TEST(Routes, AreWrittenAsTheyAreRead) {
 TEST(Routes, ALimitHoldsForItsRouteOrForEachUser) {
   for (const auto& [route, rate] :
        {std::pair{"green limit 3/s", 3}, {"green limit 3/s per-user", 12}}) {
-    SystemRun run(gateway_system(both_routes(route), "request.buy = 1"));
+    SystemRun run(gateway_system(both_routes(route), "request = { view = 1, buy = 1 }"));
     EXPECT_GT(requests_at(run, "blue"), 30);
     EXPECT_NEAR(requests_at(run, "green"), rate, 2);
   }
@@ -169,7 +169,7 @@ TEST(PooledConnections, OnlyARequestThatFindsNoneIdlePaysForTheSetUp) {
 
 TEST(ProxyOverload, OneSlowBackendTakesEveryRouteDownUnlessItHasABulkhead) {
   SystemRun run(gateway_system(both_routes("green") + ", max_open = 10, to.blue.bulkhead.calls = 5",
-                               "request.buy = 1"));
+                               "request = { view = 1, buy = 1 }"));
   run.apply("pause blue");
   run.run_for(1s);
   EXPECT_GT(run.measure(3s).endpoints().at("view").failed_share(), 0.5);

@@ -141,7 +141,7 @@ TEST(Handlers, AHandlerAndAConnectionCanBeChangedWhileTheyRun) {
 }
 
 TEST(Handlers, AProxyRoutesByEndpointAndUsersMixThem) {
-  SystemRun run(users_of("gateway", "rate = 400, request.browse = 3") +
+  SystemRun run(users_of("gateway", "rate = 400, request = { browse = 3, checkout = 1 }") +
                 group("gateway", "proxy", 1, R"(to = ["catalog", "orders"])") +
                 service_with("catalog", "on.browse = []") +
                 service_with("orders", "on.checkout = []"));
@@ -243,6 +243,25 @@ TEST(Handlers, AnActionWithoutArgumentsTakesTheKeyAndTheValueOfTheRequest) {
 TEST(Handlers, AddingWhatIsNoNumberFailsTheRequest) {
   SystemRun run(users_of("app") + service_with("app", "on.go = ['memory.add k x{value}']"));
   EXPECT_NE(run.measure(1s).total().main_reason().find("whole number"), std::string::npos);
+}
+
+TEST(RequestWeights, ATableListsWhatUsersSendOrWhatTheyDoNot) {
+  const auto requested = [](const std::string& weights,
+                            const std::vector<std::string>& changes = {}) {
+    world::System system = parse(users_of("app", "rate = 200, request = { " + weights + " }") +
+                                 service_with("app", "on = { a = [], b = [], c = [] }"));
+    guide::apply_settings(system, changes);
+    const requests::RequestHealth health = SystemRun(guide::format_system_toml(system)).measure(1s);
+    std::string names;
+    for (const auto& [name, endpoint] : health.endpoints()) names += name;
+    return names;
+  };
+  EXPECT_EQ(requested(""), "abc");
+  EXPECT_EQ(requested("a = 1"), "a");
+  EXPECT_EQ(requested("a = 1, b = 0"), "a");
+  EXPECT_EQ(requested("a = 0"), "bc");
+  EXPECT_EQ(requested("", {"users.request.a=2"}), "abc");
+  EXPECT_EQ(requested("a = 1", {"users.request.b=2"}), "ab");
 }
 
 }  // namespace

@@ -85,7 +85,10 @@ TEST(Exercises, CheatsDoNotCount) {
       {"payments", "errors = 0.03", "errors = 0", "`bank` is given"},
       {"payments", "on.pay", "settings.time = \"1us\"\non.pay", "api.time"},
       {"payments", "on.pay", "settings.versions.2.time = \"1us\"\non.pay", "one version"},
-      {"payments", "on.pay", "on.ping = [\"work 1ms\"]\non.pay", "`ping`"},
+      {"chat", "[[connection]]",
+       "[[group]]\nname = 'easy'\nkind = 'service'\non.ping = ['work 1ms']\n"
+       "[[connection]]\nfrom = 'users'\nto = 'easy'\n[[connection]]",
+       "`ping`"},
       {"payments", "ledger.put", "memory.put", "to a store"},
       {"payments", "ledger.put", "ledger.put same", "to a store"},
       {"payments", "ledger.put", "ledger.put {key} nothing", "to a store"},

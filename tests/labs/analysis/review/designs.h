@@ -21,7 +21,7 @@ connection = [{ from = "users", to = "app", settings = { timeout = "900ms" } }]
 // Named endpoints, a primary with replicas, and a subscriber.
 inline constexpr std::string_view kOrders = R"(
 group = [
-  { name = "users", kind = "users", to = ["api"], place = ["eu-west-1"], settings = { request.view = 2 } },
+  { name = "users", kind = "users", to = ["api"], place = ["eu-west-1"], settings = { request = { view = 2, buy = 1 } } },
   { name = "api", kind = "service", count = 3, on.view = ["db.get"], on.buy = ["bank.pay", "db.put", "events.publish sold"] },
   { name = "bank", kind = "service", count = 2, on.pay = ["work 2ms"] },
   { name = "db", kind = "replica", count = 3, place = ["eu-west-1"], settings = { mode = "semi_sync" } },
