@@ -34,7 +34,7 @@ RunResult run_to_end(const replay::Recipe& recipe, const std::function<bool()>& 
   for (const auto& some : {guide::figures_of(facts), guide::final_gauge_figures(facts)})
     for (const auto& figure : some)
       if (std::isfinite(figure.value)) run_result.figures.push_back(figure);
-  run_result.refusals = !making.refusal_reasons().empty();
+  run_result.refusals = !making.first_ungiven_command().empty();
   return run_result;
 }
 

@@ -54,6 +54,8 @@ void RecipeRunner::apply_command(const world::Command& command) {
     world_.apply(command);
   } catch (const world::BadCommand& bad) {
     refused_.push_back("`" + world::command_text(command) + "` is refused: " + bad.what());
+    if (first_ungiven_.empty() && dynamic_cast<const world::RefusedByNode*>(&bad) == nullptr)
+      first_ungiven_ = refused_.back();
   }
 }
 

@@ -50,6 +50,8 @@ class RecipeRunner {
   }
   // Why commands were refused so far.
   const std::vector<std::string>& refusal_reasons() const { return refused_; }
+  // The first of those reasons for a command that no node has seen; empty if there is none.
+  const std::string& first_ungiven_command() const { return first_ungiven_; }
 
  private:
   void apply_command(const world::Command& command);
@@ -58,6 +60,7 @@ class RecipeRunner {
   world::SimulatedWorld world_;
   std::size_t next_ = 0;  // The command that is given next.
   std::vector<std::string> refused_;
+  std::string first_ungiven_;
 };
 
 }  // namespace replay

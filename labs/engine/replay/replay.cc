@@ -124,8 +124,9 @@ class Replayer {
     } catch (const world::BadCommand& bad) {
       if (!comparison_.is_finished()) comparison_.report_missing_event(bad.what());
     }
-    if (!making_.refusal_reasons().empty() && !comparison_.is_finished())
-      comparison_.report_missing_event(making_.refusal_reasons().front());
+    // A node's refusal is an event, and is compared like any other.
+    if (!making_.first_ungiven_command().empty() && !comparison_.is_finished())
+      comparison_.report_missing_event(making_.first_ungiven_command());
     return !comparison_.is_finished() && !stopped_;
   }
 

@@ -58,6 +58,10 @@ namespace world {
 struct BadCommand : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+// The command was given and recorded, but a node has refused it. Any other BadCommand leaves no trace.
+struct RefusedByNode : BadCommand {
+  using BadCommand::BadCommand;
+};
 
 // Unresolved node selectors: the leader is known only when the command runs.
 using NodeSelector = std::vector<std::string>;

@@ -423,7 +423,7 @@ void CommandExecutor::operator()(const NodeCommand& c) {
     const std::string refused = world_.admin_command(id, c.words);
     if (!refused.empty()) why = world_.infos_[id - 1].name + ": " + refused;
   }
-  if (!why.empty()) throw BadCommand("`" + text_ + "`: " + why);
+  if (!why.empty()) throw RefusedByNode("`" + text_ + "`: " + why);
 }
 
 void CommandExecutor::operator()(const ManualDelivery& c) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/replay/replay.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/run_stats.h"
 #include "mechanisms/core/text.h"
@@ -168,6 +169,35 @@ TEST(RandomCommands, NodesThatLoseTheirDisksUseNoProcessOrOperationTwice) {
   for (const check::Operation& operation : facts.history().operations())
     EXPECT_TRUE(ids.insert(operation.id).second);
   EXPECT_GT(ids.size(), 10u);
+}
+
+TEST(RandomCommands, ReplayWithoutADivergenceInAnyLab) {
+  int refusals = 0;
+  for (const auto& file : catalog::lab_files()) {
+    const guide::Lab lab = catalog::load_lab(std::string(file.name));
+    world::SimulatedWorld world(lab.system, lab.seed);
+    record::RunHeader header;
+    header.lab = lab.name;
+    header.lab_text = lab.text;
+    header.world = "simulated";
+    header.seed = lab.seed;
+    header.nodes = world.nodes();
+    record::Recording recording(header);
+    world.add_listener(&recording);
+    Typist typist(world, core::derive_seed(1, lab.name));
+    for (int i = 0; i < trials<int>(10, 40, 100) && world.event_count() < 60'000; ++i) {
+      world.run_for(typist.pause() / 10);
+      try {
+        world.apply(i == 0 ? "send 1 nonsense" : typist.command());
+      } catch (const world::RefusedByNode&) {
+        ++refusals;
+      } catch (const world::BadCommand&) {}
+    }
+    const auto [matched_rows, divergence] = replay::replay(recording);
+    EXPECT_FALSE(divergence) << lab.name << ", after " << matched_rows << " events";
+    EXPECT_EQ(matched_rows, recording.size()) << lab.name;
+  }
+  EXPECT_GT(refusals, 100);
 }
 
 TEST(RandomCommands, EndInNoInternalErrorInAnyLab) {
