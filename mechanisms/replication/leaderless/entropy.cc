@@ -39,7 +39,7 @@ bool Replica::merge_versions(Step& step, const std::string& key, const Versions&
   siblings_ += sibling_count(merged) - sibling_count(it->second);
   tombstones_ += (is_deleted(merged) ? 1 : 0) - (is_deleted(it->second) ? 1 : 0);
   it->second = std::move(merged);
-  ++changes_;
+  note_change({core::kNobody, key});
   MerkleTree* tree = tree_of(place.first);
   if (tree) tree->update_key(place.first, before, digest_of(key, it->second));
   if (!tree || is_deleted(it->second)) offers_.try_emplace(place);

@@ -65,7 +65,7 @@ void Replica::store_hint(Step& step, core::NodeId owner, const std::string& key,
   Hint& hint = hints_[{owner, key}];
   hint.versions.sync(versions);
   hint.since = step.now;
-  ++changes_;
+  note_change({owner, key});
   if (!settings_.flaws.forget_hints)
     step.persist(
         SaveHint{.owner = owner, .key = key, .versions = hint.versions, .since = hint.since});
@@ -92,7 +92,7 @@ void Replica::on_message(Step& step, core::NodeId from, const HandedOff& m) {
   const auto it = hints_.find({from, m.key});
   if (it == hints_.end() || digest_of(m.key, it->second.versions) != m.digest) return;
   hints_.erase(it);
-  ++changes_;
+  note_change({from, m.key});
   step.persist(DropHint{.owner = from, .key = m.key});
   step.count(kHintsDelivered);
   report_metrics(step);
@@ -107,7 +107,7 @@ void Replica::expire_hints(Step& step) {
     step.persist(DropHint{.owner = it->first.first, .key = it->first.second});
     step.count(kHintsExpired);
     ++hints_expired_;
-    ++changes_;
+    note_change(it->first);
     it = hints_.erase(it);
   }
 }

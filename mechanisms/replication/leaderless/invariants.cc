@@ -84,22 +84,26 @@ std::string Invariants::after(std::span<const Replica* const> replicas, std::siz
     return "";
   }
   if (!summary.up) summary.expired = summary.operations = summary.answered = 0;
-  const bool changed = !summary.up || node->change_count() != summary.changes;
   facts_.by_clock = facts_.by_clock || node->settings().conflicts == ConflictResolution::newest;
   note_reads(*node, summary);
   std::string broken;
-  const auto changed_keys =
-      changed ? diff_keys(summary.keys, node->keys()) : std::vector<KeyChange>();
+  const Candidates candidates = find_candidates(*node, summary);
+  comparisons_ += candidates.keys.size() + candidates.hints.size();
+  const auto changed_keys = diff_keys(summary.keys, node->keys(), candidates.keys);
   if (summary.up) broken = check_dropped_keys(replicas, *node, changed_keys);
   else if (node->engine().is_on()) broken = check_recovered_keys(*node, changed_keys);
   if (broken.empty()) broken = check_keys(*node, changed_keys);
-  if (broken.empty() && changed) broken = check_hints(replicas, stepped);
+  if (broken.empty()) broken = check_hints(replicas, stepped, candidates);
   if (broken.empty()) broken = check_answer(*node, summary);
   engines_.resize(replicas.size());
   if (broken.empty())
     broken = engines_[stepped].after(node->engine(), [&] { return node->encoded_keys(); });
   apply_changes(summary.keys, changed_keys);
-  if (changed && (!summary.hints.empty() || !node->hints().empty())) summary.hints = node->hints();
+  for (const auto& hint : candidates.hints) {
+    summary.hints.erase(hint);
+    if (const auto now = node->hints().find(hint); now != node->hints().end())
+      summary.hints.insert(*now);
+  }
   summary.changes = node->change_count();
   summary.up = true;
   summary.missed = false;
@@ -123,20 +127,41 @@ void Invariants::note_reads(const Replica& node, const LastState& before) {
     facts_.reads[{node.id(), node.last_operation_number()}] = it->second;
 }
 
-std::vector<Invariants::KeyChange> Invariants::diff_keys(const Keys& before, const Keys& now) {
-  std::vector<KeyChange> changes;
-  auto old = before.begin();
-  for (const auto& [place, versions] : now) {
-    while (old != before.end() && old->first < place) {
-      changes.push_back({&old->first, &old->second, nullptr});
-      ++old;
+// Comparing everything after each change would make the cost of a run quadratic in its length, so
+// the node says what it has touched. It is not simply believed: everything is compared after a
+// restart, and after as many changes as it has keys.
+Invariants::Candidates Invariants::find_candidates(const Replica& node, LastState& before) {
+  Candidates candidates;
+  const auto& recent = node.recent_changes();
+  const std::uint64_t unchecked = node.change_count() - before.changes;
+  if (before.up && unchecked <= recent.size() &&
+      node.change_count() < before.next_full_comparison) {
+    for (std::size_t i = recent.size() - unchecked; i < recent.size(); ++i) {
+      if (recent[i].first == core::kNobody) candidates.keys.insert(ring_key(recent[i].second));
+      else candidates.hints.insert(recent[i]);
     }
-    const bool existed = old != before.end() && old->first == place;
-    if (!existed || !(old->second == versions))
-      changes.push_back({&place, existed ? &old->second : nullptr, &versions});
-    if (existed) ++old;
+    return candidates;
   }
-  for (; old != before.end(); ++old) changes.push_back({&old->first, &old->second, nullptr});
+  for (const auto& [place, versions] : before.keys) candidates.keys.insert(place);
+  for (const auto& [place, versions] : node.keys()) candidates.keys.insert(place);
+  for (const auto& [id, hint] : before.hints) candidates.hints.insert(id);
+  for (const auto& [id, hint] : node.hints()) candidates.hints.insert(id);
+  before.next_full_comparison = node.change_count() + node.keys().size() + node.hints().size() + 1;
+  return candidates;
+}
+
+std::vector<Invariants::KeyChange> Invariants::diff_keys(const Keys& before, const Keys& now,
+                                                         const std::set<RingKey>& candidates) {
+  std::vector<KeyChange> changes;
+  for (const RingKey& place : candidates) {
+    KeyChange change{.place = &place, .before = nullptr, .now = nullptr};
+    if (const auto found = before.find(place); found != before.end())
+      change.before = &found->second;
+    if (const auto found = now.find(place); found != now.end()) change.now = &found->second;
+    const bool is_same =
+        change.before && change.now ? *change.before == *change.now : change.before == change.now;
+    if (!is_same) changes.push_back(change);
+  }
   return changes;
 }
 
@@ -233,15 +258,15 @@ std::string Invariants::check_dropped_keys(std::span<const Replica* const> repli
 }
 
 // Guarantee 3. A hint may be dropped once its target has it, or once it has expired.
-std::string Invariants::check_hints(std::span<const Replica* const> replicas,
-                                    std::size_t stepped) const {
+std::string Invariants::check_hints(std::span<const Replica* const> replicas, std::size_t stepped,
+                                    const Candidates& candidates) const {
   const Replica& node = *replicas[stepped];
   const LastState& before = summaries_[stepped];
   std::uint64_t gone = 0;
   std::string example;
-  for (const auto& entry : before.hints) {
-    const auto& whose = entry.first;
-    const auto& hint = entry.second;
+  for (const auto& whose : candidates.hints) {
+    if (!before.hints.contains(whose)) continue;
+    const Hint& hint = before.hints.at(whose);
     const auto now = node.hints().find(whose);
     if (now != node.hints().end() && now->second.versions.context().covers(hint.versions.context()))
       continue;

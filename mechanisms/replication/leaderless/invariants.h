@@ -42,6 +42,8 @@ class Invariants {
   std::string after(std::span<const Replica* const> replicas, std::size_t stepped);
 
   const ClusterHistory& cluster_history() const { return facts_; }
+  // How many keys and hints it has compared with their earlier state.
+  std::uint64_t comparison_count() const { return comparisons_; }
 
  private:
   // A node's state at its last check.
@@ -50,9 +52,10 @@ class Invariants {
     Keys keys;
     Hints hints;
     std::uint64_t changes = 0, expired = 0;
-    std::uint64_t operations = 0;  // The last operation that it started,
-    std::uint64_t answered = 0;    // and the last that it answered.
-    bool missed = false;           // Other nodes took steps while it could not be inspected.
+    std::uint64_t next_full_comparison = 0;  // At this count of changes.
+    std::uint64_t operations = 0;            // The last operation that it started,
+    std::uint64_t answered = 0;              // and the last that it answered.
+    bool missed = false;  // Other nodes took steps while it could not be inspected.
   };
   // A key that was added to, changed on or removed from a node. Null: absent before, or absent now.
   struct KeyChange {
@@ -60,14 +63,21 @@ class Invariants {
     const Versions* before;
     const Versions* now;
   };
-  // In ring order. Most steps change only one of many keys.
-  static std::vector<KeyChange> diff_keys(const Keys& before, const Keys& now);
+  // The keys and hints that may differ from a node's last state.
+  struct Candidates {
+    std::set<RingKey> keys;
+    std::set<Hints::key_type> hints;
+  };
+  static Candidates find_candidates(const Replica& node, LastState& before);
+  static std::vector<KeyChange> diff_keys(const Keys& before, const Keys& now,
+                                          const std::set<RingKey>& candidates);
   static void apply_changes(Keys& keys, const std::vector<KeyChange>& changes);
   std::string check_keys(const Replica& node, const std::vector<KeyChange>& changes) const;
   static std::string check_recovered_keys(const Replica& node,
                                           const std::vector<KeyChange>& changes);
   std::string check_answer(const Replica& node, const LastState& before);
-  std::string check_hints(std::span<const Replica* const> replicas, std::size_t stepped) const;
+  std::string check_hints(std::span<const Replica* const> replicas, std::size_t stepped,
+                          const Candidates& candidates) const;
   std::string check_dropped_keys(std::span<const Replica* const> replicas, const Replica& node,
                                  const std::vector<KeyChange>& changes);
   void note_deletion(const std::string& key, const clocks::VectorClock& deleted);
@@ -79,6 +89,7 @@ class Invariants {
   ClusterHistory facts_;
   std::vector<LastState> summaries_;
   std::vector<storage::EngineInvariants> engines_;
+  std::uint64_t comparisons_ = 0;
 };
 
 }  // namespace leaderless

@@ -197,7 +197,7 @@ void Replica::drop_key(Step& step, const RingKey& place, bool collected) {
   keys_.erase(it);
   std::erase_if(newest_,
                 [&](const core::KeyState& key_state) { return key_state.key == place.second; });
-  ++changes_;
+  note_change({core::kNobody, place.second});
   erase_saved_key(step, place.second);
   step.report_stored(place.second, "");
 }

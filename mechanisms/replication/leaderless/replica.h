@@ -34,6 +34,7 @@
 // quorum overlap); removal of a permanently dead node (restart it and let it leave).
 #pragma once
 #include <array>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -132,6 +133,10 @@ class Replica {
   std::uint64_t expired_hint_count() const { return hints_expired_; }
   // Incremented whenever keys or hints change.
   std::uint64_t change_count() const { return changes_; }
+  // What the last of those changes touched, the newest last. The node is kNobody for an own key, and
+  // the owner for a hint.
+  using Change = std::pair<core::NodeId, std::string>;
+  const std::deque<Change>& recent_changes() const { return recent_changes_; }
   // The last operation that it started, and the request of a pending operation (null once it has
   // ended).
   std::uint64_t last_operation_number() const { return operations_made_; }
@@ -185,6 +190,7 @@ class Replica {
   void suspect(Step& step, core::NodeId peer);
   void ping_peer(Step& step, core::NodeId peer);
   void on_probe_timer(Step& step, core::NodeId peer);
+  void note_change(Change change);
   void store_hint(Step& step, core::NodeId owner, const std::string& key, const Versions& versions);
   void deliver_hints(Step& step, core::NodeId owner);
   void expire_hints(Step& step);
@@ -275,6 +281,7 @@ class Replica {
   std::uint64_t siblings_ = 0, tombstones_ = 0;
   std::uint64_t hints_expired_ = 0;
   std::uint64_t changes_ = 0;
+  std::deque<Change> recent_changes_;
   std::optional<SentReply> answered_;
   // Cached for display, because it is read after every step.
   std::vector<core::KeyState> newest_;

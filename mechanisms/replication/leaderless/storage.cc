@@ -16,6 +16,13 @@ Versions from_engine_value(const std::string& value) {
 
 }  // namespace
 
+void Replica::note_change(Change change) {
+  constexpr std::size_t kRemembered = 256;
+  ++changes_;
+  recent_changes_.push_back(std::move(change));
+  if (recent_changes_.size() > kRemembered) recent_changes_.pop_front();
+}
+
 void Replica::load_from_engine() {
   keys_.clear();
   for (const auto& [key, value] : engine_.scan()) keys_[ring_key(key)] = from_engine_value(value);

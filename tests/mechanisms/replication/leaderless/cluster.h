@@ -47,6 +47,7 @@ class Cluster : public small_world::Group<Replica, Invariants> {
 
   // --- Actions.
 
+  std::uint64_t comparison_count() const { return invariants_.comparison_count(); }
   std::uint64_t ask(core::NodeId to, Request request) {
     request.id = ++asked_;
     send(kClient, to, request);
