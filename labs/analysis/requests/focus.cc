@@ -46,17 +46,15 @@ std::size_t send_row_of(const timeline::Timeline& line, std::size_t row) {
 
 std::optional<core::CallIds> decode_call_ids(const record::Recording& run, const Event& sent,
                                              core::BytesView body) {
-  const auto* const receiver = run.node(sent.peer);
-  const auto* const kind = receiver == nullptr ? nullptr : catalog::find_kind(receiver->kind);
-  if (kind == nullptr || body.empty()) return std::nullopt;
+  const auto kind_of = [&](core::NodeId id) {
+    const auto* const node = run.node(id);
+    return node == nullptr ? nullptr : catalog::find_kind(node->kind);
+  };
+  const world::Kind* const sender = kind_of(sent.node);
+  const world::Kind* const receiver = kind_of(sent.peer);
+  if (sender == nullptr || receiver == nullptr || body.empty()) return std::nullopt;
   const std::string type = run.name(sent.type);
-  if (const auto call = kind->decode_call_ids(type, body); call || !kind->calls_interfaces())
-    return call;
-  // It may be for the sender's client library, within the receiver.
-  const auto* const sender = run.node(sent.node);
-  const auto* const callee = sender == nullptr ? nullptr : catalog::find_kind(sender->kind);
-  if (callee == nullptr || callee->library == nullptr) return std::nullopt;
-  return callee->library->decode_call_ids(type, body);
+  return world::message_reader(*sender, *receiver, type).decode_call_ids(type, body);
 }
 
 FocusRows::FocusRows(const timeline::Timeline& line, Focus subject)

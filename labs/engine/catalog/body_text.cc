@@ -2,6 +2,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/attacker/capture.h"
+#include "labs/engine/world/connected_node.h"
 #include "labs/engine/world/disk.h"
 #include "labs/engine/world/links.h"
 #include "mechanisms/core/codec.h"
@@ -25,14 +26,29 @@ const world::Kind* kind_of(const record::Recording& recording, core::NodeId id) 
 std::optional<std::string> message_text(const record::Recording& recording,
                                         const record::Event& sent, std::string_view type,
                                         core::BytesView body) {
-  if (const auto* kind = kind_of(recording, sent.peer))
-    if (auto text = kind->message_text(type, body, recording.node_names())) return text;
-  if (const auto* sender = kind_of(recording, sent.node);
-      sender != nullptr && sender->library != nullptr)
-    if (auto text = sender->library->message_text(type, body, recording.node_names())) return text;
+  const world::Kind* const sender = kind_of(recording, sent.node);
+  const world::Kind* const receiver = kind_of(recording, sent.peer);
+  if (sender != nullptr && receiver != nullptr) {
+    const world::Kind& reader = world::message_reader(*sender, *receiver, type);
+    if (auto text = reader.message_text(type, body, recording.node_names())) return text;
+  }
   for (const auto* kind : kinds_and_forms())
     if (auto text = kind->message_text(type, body, recording.node_names())) return text;
   return std::nullopt;
+}
+
+// A part such as `to db / guest 1` belongs to the client library of the group `db`.
+std::optional<std::string> library_part_text(const record::Recording& recording,
+                                             std::string_view part, core::BytesView body) {
+  part.remove_prefix(world::kConnectionPart.size());
+  const auto& nodes = recording.header().nodes;
+  const auto server =
+      std::ranges::find(nodes, part.substr(0, part.find(' ')), &record::NodeInfo::group);
+  const world::Kind* const kind = server == nodes.end() ? nullptr : find_kind(server->kind);
+  const std::size_t inside = part.find(core::kInside);
+  if (kind == nullptr || kind->library == nullptr || inside == part.npos) return std::nullopt;
+  return kind->library->insides_text(part.substr(inside + core::kInside.size()), body,
+                                     recording.node_names());
 }
 
 std::optional<std::string> decoded_body_text(const record::Recording& recording,
@@ -43,6 +59,7 @@ std::optional<std::string> decoded_body_text(const record::Recording& recording,
   if (kind == nullptr) return std::nullopt;
   const std::string part = e.kind == Kind::part ? type.substr(0, type.rfind(core::kInside)) : "";
   if (e.kind == Kind::persist) return kind->disk_write_text(type, body, recording.node_names());
+  if (part.starts_with(world::kConnectionPart)) return library_part_text(recording, part, body);
   return kind->insides_text(part, body, recording.node_names());
 }
 

@@ -249,4 +249,8 @@ class Kind {
   core::TextWriter::Unpack unpack_;
 };
 
+// The kind whose type of this name a message has. Several protocols have a `Reply`, and that of a
+// store goes to its own client library, inside the receiver.
+const Kind& message_reader(const Kind& sender, const Kind& receiver, std::string_view type);
+
 }  // namespace world

@@ -201,10 +201,7 @@ void ByzantineNode::replay_old_message(core::NodeId to, std::uint32_t type, core
 core::Bytes ByzantineNode::forge_message(core::NodeId to, std::uint32_t type,
                                          core::BytesView bytes) {
   const std::string word = world_.type_name(type);
-  // A reply goes to the liar's own client library, inside the receiver.
-  const Kind* const library = world_.slot(node_).kind->library;
-  const bool is_for_library = library != nullptr && std::ranges::count(library->messages, word) > 0;
-  const Kind& reader = is_for_library ? *library : *world_.slot(to).kind;
+  const Kind& reader = message_reader(world_.kind(node_), world_.kind(to), word);
   const auto truth = bytes.empty() ? std::nullopt : reader.message_text(word, bytes, {});
   for (int tries = 0; truth && tries < 16; ++tries) {
     core::Bytes other = mutate_message(bytes, world_.slot(node_).liar.rng);

@@ -155,4 +155,10 @@ std::optional<std::string> Kind::insides_text(std::string_view part, core::Bytes
                  part.empty() ? "" : std::string(part) + std::string(core::kInside), bytes, names);
 }
 
+const Kind& message_reader(const Kind& sender, const Kind& receiver, std::string_view type) {
+  const bool is_for_library = sender.library != nullptr && receiver.calls_interfaces() &&
+                              std::ranges::count(sender.library->messages, type) > 0;
+  return is_for_library ? *sender.library : receiver;
+}
+
 }  // namespace world

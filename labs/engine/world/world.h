@@ -181,7 +181,6 @@ class World {
   void add_shard(const Group& group, std::size_t cell, std::size_t shard,
                  const core::NodeNames& names);
 
-  const TypeLabel& label_at(std::uint32_t type) const { return labels_[type & (kForged - 1)]; }
   std::string type_name(std::uint32_t type) const { return names_.lookup(label_at(type).word); }
 
   // Steps (world.cc).
@@ -279,6 +278,7 @@ class World {
  protected:
   const EventQueue& queue() const { return queue_; }
   Links& links() { return links_; }
+  const TypeLabel& label_at(std::uint32_t type) const { return labels_[type & (kForged - 1)]; }
   Packet& packet_at(std::uint32_t index) { return packets_[index]; }
   // The stamp of its last event.
   std::uint64_t lamport_time(core::NodeId node) const { return stamps_[node]; }

@@ -218,13 +218,11 @@ void Script::disk(const Words& words) {
 
 void Script::on_name(record::NameId id, std::string_view name) { words_[id] = name; }
 
-// A store's reply goes to its own library, inside the receiver.
 std::string Script::message_text(const record::Event& e, const std::string& type,
                                  core::BytesView body) const {
-  for (const world::Kind* const reader : {&world_->kind(e.peer), world_->kind(e.node).library})
-    if (auto text = reader != nullptr ? reader->message_text(type, body, names()) : std::nullopt)
-      return *text;
-  return type;
+  const world::Kind& reader =
+      world::message_reader(world_->kind(e.node), world_->kind(e.peer), type);
+  return reader.message_text(type, body, names()).value_or(type);
 }
 
 void Script::on_event(const record::Event& e, core::BytesView body) {

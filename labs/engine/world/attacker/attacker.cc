@@ -144,13 +144,10 @@ void Attacker::watch_replies(core::NodeId node, const core::Effects& effects) {
   }
 }
 
-// A reply may be meant for the sender's client library.
 std::optional<core::CallIds> Attacker::call_ids(core::NodeId from, core::NodeId to,
                                                 std::string_view type,
                                                 core::BytesView bytes) const {
-  if (const Kind* const library = world_.kind(from).library)
-    if (const auto call = library->decode_call_ids(type, bytes)) return call;
-  return world_.kind(to).decode_call_ids(type, bytes);
+  return message_reader(world_.kind(from), world_.kind(to), type).decode_call_ids(type, bytes);
 }
 
 // What a theft from a node leads to is judged by that node's own invariants.
