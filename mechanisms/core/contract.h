@@ -4,6 +4,7 @@
 //
 // The engine calls it when a system is built, callees first, and refuses a system with an error.
 #pragma once
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -18,6 +19,13 @@ struct GroupContext {
   std::span<const Connection> connections{};
   Offer declared{};                               // By the kind's descriptor.
   std::vector<std::string> identity_providers{};  // Their lines are not among `connections`.
+};
+
+// Settings of a connection that cannot act there. A system that changes one is refused.
+struct IgnoredSettings {
+  std::vector<std::string_view> names;  // `hedge` includes `hedge.on`. None: all of them.
+  std::string reason;
+  friend bool operator==(const IgnoredSettings&, const IgnoredSettings&) = default;
 };
 
 struct Contract {
@@ -36,6 +44,7 @@ struct Contract {
   SettingValues default_entries{};
   // Those of them that a file sets by leaving them out of a table, with the value that this means.
   SettingValues omitted_entries{};
+  std::multimap<std::string, IgnoredSettings> ignored_settings{};  // By the group that it calls.
   friend bool operator==(const Contract&, const Contract&) = default;
 };
 

@@ -67,10 +67,13 @@ struct Guarantee {
 struct Offer {
   Operations operations{};
   std::vector<std::string> endpoints{};  // With Function::call.
-  std::vector<std::string> topics{};     // With Function::send: those that the system uses, sorted.
-  bool has_one_topic = false;            // All its messages are in one queue.
-  bool is_side_cache = false;            // It holds only what its callers put there.
-  std::uint64_t preloaded = 0;           // Keys: see interfaces/store/preloaded.h.
+  std::vector<std::string>
+      read_only_endpoints{};          // Those that change nothing, so they may be hedged.
+  std::vector<std::string> topics{};  // With Function::send: those that the system uses, sorted.
+  bool has_one_topic = false;         // All its messages are in one queue.
+  bool is_side_cache = false;         // It holds only what its callers put there.
+  bool is_registry = false;           // It only tells its callers which nodes to ask.
+  std::uint64_t preloaded = 0;        // Keys: see interfaces/store/preloaded.h.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};
   std::vector<Guarantee> guarantees{};
@@ -80,6 +83,9 @@ struct Offer {
   bool is_lock() const { return operations.contains(Function::acquire); }
   bool has_endpoint(std::string_view name) const {
     return std::find(endpoints.begin(), endpoints.end(), name) != endpoints.end();
+  }
+  bool is_read_only(std::string_view endpoint) const {
+    return std::ranges::count(read_only_endpoints, endpoint) > 0;
   }
   friend bool operator==(const Offer&, const Offer&) = default;
 };

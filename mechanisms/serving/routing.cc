@@ -89,6 +89,16 @@ std::vector<std::string> request_names(const core::Offer& offer) {
   return names;
 }
 
+std::vector<std::string> read_only_endpoints(std::span<const core::Connection> connections) {
+  std::set<std::string> names;
+  for (const core::Connection& connection : connections)
+    names.insert(connection.offer.endpoints.begin(), connection.offer.endpoints.end());
+  for (const core::Connection& connection : connections)
+    for (const std::string& name : connection.offer.endpoints)
+      if (!connection.offer.is_read_only(name)) names.erase(name);
+  return {names.begin(), names.end()};
+}
+
 std::optional<std::size_t> RoutingSettings::connection_for(
     std::string_view name, std::span<const core::Connection> connections) const {
   const auto chosen = route.empty() ? route.end() : route.find(std::string(name));
@@ -109,6 +119,13 @@ core::Contract RoutingSettings::forwarding_contract(
     for (const std::string& name : request_names(connection.offer))
       if (const auto chosen = connection_for(name, group.connections))
         add_requests(contract.offer, group.connections[*chosen].offer, name);
+  contract.offer.read_only_endpoints = read_only_endpoints(group.connections);
+  for (std::size_t i = 1; one_pool && i < group.connections.size(); ++i)
+    contract.ignored_settings.insert(
+        {group.connections[i].group,
+         {.names = {},
+          .reason = "with `one_pool`, the connection to `" + group.connections[0].group +
+                    "` has the settings of all"}});
   if (one_pool && group.connections.size() > 1)
     revoke_guarantee(contract.offer, core::Property::linearizable,
                      "`" + group.name + "` spreads each key over several groups");

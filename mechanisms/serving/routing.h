@@ -56,4 +56,7 @@ void revoke_guarantee(core::Offer& offer, core::Property property, const std::st
 // only if it has several.
 void offer_interchangeable_nodes(core::Offer& offer, const core::GroupContext& group);
 
+// The endpoints that change nothing, in whichever of these groups they are called.
+std::vector<std::string> read_only_endpoints(std::span<const core::Connection> connections);
+
 }  // namespace serving

@@ -236,9 +236,11 @@ core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
   if (uses_library()) return library_of(call.request.key);
   if (settings_.route == RoutingMode::balance) {
-    // A hedged attempt goes to a different target, and so does a retry within a shuffle shard, or under passive health checks (nginx's proxy_next_upstream).
+    // A hedged attempt goes to a different target if there is one. So does a retry within a shuffle
+    // shard, or under passive health checks (nginx's proxy_next_upstream).
     std::vector<core::NodeId> but;
-    for (const auto id : call.attempts) but.push_back(attempts_.at(id).target);
+    if (targets_.size() > 1)
+      for (const auto id : call.attempts) but.push_back(attempts_.at(id).target);
     const bool moves_on =
         settings_.shuffle_shard > 0
             ? settings_.shuffle_shard > 1 && targets_.size() > 1
@@ -354,7 +356,7 @@ void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
   if (uses_library()) step.send(target, to_library_call(call.request, patience));
   else send_attempt(step, id, call.request, target);
   // Hedge only requests that are safe to run twice.
-  if (call.made == 1 && call.over == core::kNobody && !is_write(call.request.function))
+  if (call.made == 1 && call.over == core::kNobody && only_reads(call.request))
     if (const auto after = hedging_.on_request(step.now))
       step.set_timer(UpstreamTimer::hedge, it->first, *after);
 }
@@ -407,7 +409,7 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
   const bool bad = is_failure(reply.status) && call->second.over == core::kNobody;
   const Attempt one = close_attempt(step, reply.id, bad);
   bad ? budget_.on_failure() : budget_.on_success();
-  if (!bad && !is_write(call->second.request.function)) hedging_.on_answer(step.now - one.began);
+  if (!bad && only_reads(call->second.request)) hedging_.on_answer(step.now - one.began);
   if (reply.status == Status::timed_out) call->second.uncertain = true;
   if (call->second.gathering != 0 && is_answered(reply.status))
     return on_part_reply(step, call, reply, one.within, from);
@@ -515,7 +517,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       const auto of = calls_.find(it->second.call);
       const Attempt one = close_attempt(step, timer.key, true);
       budget_.on_failure();
-      if (!is_write(of->second.request.function)) hedging_.on_answer(step.now - one.began);
+      if (only_reads(of->second.request)) hedging_.on_answer(step.now - one.began);
       sample(step, metrics_->timeouts);
       of->second.uncertain = true;
       // A silent node may have handed off its shards and died, leaving no node to redirect us.

@@ -228,6 +228,7 @@ class UpstreamClient {
   resilience::Breaker* breaker_of(core::NodeId target);
   void report_metrics(Step& step) const;
   void sample(Step& step, const core::Metric& metric, double value = 1) const;
+  bool only_reads(const Request& request) const;
   bool uses_library() const { return !callee_.libraries.empty(); }
   core::NodeId library_of(std::string_view key) const;
   core::NodeId shown_node(core::NodeId target) const;

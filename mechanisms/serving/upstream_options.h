@@ -6,6 +6,7 @@
 
 #include "mechanisms/balancing/keepalive_pool.h"
 #include "mechanisms/balancing/pool.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/interfaces/audit.h"
 #include "mechanisms/partitioning/salt.h"
 #include "mechanisms/partitioning/scatter_gather.h"
@@ -62,7 +63,8 @@ struct Callee {
   std::vector<core::NodeId> nodes{};
   std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
   std::uint64_t preloaded = 0;            // As in core::Offer.
-  core::NodeId caller = core::kNobody;    // kNobody: it is several groups, and cannot be audited.
+  std::vector<std::string> read_only_endpoints{};  // Likewise.
+  core::NodeId caller = core::kNobody;  // kNobody: it is several groups, and cannot be audited.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
   friend bool operator==(const Callee&, const Callee&) = default;
 };
@@ -130,6 +132,10 @@ struct ConnectionSettings {
       core::Setting{"audit", "", "", "",
                     "Add these calls to the history, for the checks `durable` and `published`. "
                     "outbox: only the outbox's messages must follow their rows."}};
+
+  static ConnectionSettings of(const core::Connection& connection);
+  // Those that cannot act there, given what the callee offers and how a target is chosen.
+  static std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection);
 
  private:
   static resilience::Backoff::Settings no_retries() {

@@ -144,6 +144,11 @@ void UpstreamClient::exclude_distant_regions(const Step& step,
   if (!healthy.empty()) exclude_all_but(step.locations.nearest(step.here, healthy), but);
 }
 
+bool UpstreamClient::only_reads(const Request& request) const {
+  if (request.function != Function::call) return !is_write(request.function);
+  return std::ranges::count(callee_.read_only_endpoints, request.endpoint) > 0;
+}
+
 core::NodeId UpstreamClient::library_of(std::string_view key) const {
   // Not the hash by which a store places keys, or all keys of a shard would be on one of its nodes.
   constexpr std::uint64_t kSeed = 0x5348415244;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "mechanisms/serving/routing.h"
+
 namespace serving {
 namespace {
 
@@ -13,10 +15,7 @@ ConnectionSettings with_flaws(ConnectionSettings settings, const ConnectionFlaws
 }
 
 ConnectionSettings settings_of(const core::Connection& connection, const ConnectionFlaws& flaws) {
-  ConnectionSettings settings;
-  for (const auto& [setting, value] : connection.settings)
-    core::set_setting(settings, setting, value);
-  return with_flaws(settings, flaws);
+  return with_flaws(ConnectionSettings::of(connection), flaws);
 }
 
 }  // namespace
@@ -28,6 +27,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                           Callee{.name = connections_[0].group,
                                  .nodes = roster.servers(),
                                  .preloaded = connections_[0].offer.preloaded,
+                                 .read_only_endpoints = read_only_endpoints(connections_),
                                  .caller = connections_.size() == 1 ? roster.self : core::kNobody},
                           settings_of(connections_[0], options.flaws));
     clients_.back().set_flaws(options.flaws);
@@ -47,6 +47,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                                  .nodes = connection.nodes,
                                  .libraries = connection.libraries,
                                  .preloaded = connection.offer.preloaded,
+                                 .read_only_endpoints = connection.offer.read_only_endpoints,
                                  .caller = roster.self,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},
                           settings_of(connection, options.flaws));

@@ -80,7 +80,7 @@ interfaces::Audit needed_audit(Promise promise, bool is_asked, const world::Syst
   const bool publishes = std::ranges::any_of(caller.connections, [](const core::Connection& other) {
     return other.calls && other.offer.is_topic();
   });
-  if (!publishes) return Audit::off;
+  if (!publishes || !(to.offer.is_store() || to.offer.is_topic())) return Audit::off;
   if (is_asked) return Audit::on;
   return claims(caller.contract.offer, core::Property::published) ? Audit::outbox : Audit::off;
 }

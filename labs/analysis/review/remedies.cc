@@ -7,6 +7,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/regions/deployment.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -187,6 +188,7 @@ std::string apply_change(const Change& change, Design& design) try {
   change_settings(*group, remedy.settings);
   for (world::Group& caller : system.groups)
     change_settings(caller, remedy.callers, world::connection_prefix(change.group));
+  world::remove_ignored_settings(system);
   const std::size_t number = act(change, design, system, *group);
   if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";
   design = with_system(design, system);

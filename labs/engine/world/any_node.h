@@ -183,6 +183,12 @@ class Kind {
   virtual core::Contract contract(const SettingValues&, const core::GroupContext&) const = 0;
   // Why these cannot be the settings of one of its connections, or an empty string.
   virtual std::string connection_conflict(const SettingValues&) const = 0;
+  // Those that cannot act on this connection, given its settings.
+  virtual std::vector<core::IgnoredSettings> ignored_connection_settings(
+      const core::Connection&) const = 0;
+  // A value of a connection's setting in its one spelling: `on` and `true` give the same text.
+  virtual std::string normalize_connection_setting(std::string_view setting,
+                                                   std::string_view value) const = 0;
   // The load that each node of such a group generates, serves and passes on.
   virtual core::LoadModel load_model(const SettingValues&, std::size_t nodes) const = 0;
   // Null when the kind has no invariants.

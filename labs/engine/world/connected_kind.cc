@@ -77,6 +77,14 @@ void append_missing(std::vector<T>& list, const std::vector<T>& more) {
     if (std::ranges::count(list, item) == 0) list.push_back(item);
 }
 
+const core::IgnoredSettings* find_entry_for(const std::vector<core::IgnoredSettings>& ignored,
+                                            std::string_view setting) {
+  const std::string_view feature = setting.substr(0, setting.find('.'));
+  for (const core::IgnoredSettings& entry : ignored)
+    if (entry.names.empty() || std::ranges::count(entry.names, feature) > 0) return &entry;
+  return nullptr;
+}
+
 // The roster of the library for one shard of a connection.
 core::Roster library_roster(const core::Roster& caller, const core::Connection& connection,
                             std::size_t shard) {
@@ -237,14 +245,61 @@ std::string ConnectedKind::connection_error(std::size_t index, const SettingValu
   return library_kind == nullptr ? "" : library_kind->conflict(split.of_library, 1);
 }
 
-std::string ConnectedKind::conflict(const SettingValues& values, std::size_t nodes) const {
-  if (std::string error = unconnected().conflict(values, nodes); !error.empty()) return error;
+std::vector<ConnectedKind::Conflict> ConnectedKind::find_ignored_settings(
+    std::size_t index, const SettingValues& values, const core::Contract& own) const {
+  core::Connection connection = wiring_.connections[index];
+  connection.settings = values_of(index, values).of_caller;
+  std::vector<core::IgnoredSettings> ignored = ignored_connection_settings(connection);
+  for (const auto& [callee, entry] : own.ignored_settings)
+    if (callee == connection.group) ignored.push_back(entry);
+  // The last value of a setting counts.
+  const std::map<std::string, std::string> chosen(connection.settings.rbegin(),
+                                                  connection.settings.rend());
+  std::vector<Conflict> conflicts;
+  for (const auto& [setting, value] : chosen) {
+    const core::IgnoredSettings* const entry = find_entry_for(ignored, setting);
+    if (entry == nullptr) continue;
+    const auto info = std::ranges::find(settings, connection_prefix(connection.group) + setting,
+                                        &core::SettingInfo::name);
+    if (info == settings.end() || value == info->wide_area ||
+        normalize_connection_setting(setting, value) ==
+            normalize_connection_setting(setting, info->initial))
+      continue;
+    conflicts.push_back({.message = "`" + setting + "` would do nothing, because " + entry->reason,
+                         .setting = info->name});
+  }
+  return conflicts;
+}
+
+void ConnectedKind::remove_ignored_settings(SettingValues& values, std::size_t nodes) const {
+  const core::Contract own =
+      contract(values, group_context(wiring_.group, nodes, wiring_.connections, wiring_.declared));
   for (std::size_t i = 0; i < wiring_.connections.size(); ++i)
-    if (const std::string error = connection_error(i, values); !error.empty())
-      return "the connection to `" + wiring_.connections[i].group + "`: " + error;
-  return contract(values,
-                  group_context(wiring_.group, nodes, wiring_.connections, wiring_.declared))
-      .error;
+    for (const Conflict& ignored : find_ignored_settings(i, values, own))
+      std::erase_if(values, [&](const auto& entry) { return entry.first == ignored.setting; });
+}
+
+ConnectedKind::Conflict ConnectedKind::find_conflict(const SettingValues& values,
+                                                     std::size_t nodes) const {
+  if (std::string error = unconnected().conflict(values, nodes); !error.empty())
+    return {.message = error};
+  const core::Contract own =
+      contract(values, group_context(wiring_.group, nodes, wiring_.connections, wiring_.declared));
+  if (!own.error.empty()) return {.message = own.error};
+  for (std::size_t i = 0; i < wiring_.connections.size(); ++i) {
+    const std::string& callee = wiring_.connections[i].group;
+    Conflict found{.message = connection_error(i, values), .setting = connection_prefix(callee)};
+    if (const auto ignored = find_ignored_settings(i, values, own); !ignored.empty())
+      found = ignored.front();
+    if (found.message.empty()) continue;
+    found.message = "the connection to `" + callee + "`: " + found.message;
+    return found;
+  }
+  return {};
+}
+
+std::string ConnectedKind::conflict(const SettingValues& values, std::size_t nodes) const {
+  return find_conflict(values, nodes).message;
 }
 
 std::string ConnectedKind::setting_error(std::string_view setting, std::string_view value) const {

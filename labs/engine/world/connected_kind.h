@@ -28,12 +28,27 @@ class ConnectedKind final : public Kind {
                                 std::span<const core::Bytes> disk) const override;
   std::vector<core::Bytes> compact_disk(std::span<const core::Bytes> disk) const override;
   std::string conflict(const SettingValues& values, std::size_t nodes) const override;
+  struct Conflict {
+    std::string message{};  // Empty: there is none.
+    std::string setting{};  // The one to blame, or a prefix such as `to.db.`, if that is known.
+  };
+  Conflict find_conflict(const SettingValues& values, std::size_t nodes) const;
+  // For a program that applies the same settings to many connections: removes those that cannot act.
+  void remove_ignored_settings(SettingValues& values, std::size_t nodes) const;
   core::Contract contract(const SettingValues& values,
                           const core::GroupContext& group) const override {
     return unconnected().contract(values, group);
   }
   std::string connection_conflict(const SettingValues& values) const override {
     return unconnected().connection_conflict(values);
+  }
+  std::vector<core::IgnoredSettings> ignored_connection_settings(
+      const core::Connection& connection) const override {
+    return unconnected().ignored_connection_settings(connection);
+  }
+  std::string normalize_connection_setting(std::string_view setting,
+                                           std::string_view value) const override {
+    return unconnected().normalize_connection_setting(setting, value);
   }
   core::LoadModel load_model(const SettingValues& values, std::size_t nodes) const override {
     return unconnected().load_model(values, nodes);
@@ -56,6 +71,8 @@ class ConnectedKind final : public Kind {
   void add_library_names(const Kind& library_kind);
   ConnectionValues values_of(std::size_t connection, const SettingValues& values) const;
   std::string connection_error(std::size_t connection, const SettingValues& values) const;
+  std::vector<Conflict> find_ignored_settings(std::size_t connection, const SettingValues& values,
+                                              const core::Contract& own) const;
   std::string setting_error(std::string_view setting, std::string_view value) const override;
   std::string connection_setting_error(std::string_view setting,
                                        std::string_view value) const override {

@@ -158,6 +158,21 @@ class KindOf final : public Kind {
       return "";
     }
   }
+  std::vector<core::IgnoredSettings> ignored_connection_settings(
+      [[maybe_unused]] const core::Connection& connection) const override {
+    if constexpr (CallsInterfaces<Node>) return Node::ConnectionSettings::ignored_on(connection);
+    else return {};
+  }
+  std::string normalize_connection_setting([[maybe_unused]] std::string_view setting,
+                                           std::string_view value) const override {
+    if constexpr (CallsInterfaces<Node>) {
+      typename Node::ConnectionSettings trial;
+      core::set_setting(trial, setting, value);
+      return core::get_setting(trial, setting);
+    } else {
+      return std::string(value);
+    }
+  }
   core::LoadModel load_model([[maybe_unused]] const SettingValues& values,
                              [[maybe_unused]] std::size_t nodes) const override {
     if constexpr (requires { &Settings::load_model; }) return settings_of(values).load_model(nodes);

@@ -285,4 +285,10 @@ void connect_groups(System& system) {
   add_wide_area_defaults(system);
 }
 
+void remove_ignored_settings(System& system) {
+  for (Group& group : system.groups)
+    if (const auto* const caller = dynamic_cast<const ConnectedKind*>(group.kind))
+      caller->remove_ignored_settings(group.settings, group.shard_size());
+}
+
 }  // namespace world

@@ -26,6 +26,9 @@ core::Contract contract_of(const Group& group);
 // after any change of the system. connection_error() then reports what cannot work.
 void connect_groups(System& system);
 
+// After connect_groups(): removes the settings of connections that could not act there.
+void remove_ignored_settings(System& system);
+
 // Why a sidecar, a controller of transports or a guard of a store cannot stand where it does, if so.
 std::string position_error(const System& system, const Group& group);
 

@@ -57,6 +57,7 @@ struct Settings {
   core::Contract contract(const core::GroupContext& group) const {
     if (group.connections.empty()) return {};
     core::Contract result{.offer = group.connections[0].offer};
+    result.offer.is_registry = true;
     result.offer.connection_defaults.clear();  // It checks their health itself.
     return result;
   }

@@ -12,6 +12,11 @@ core::Contract ProxySettings::contract(const core::GroupContext& group) const {
   offer_interchangeable_nodes(result.offer, group);
   access.add_to_contract(result, group);
   const auto& connections = group.connections;
+  if (layer == BalancingLayer::connections && !connections.empty())
+    result.ignored_settings.insert(
+        {connections[0].group,
+         {.names = {"retry", "budget", "hedge"},
+          .reason = "with layer = connections a proxy cannot repeat a request"}});
   const bool inspects = routes.has_given_routes() || !group.identity_providers.empty() ||
                         (connections.size() > 1 && !routing.one_pool) ||
                         (!connections.empty() && !connections[0].libraries.empty());

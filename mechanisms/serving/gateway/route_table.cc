@@ -160,6 +160,11 @@ core::Contract RouteTable::contract(const core::GroupContext& group) const {
     if (route.access && group.identity_providers.empty())
       result.error =
           "route." + route.name + ": `auth` needs a connection to an authorization server";
+    // Such a route can turn a call that reads into one that writes.
+    if (!route.endpoint.empty() && !route.offer.is_read_only(route.endpoint))
+      std::erase_if(result.offer.read_only_endpoints, [&](const std::string& name) {
+        return route.has_conditions() || name == route.name;
+      });
     if (store == nullptr || std::ranges::count(forwarded_names(route), store->name) == 0) continue;
     if (route.cache > core::Duration{})
       revoke_guarantee(result.offer, core::Property::linearizable,

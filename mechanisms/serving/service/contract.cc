@@ -143,6 +143,33 @@ class GuaranteeRules {
   Actions actions_;
 };
 
+bool only_reads(const Plan& plan, const PlannedCall& call, const core::GroupContext& group) {
+  if (call.forwards) return plan.trigger.type == handlers::Trigger::Type::read;
+  if (call.function != Function::call) return !is_write(call.function);
+  return group.connections[*call.connection].offer.is_read_only(call.endpoint);
+}
+
+// Only reads are hedged: by its callers, and by its own connections.
+void declare_reads(const Plans& plans, const core::GroupContext& group, core::Contract& contract) {
+  std::set<std::optional<std::size_t>> read_connections;
+  for (const auto& [name, plan] : plans) {
+    bool may_write = false;
+    for (const PlannedAction* action : calls_of({plan.get()})) {
+      const bool reads = only_reads(*plan, action->call, group);
+      if (reads) read_connections.insert({action->call.connection, action->cache});
+      may_write = may_write || !reads || action->undo;
+    }
+    if (!may_write && plan->trigger.type == handlers::Trigger::Type::call)
+      contract.offer.read_only_endpoints.push_back(name);
+  }
+  for (std::size_t i = 0; i < group.connections.size(); ++i)
+    if (!read_connections.contains(i))
+      contract.ignored_settings.insert(
+          {group.connections[i].group,
+           {.names = {"hedge"},
+            .reason = "only reads are safe to send twice, and no handler reads there"}});
+}
+
 // Those of the stores that both handlers forward to.
 core::Operations store_operations(const Plan& read, const Plan& write,
                                   const core::GroupContext& group) {
@@ -190,6 +217,7 @@ core::Contract ServiceSettings::handlers_contract(const core::GroupContext& grou
   } else if (result.error.empty() && (read != plans.end() || write != plans.end())) {
     result.error = "the handlers `read` and `write` serve get and put, so it needs both or neither";
   }
+  declare_reads(plans, group, result);
   offer_interchangeable_nodes(result.offer, group);
   if (scaling.minimum(group.nodes) == 1)
     revoke_guarantee(result.offer, Property::available,

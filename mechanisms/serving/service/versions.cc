@@ -53,6 +53,10 @@ void merge_version_contract(core::Contract& all, const core::Contract& other, Ve
   if (all.error.empty() && !other.error.empty()) all.error = lead + other.error;
   all.references.insert(all.references.end(), other.references.begin(), other.references.end());
   all.offer.operations = all.offer.operations & other.offer.operations;
+  std::erase_if(all.offer.read_only_endpoints,
+                [&](const std::string& name) { return !other.offer.is_read_only(name); });
+  std::erase_if(all.ignored_settings,
+                [&](const auto& entry) { return !other.ignored_settings.contains(entry.first); });
   for (core::Guarantee& guarantee : all.offer.guarantees) {
     for (const core::Guarantee& theirs : other.offer.guarantees) {
       if (!guarantee.holds || theirs.holds || theirs.endpoint != guarantee.endpoint ||

@@ -276,7 +276,9 @@ TEST(SystemToml, EveryFuzzDrawIsAccepted) {
   for (const auto& target : catalog::fuzz_targets())
     for (std::uint64_t seed = 1; seed <= 100; ++seed) {
       core::Rng rng(seed);
-      ASSERT_EQ(why_invalid(target.draw(rng, {}).system), "") << target.name;
+      const std::string error = why_invalid(target.draw(rng, {}).system);
+      EXPECT_EQ(error, "") << target.name;
+      if (!error.empty()) break;
     }
 }
 

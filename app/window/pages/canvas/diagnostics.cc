@@ -175,10 +175,12 @@ void add_contract_diagnostics(const world::System& system, std::vector<Diagnosti
     const auto is_sound = [&](const core::Connection& connection) {
       return system.find(connection.group)->contract.error.empty();
     };
-    if (!group.contract.error.empty() && std::ranges::all_of(group.connections, is_sound))
+    std::string error = group.contract.error;
+    if (error.empty()) error = group.kind->conflict(group.settings, group.shard_size());
+    if (!error.empty() && std::ranges::all_of(group.connections, is_sound))
       troubles.push_back({.to = i,
                           .title = group.name + " cannot work like this",
-                          .words = simplify_message(group.contract.error),
+                          .words = simplify_message(error),
                           .helps = contract_fixes(system, i)});
   }
 }

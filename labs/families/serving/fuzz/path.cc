@@ -7,6 +7,7 @@
 
 #include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/wiring.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/serving/service/service.h"
 
@@ -202,6 +203,8 @@ check::Scenario path_scenario(core::Rng& rng, const std::vector<std::string>& fl
       if (group.kind->check_setting("flaw." + flaw, "on").empty())
         group.settings.emplace_back("flaw." + flaw, "on");
   }
+  world::connect_groups(draw.system);
+  world::remove_ignored_settings(draw.system);
 
   draw.gap = scale_duration(pace, pick_random(rng, {2.0, 5.0, 15.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.3, 0.5, 1.0}));

@@ -1,0 +1,190 @@
+// Each feature of a connection, against each interface: it changes what happens, or it is refused.
+#include "labs/engine/catalog/kinds.h"
+#include "mechanisms/core/fingerprint.h"
+#include "tests/labs/systems/system_run.h"
+
+namespace systems::connection_features {
+namespace {
+
+struct Feature {
+  std::string setting;  // It is what the two runs differ in.
+  std::string needs{};  // Both have these.
+};
+
+const Feature kFeatures[] = {
+    {"timeout = '20ms'"},
+    {"pass_deadline = false"},
+    {"pass_token = false"},
+    {"pass_token = true"},
+    {"min_ttl = '1h'"},
+    {"route = 'table'"},
+    {"route = 'balance'"},
+    {"hash_by = 'user'", "balance.policy = 'bounded_hash'"},
+    {"shuffle_shard = 1"},
+    {"health_checks = true"},
+    {"health_checks = false"},
+    {"health.interval = '70ms'", "health_checks = true, health.timeout = '50ms'"},
+    {"outlier_detection = true"},
+    {"outliers.consecutive_failures = 1", "outlier_detection = true"},
+    {"balance.policy = 'random'"},
+    {"pool.spare = 1"},
+    {"connect.time = '3ms'"},
+    {"retry.attempts = 3", "timeout = '100ms'"},
+    {"budget.budget = 'share'",
+     "timeout = '100ms', retry.attempts = 3, budget.min_retries = 0, budget.share = 1"},
+    {"breakers = 'all'", "timeout = '100ms'"},
+    {"breakers = 'each'", "timeout = '100ms', breaker.minimum_calls = 3"},
+    {"breaker.open_for = '50ms'", "timeout = '100ms', breakers = 'all'"},
+    {"use_bulkhead = true"},
+    {"bulkhead.calls = 1", "use_bulkhead = true"},
+    {"hedge.on = true"},
+    {"read_from = 'any'"},
+    {"scatter.deadline = '20ms'"},
+    {"salt.keys = 'k1,k10'"},
+    {"audit = 'on'"},
+};
+
+struct Callee {
+  std::string name, groups;
+  std::string handler{};  // Of the caller, unless it has the default ones.
+  std::string mix{};
+  std::string command{};  // It prepares the callee.
+};
+void PrintTo(const Callee& callee, std::ostream* out) { *out << callee.name; }
+
+const Callee kCallees[] = {
+    {"store_with_library", group("callee", "raft", 3)},
+    {"store_with_table", group("callee", "shard", 3), "", ", mix.scans = 0.1",
+     "send callee-placement copy 1 4,5"},
+    {"store_with_pool", group("callee", "cache", 3)},
+    {"reading_endpoint", group("callee", "service", 3, "on.query = ['memory.get']")},
+    {"writing_endpoint", group("callee", "service", 3, "on.save = ['memory.put']")},
+    {"only_the_writing_endpoint",
+     group("callee", "service", 3, "on = { query = [], save = ['memory.put'] }"),
+     "on.go = ['callee.save']"},
+    {"endpoint_behind_proxies",
+     group("callee", "proxy", 3, "to = ['back']") + group("back", "service", 1, "on.query = []")},
+    {"endpoint_with_library", group("callee", "actor-host", 3)},
+    {"log", group("callee", "broker", 3)},
+    {"queue", group("callee", "queue", 1)},
+    {"lock", group("callee", "lease-elector", 3), "on.go = ['callee.acquire {id}']"},
+    {"lock_in_a_store", group("callee", "coordination", 3), "on.go = ['callee.acquire {id}']"},
+    {"membership", group("callee", "registry", 1, "to = ['back']\nsettings = { lease = '10s' }") +
+                       group("back", "service", 3, "on.query = []")},
+    {"telemetry", group("callee", "collector", 1)},
+    {"identity", group("callee", "auth-server", 1)},
+};
+
+std::string system_with(const Callee& callee, const std::string& settings) {
+  return group(
+             "users", "users", 1,
+             "to = ['app']\nsettings = { rate = 150, keys.count = 20, header.authorization = 'x'" +
+                 callee.mix + " }") +
+         group("app", "service", 1, callee.handler) + callee.groups +
+         "[[connection]]\nfrom = 'app'\nto = 'callee'\nsettings = { " + settings + " }\n";
+}
+
+// Of messages and operations. Timers and metrics alone are no effect.
+struct TrafficDigest : record::Listener {
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView body) override {
+    if (event.kind != record::EventKind::send && event.kind != record::EventKind::invoke) return;
+    value = core::fingerprint(value + event.peer + event.at.time_since_epoch().count(),
+                              std::string(body.begin(), body.end()));
+  }
+  std::uint64_t value = 0;
+};
+
+// The callee is well, then slow, then silent, and then well again.
+std::uint64_t digest_of(const Callee& callee, const std::string& settings) {
+  TrafficDigest digest;
+  SystemRun run(system_with(callee, settings));
+  const std::string servers = run.system.find("back") != nullptr ? "callee back" : "callee";
+  run.world.add_listener(&digest);
+  run.run_for(1s);
+  if (!callee.command.empty()) run.apply(callee.command);
+  run.run_for(2s);
+  run.apply("pause " + servers);
+  run.run_for(1500ms);
+  run.apply("resume " + servers);
+  try {
+    run.apply("send app read-back callee/k1");
+  } catch (const world::RefusedByNode&) {}  // It needs an audit.
+  run.run_for(500ms);
+  return digest.value;
+}
+
+bool is_default(const Callee& callee, std::string assignment) {
+  std::erase(assignment, '\'');
+  const world::System system = parse(system_with(callee, ""));
+  return std::ranges::any_of(system.find("app")->kind->settings,
+                             [&](const core::SettingInfo& info) {
+                               return info.name + " = " + info.initial == "to.callee." + assignment;
+                             });
+}
+
+struct ConnectionFeatures : testing::TestWithParam<Callee> {};
+INSTANTIATE_TEST_SUITE_P(, ConnectionFeatures, testing::ValuesIn(kCallees),
+                         testing::PrintToStringParamName());
+
+TEST_P(ConnectionFeatures, EachActsOrIsRefused) {
+  const Callee& callee = GetParam();
+  ASSERT_EQ(refusal(system_with(callee, "")), "");
+  std::map<std::string, std::uint64_t> without;
+  for (const auto& [setting, needs] : kFeatures) {
+    const std::string settings = setting + (needs.empty() ? "" : ", " + needs);
+    if (is_default(callee, setting) || !refusal(system_with(callee, settings)).empty()) continue;
+    if (!without.contains(needs)) without[needs] = digest_of(callee, needs);
+    EXPECT_NE(digest_of(callee, settings), without[needs]) << setting << " does nothing";
+  }
+}
+
+TEST(ConnectionFeatureList, HasEveryFeatureInAFormThatSomeCalleeAccepts) {
+  const auto feature_of = [](const std::string& text) {
+    return text.substr(0, text.find_first_of(". "));
+  };
+  std::set<std::string> listed;
+  for (const Feature& feature : kFeatures) {
+    listed.insert(feature_of(feature.setting));
+    const std::string settings =
+        feature.setting + (feature.needs.empty() ? "" : ", " + feature.needs);
+    EXPECT_TRUE(std::ranges::any_of(kCallees, [&](const Callee& callee) {
+      return refusal(system_with(callee, settings)).empty();
+    })) << refusal(system_with(kCallees[2], settings));
+  }
+  for (const core::SettingInfo& info : catalog::require_kind("service")->connection_settings)
+    EXPECT_TRUE(info.flaw || listed.contains(feature_of(info.name))) << info.name;
+}
+
+TEST(HedgedEndpoint, HidesAStall) {
+  for (const std::size_t nodes : {1, 3}) {
+    const auto failed_share = [&](const std::string& hedge) {
+      SystemRun run(
+          group("users", "users", 1,
+                "to = ['index']\nsettings = { rate = 200, deadline = '50ms', to.index.hedge.on = " +
+                    hedge + " }") +
+          group("index", "service", nodes,
+                "on.query = ['work 1ms']\nsettings = { workers = 20, time = '5ms', shape = "
+                "'constant', slow_share = 0.02, slow_factor = 40 }"));
+      run.run_for(2s);
+      return run.measure(10s).total().failed_share();
+    };
+    EXPECT_GT(failed_share("false"), 0.01);
+    EXPECT_LT(failed_share("true"), 0.003);
+  }
+}
+
+TEST(HedgedEndpoint, IsRefusedIfAnythingBehindItWrites) {
+  const auto is_refused = [](const std::string& back) {
+    const Callee callee{"", group("callee", "service", 2, "on.query = ['back.query']") +
+                                group("back", "service", 2, back)};
+    return refusal(system_with(callee, "hedge.on = true")).find("`hedge.on` would do nothing") !=
+           std::string::npos;
+  };
+  EXPECT_FALSE(is_refused("on.query = ['memory.get']"));
+  EXPECT_TRUE(is_refused("on.query = ['memory.get', 'memory.add views']"));
+  EXPECT_TRUE(is_refused("on.query = []\nsettings = { versions.2.on.query = 'memory.put' }"));
+}
+
+}  // namespace
+}  // namespace systems::connection_features
