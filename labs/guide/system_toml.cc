@@ -296,8 +296,8 @@ void set_omitted_entries(world::System& system) {
       group.settings.push_back(std::move(entry));
 }
 
-world::System parse_system_table(const toml::table& root, const KindResolver& kinds,
-                                 int first_line) {
+world::System parse_system_table(const toml::table& root, const KindResolver& kinds, int first_line,
+                                 Assignments& assignments) {
   reject_unknown_keys(
       root, first_line,
       {"link", "disk", "gateway", "regions", "group", "connection", "check", "step_time"},
@@ -319,7 +319,6 @@ world::System parse_system_table(const toml::table& root, const KindResolver& ki
   if (groups == nullptr || !groups->is_array() || groups->as_array()->empty())
     throw BadLab("line " + std::to_string(first_line) +
                  ": the system block needs at least one [[group]]");
-  Assignments assignments;
   for (const auto& node : *groups->as_array()) {
     if (!node.is_table()) fail_at(node, first_line, "a group must begin with [[group]]");
     system.groups.push_back(parse_node_group(*node.as_table(), first_line, kinds, assignments));
@@ -347,17 +346,42 @@ world::System parse_system_table(const toml::table& root, const KindResolver& ki
   return system;
 }
 
+// The setting, or else the connection, or else the group. A companion stands where its owner does.
+const toml::node& source_of(const world::WiringError& error, const world::System& system,
+                            const toml::table& root, const Assignments& assignments) {
+  for (const Assignment& assignment : assignments)
+    if (assignment.group == error.group && assignment.setting == error.setting)
+      return *assignment.at;
+  if (const toml::array* const connections = root["connection"].as_array())
+    for (const toml::node& node : *connections) {
+      const toml::table& line = *node.as_table();
+      if (line["from"].value_or(std::string()) == error.group &&
+          world::connection_prefix(line["to"].value_or(std::string())) == error.setting)
+        return node;
+    }
+  const world::Group* group = system.find(error.group);
+  while (!group->owner.empty()) group = system.find(group->owner);
+  const toml::table& table =
+      *root["group"][static_cast<std::size_t>(group - system.groups.data())].as_table();
+  const bool is_in_list =
+      table.contains("to") && error.setting.starts_with(world::kConnectionSettings);
+  return is_in_list ? *table.get("to") : table;
+}
+
 }  // namespace
 
 world::System parse_unfinished_system_toml(std::string_view text, const KindResolver& kinds) {
-  return parse_system_table(parse_toml(text, 1, "system"), kinds, 1);
+  Assignments assignments;
+  return parse_system_table(parse_toml(text, 1, "system"), kinds, 1, assignments);
 }
 
 world::System parse_system_toml(std::string_view text, const KindResolver& kinds, int first_line) {
   const toml::table root = parse_toml(text, first_line, "system");
-  world::System system = parse_system_table(root, kinds, first_line);
-  if (const std::string why = world::connection_error(system, available_kinds(kinds)); !why.empty())
-    fail_at(*root.get("group"), first_line, why);
+  Assignments assignments;
+  world::System system = parse_system_table(root, kinds, first_line, assignments);
+  if (const auto error = world::find_wiring_error(system, available_kinds(kinds));
+      !error.message.empty())
+    fail_at(source_of(error, system, root, assignments), first_line, error.message);
   return system;
 }
 
@@ -371,143 +395,6 @@ std::vector<std::string> read_kind_names(std::string_view text, int first_line) 
     if (kind != nullptr && kind->is_string()) names.push_back(*kind->value_exact<std::string>());
   }
   return names;
-}
-
-namespace {
-
-// A companion comes back by itself.
-bool is_implied(const world::Group& group) {
-  return !group.owner.empty() && group.settings.empty() && group.place.empty();
-}
-
-std::string format_list(const std::vector<std::string>& items) {
-  std::vector<std::string> quoted;
-  for (const std::string& item : items) quoted.push_back(toml_quoted(item));
-  return "[" + strings::join(quoted, ", ") + "]";
-}
-
-// Those whose names pass the filter, without their first `skip` characters; empty if none does.
-template <class Filter>
-std::string format_settings(const world::SettingValues& settings, std::size_t skip,
-                            const Filter& filter) {
-  std::vector<std::string> entries;
-  for (auto entry = settings.begin(); entry != settings.end(); ++entry) {
-    const auto& [name, value] = *entry;
-    const bool is_overridden = std::ranges::count(entry + 1, settings.end(), name,
-                                                  &world::SettingValues::value_type::first) > 0;
-    if (filter(name) && !is_overridden)
-      entries.push_back(name.substr(skip) + " = " + toml_quoted(value));
-  }
-  return entries.empty() ? "" : "settings = { " + strings::join(entries, ", ") + " }\n";
-}
-
-std::string format_handler_line(const std::string& name, const std::string& text) {
-  std::vector<std::string> steps;
-  handlers::Handler handler;
-  if (handlers::parse_handler(text, handler).empty()) {
-    for (const auto& step : handler) steps.push_back(handlers::format_step(step));
-  } else {
-    steps.push_back(text);
-  }
-  const bool bare = handlers::parse_trigger(name) && name.find('.') == name.npos;
-  return std::string(handlers::kSettingPrefix) + (bare ? name : toml_quoted(name)) + " = " +
-         format_list(steps) + "\n";
-}
-
-std::string format_group(const world::System& system, const world::Group& group) {
-  const world::Kind* const plain = group.kind->unreplicated;
-  std::string out = "[[group]]\nname = " + toml_quoted(group.name) +
-                    "\nkind = " + toml_quoted((plain != nullptr ? plain : group.kind)->name) +
-                    "\ncount = " + std::to_string(group.shard_size()) + "\n";
-  if (group.shards > 1) out += "shards = " + std::to_string(group.shards) + "\n";
-  if (group.cells > 1) out += "cells = " + std::to_string(group.cells) + "\n";
-  std::vector<std::string> places;
-  // A companion that is spelled out no longer follows its owner by itself.
-  for (const core::Location place : world::places_of(system, group))
-    places.push_back(core::location_text(place));
-  if (!places.empty()) out += "place = " + format_list(places) + "\n";
-  if (plain != nullptr) out += "replicated = true\n";
-  if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
-  std::vector<std::string> to = group.to;
-  std::erase_if(to, [&](const std::string& name) {
-    const world::Group* const other = system.find(name);
-    return other != nullptr && is_implied(*other);
-  });
-  if (!to.empty()) out += "to = " + format_list(to) + "\n";
-  out += format_settings(group.settings, 0, [&](const std::string& name) {
-    if (group.kind->descriptor.is_sidecar) return true;  // Its connections have no lines.
-    return !name.starts_with(handlers::kSettingPrefix) &&
-           !name.starts_with(world::kConnectionSettings);
-  });
-  for (const auto& [name, value] : group.settings)
-    if (name.starts_with(handlers::kSettingPrefix))
-      out += format_handler_line(name.substr(handlers::kSettingPrefix.size()), value);
-  return out;
-}
-
-// Empty if it has no settings: `to` says the rest.
-std::string format_connection(const world::System& system, const world::Group& from,
-                              const std::string& to) {
-  const world::Group* const other = system.find(to);
-  const bool subscribes = other != nullptr && world::is_subscription(from, *other);
-  // The two lines between a topic and a service share one connection.
-  if (subscribes && std::ranges::count(other->to, from.name) > 0) return "";
-  const std::string prefix = world::connection_prefix(subscribes ? from.name : to);
-  const std::string settings =
-      format_settings((subscribes ? *other : from).settings, prefix.size(),
-                      [&](const std::string& name) { return name.starts_with(prefix); });
-  if (settings.empty()) return "";
-  return "[[connection]]\nfrom = " + toml_quoted(from.name) + "\nto = " + toml_quoted(to) + "\n" +
-         settings;
-}
-
-// Left out of the file, these entries would no longer have their defaults.
-void spell_out_omitted_entries(world::Group& group) {
-  const core::Contract contract = world::contract_of(group);
-  for (const auto& entry : contract.default_entries)
-    if (std::ranges::count(contract.omitted_entries, entry.first,
-                           &world::SettingValues::value_type::first) > 0)
-      group.settings.push_back(entry);
-}
-
-// Empty if all of its settings have their defaults.
-template <class Settings>
-std::string format_section(const std::string& name, const Settings& settings) {
-  std::string lines;
-  for (const auto& setting : core::describe_settings<Settings>())
-    if (const auto value = core::get_setting(settings, setting.name); value != setting.initial)
-      lines += setting.name + " = " + toml_quoted(value) + "\n";
-  return lines.empty() ? "" : "[" + name + "]\n" + lines;
-}
-
-}  // namespace
-
-std::string format_system_toml(world::System system) {
-  for (world::Group& group : system.groups) {
-    world::remove_wide_area_defaults(group);
-    spell_out_omitted_entries(group);
-  }
-  std::string out;
-  if (!system.judge) out += "check = false\n";
-  if (system.step_time != core::Duration{})
-    out += "step_time = " + toml_quoted(core::text(system.step_time)) + "\n";
-  if (system.link.delay != core::Duration{} || system.link.jitter != core::Duration{} ||
-      system.link.bandwidth != 0 || !system.link.distribution.empty()) {
-    out += "[link]\ndelay = " +
-           toml_quoted(world::delay_text(system.link.delay, system.link.distribution)) +
-           "\njitter = " + toml_quoted(core::text(system.link.jitter)) + "\n";
-    if (system.link.bandwidth != 0)
-      out += "bandwidth = " + std::to_string(system.link.bandwidth) + "\n";
-  }
-  if (system.disk.sync != core::Duration{} || !system.disk.files)
-    out += "[disk]\nsync = " + toml_quoted(core::text(system.disk.sync)) +
-           "\nfiles = " + core::text(system.disk.files) + "\n";
-  out += format_section("gateway", system.gateway) + format_section("regions", system.link.regions);
-  for (const auto& group : system.groups)
-    if (!is_implied(group)) out += format_group(system, group);
-  for (const auto& from : system.groups)
-    for (const auto& to : from.to) out += format_connection(system, from, to);
-  return out;
 }
 
 namespace {
@@ -595,8 +482,10 @@ void apply_settings(world::System& system, const std::vector<std::string>& assig
       throw BadLab("`" + group.name + "` needs the same number of nodes in each of its shards");
     if (const auto why = group.kind->conflict(group.settings, group.shard_size()); !why.empty())
       throw BadLab("the settings of `" + group.name + "` conflict: " + why);
+    if (const auto cycle = world::find_call_cycle(system, group); !cycle.message.empty())
+      throw BadLab(cycle.message);
   }
-  if (const auto why = world::zone_error(system); !why.empty()) throw BadLab(why);
+  if (const auto why = world::zone_error(system).message; !why.empty()) throw BadLab(why);
 }
 
 }  // namespace guide

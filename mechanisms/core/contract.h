@@ -34,11 +34,14 @@ struct Contract {
     std::string group;
     bool subscribes = false;  // Otherwise it calls the group.
     std::string topic{};      // If it publishes or subscribes.
+    // If a handler makes the call: its name, and that of the handler that it starts in the group.
+    std::string handler{}, called_handler{};
     friend bool operator==(const Reference&, const Reference&) = default;
   };
 
   Offer offer{};
-  std::string error{};  // What cannot work, and what would.
+  std::string error{};          // What cannot work, and what would.
+  std::string error_setting{};  // The setting to blame, if it is a single one: `on.checkout`.
   std::vector<Reference> references{};
   // The entries of its tables of settings that exist without being set, such as default handlers.
   SettingValues default_entries{};

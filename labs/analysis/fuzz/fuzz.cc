@@ -349,7 +349,8 @@ class Shrinker {
       if (groups.size() > 2 && !called) {
         remove_group(candidate.draw.system, i);
         // Else its lab would be refused.
-        if (world::connection_error(candidate.draw.system, {}).empty()) try_smaller(candidate);
+        if (world::find_wiring_error(candidate.draw.system, {}).message.empty())
+          try_smaller(candidate);
       }
       for (candidate = best_;
            i < best_.draw.system.groups.size() && candidate.draw.system.groups[i].shard_size() > 1;

@@ -285,7 +285,7 @@ ConnectedKind::Conflict ConnectedKind::find_conflict(const SettingValues& values
     return {.message = error};
   const core::Contract own =
       contract(values, group_context(wiring_.group, nodes, wiring_.connections, wiring_.declared));
-  if (!own.error.empty()) return {.message = own.error};
+  if (!own.error.empty()) return {.message = own.error, .setting = own.error_setting};
   for (std::size_t i = 0; i < wiring_.connections.size(); ++i) {
     const std::string& callee = wiring_.connections[i].group;
     Conflict found{.message = connection_error(i, values), .setting = connection_prefix(callee)};

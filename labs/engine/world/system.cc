@@ -1,14 +1,17 @@
 #include "labs/engine/world/system.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "labs/engine/world/attacker/capture.h"
+#include "labs/engine/world/connected_kind.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/interfaces/call.h"
+#include "mechanisms/interfaces/endpoint/handler.h"
 
 namespace world {
 namespace {
@@ -76,25 +79,28 @@ const Group* find_unserved_group(const System& system) {
   return first == groups.size() ? nullptr : &groups[first];
 }
 
-std::string missing_upstream_error(const System& system, const std::vector<const Kind*>& kinds) {
+WiringError missing_upstream_error(const System& system, const std::vector<const Kind*>& kinds) {
   const auto is_auxiliary = [&](const std::string& name) {
     const Group* const callee = system.find(name);
     return callee != nullptr && callee->kind->descriptor.is_auxiliary();
   };
   for (const Group& group : system.groups)
     if (group.kind->needs_upstream && std::ranges::all_of(group.to, is_auxiliary))
-      return describe_group(group) + " is connected to nothing" +
-             (group.to.empty() ? "" : " that serves requests") +
-             ". Set its `to` to a group of one of these kinds: " +
-             list_matching_kinds(kinds,
-                                 [&](const Kind& kind) { return can_call(*group.kind, kind); });
+      return {describe_group(group) + " is connected to nothing" +
+                  (group.to.empty() ? "" : " that serves requests") +
+                  ". Set its `to` to a group of one of these kinds: " +
+                  list_matching_kinds(
+                      kinds, [&](const Kind& kind) { return can_call(*group.kind, kind); }),
+              group.name};
   const Group* const lost = find_unserved_group(system);
-  if (lost == nullptr) return "";
-  return "the requests of " + describe_group(*lost) +
-         " go round in a cycle. They must reach one of these kinds: " +
-         list_matching_kinds(kinds, [&](const Kind& kind) {
-           return !kind.needs_upstream && can_call(*lost->kind, kind);
-         });
+  if (lost == nullptr) return {};
+  return {"the requests of " + describe_group(*lost) +
+              " go round in a cycle. They must reach one of these kinds: " +
+              list_matching_kinds(kinds,
+                                  [&](const Kind& kind) {
+                                    return !kind.needs_upstream && can_call(*lost->kind, kind);
+                                  }),
+          lost->name};
 }
 
 std::string sharding_error(const System& system, const Group& group) {
@@ -168,30 +174,78 @@ std::string bypass_error(const System& system, const Group& guard) {
   return "";
 }
 
-std::string settings_error(const Group& group) {
+ConnectedKind::Conflict settings_error(const Group& group) {
   for (const auto& [setting, value] : group.settings)
-    if (std::string error = group.kind->check_setting(setting, value); !error.empty()) return error;
-  std::string error = group.kind->conflict(group.settings, group.shard_size());
-  return error.empty() ? group.contract.error : error;
+    if (std::string error = group.kind->check_setting(setting, value); !error.empty())
+      return {.message = error, .setting = setting};
+  ConnectedKind::Conflict conflict;
+  if (const auto* const caller = dynamic_cast<const ConnectedKind*>(group.kind))
+    conflict = caller->find_conflict(group.settings, group.shard_size());
+  else conflict.message = group.kind->conflict(group.settings, group.shard_size());
+  if (conflict.message.empty()) conflict.message = group.contract.error;
+  return conflict;
 }
 
-// A mistake in a callee makes its callers fail too, so it comes first.
-std::string contract_error(const System& system) {
-  std::string first;
-  for (const Group& group : system.groups) {
-    const std::string error = settings_error(group);
-    if (error.empty()) continue;
-    const bool is_cause =
-        std::ranges::all_of(group.connections, [&](const core::Connection& connection) {
-          return system.find(connection.group)->contract.error.empty();
-        });
-    if (is_cause || first.empty()) first = "`" + group.name + "`: " + error;
-    if (is_cause) break;
+// A mistake in a callee makes its callers fail too, so the search goes to the callees first.
+WiringError contract_error(const System& system, const Group& group,
+                           std::set<const Group*>& visited) {
+  if (!visited.insert(&group).second) return {};
+  for (const core::Connection& connection : group.connections)
+    if (WiringError error = contract_error(system, *system.find(connection.group), visited);
+        !error.message.empty())
+      return error;
+  const auto [message, setting] = settings_error(group);
+  if (message.empty()) return {};
+  return {.message = "`" + group.name + "`: " + message, .group = group.name, .setting = setting};
+}
+
+using HandlerId = std::pair<std::string, std::string>;  // A group, and a request that it serves.
+
+// A group without handlers, such as a proxy, passes the request on. If it has a choice, the search ends.
+std::vector<HandlerId> calls_made_by(const Group& group, const std::string& handler) {
+  std::vector<HandlerId> calls;
+  for (const core::Contract::Reference& reference : group.contract.references)
+    if (reference.handler == handler) calls.emplace_back(reference.group, reference.called_handler);
+  if (!group.contract.references.empty() || group.contract.offer.is_side_cache) return calls;
+  const bool is_for_store = handler == handlers::kRead || handler == handlers::kWrite;
+  for (const core::Connection& connection : group.connections)
+    if (connection.calls &&
+        (is_for_store ? connection.offer.is_store() : connection.offer.has_endpoint(handler)))
+      calls.emplace_back(connection.group, handler);
+  if (calls.size() > 1) calls.clear();
+  return calls;
+}
+
+// Such as "`b.y`, which calls `a.x`". Empty if no calls lead there.
+std::string describe_calls(const System& system, const HandlerId& from, const HandlerId& to,
+                           std::set<HandlerId>& visited) {
+  const Group* const group = system.find(from.first);
+  if (group == nullptr || !visited.insert(from).second) return "";
+  for (const HandlerId& next : calls_made_by(*group, from.second)) {
+    const std::string name = "`" + next.first + "." + next.second + "`";
+    if (next == to) return name;
+    if (const std::string rest = describe_calls(system, next, to, visited); !rest.empty())
+      return name + ", which calls " + rest;
   }
-  return first;
+  return "";
 }
 
 }  // namespace
+
+WiringError find_call_cycle(const System& system, const Group& group) {
+  for (const core::Contract::Reference& reference : group.contract.references) {
+    if (reference.handler.empty()) continue;
+    const HandlerId start{group.name, reference.handler};
+    std::set<HandlerId> visited;
+    const std::string calls = describe_calls(system, start, start, visited);
+    if (calls.empty()) continue;
+    return {.message = "calls go round in a cycle: `" + group.name + "." + reference.handler +
+                       "` calls " + calls + ". Remove one of these calls",
+            .group = group.name,
+            .setting = std::string(handlers::kSettingPrefix) + reference.handler};
+  }
+  return {};
+}
 
 std::string position_error(const System& system, const Group& group) {
   std::string why = mesh_error(system, group);
@@ -254,31 +308,37 @@ std::string connection_error(const Group& from, const Group& to,
          list_matching_kinds(kinds, [&](const Kind& kind) { return can_call(*from.kind, kind); });
 }
 
-std::string connection_error(const System& system, const std::vector<const Kind*>& kinds) {
+WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& group : system.groups) {
-    if (auto why = sharding_error(system, group); !why.empty()) return why;
-    if (auto why = position_error(system, group); !why.empty()) return why;
+    if (auto why = sharding_error(system, group); !why.empty()) return {why, group.name};
+    if (auto why = position_error(system, group); !why.empty()) return {why, group.name};
+    if (auto cycle = find_call_cycle(system, group); !cycle.message.empty()) return cycle;
     if (group.preload > 0 && !can_be_preloaded(*group.kind))
-      return describe_group(group) + " cannot have `preload`: only a store can";
+      return {describe_group(group) + " cannot have `preload`: only a store can", group.name};
   }
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)
       if (is_connected_to(from, to))
-        if (auto why = connection_error(from, to, kinds); !why.empty()) return why;
+        if (auto why = connection_error(from, to, kinds); !why.empty())
+          return {why, from.name, connection_prefix(to.name)};
   for (const Group& group : system.groups)
     for (const auto& awaited : group.kind->awaits) {
       const auto is_target = [&](const Group& other) {
         return is_connected_to(other, group) && sends_message(*other.kind, awaited);
       };
       if (std::any_of(system.groups.begin(), system.groups.end(), is_target)) continue;
-      return describe_group(group) + " needs a " + awaited.name +
-             ", but no group sends it one: connect a group of one of these kinds to it: " +
-             list_matching_kinds(kinds,
-                                 [&](const Kind& kind) { return sends_message(kind, awaited); });
+      return {describe_group(group) + " needs a " + awaited.name +
+                  ", but no group sends it one: connect a group of one of these kinds to it: " +
+                  list_matching_kinds(
+                      kinds, [&](const Kind& kind) { return sends_message(kind, awaited); }),
+              group.name};
     }
-  if (auto why = missing_upstream_error(system, kinds); !why.empty()) return why;
-  if (auto why = zone_error(system); !why.empty()) return why;
-  return contract_error(system);
+  if (auto error = missing_upstream_error(system, kinds); !error.message.empty()) return error;
+  if (auto error = zone_error(system); !error.message.empty()) return error;
+  std::set<const Group*> visited;
+  for (const Group& group : system.groups)
+    if (auto error = contract_error(system, group, visited); !error.message.empty()) return error;
+  return {};
 }
 
 }  // namespace world

@@ -94,12 +94,22 @@ struct System {
   std::vector<const core::Metric*> metrics() const;
 };
 
+// What is wrong with a system, and where.
+struct WiringError {
+  std::string message{};  // Empty: nothing is.
+  std::string group{};
+  // If that is known, one of the group's settings, or a prefix such as `to.db.` for a connection.
+  std::string setting{};
+};
+
 // Why one group cannot be connected to another, which would not handle its requests, with the kinds
 // in `known` that would. Empty if it can.
 std::string connection_error(const Group& from, const Group& to,
                              const std::vector<const Kind*>& kinds);
 // The same for all groups of a system, after connect_groups(). Also reports a group that would never
 // start because no group sends what it awaits, or whose settings and connections do not fit.
-std::string connection_error(const System& system, const std::vector<const Kind*>& kinds);
+WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds);
+// One of those: a handler of this group that calls itself, by however many others.
+WiringError find_call_cycle(const System& system, const Group& group);
 
 }  // namespace world

@@ -23,7 +23,7 @@ void add_implied_parts(System& system,
 core::Contract contract_of(const Group& group);
 
 // Works out what each group offers, and gives each caller a ConnectedKind. It must be called again
-// after any change of the system. connection_error() then reports what cannot work.
+// after any change of the system. find_wiring_error() then reports what cannot work.
 void connect_groups(System& system);
 
 // After connect_groups(): removes the settings of connections that could not act there.

@@ -20,13 +20,31 @@ Actions calls_of(std::initializer_list<const Plan*> plans) {
   return actions;
 }
 
+// The handler that a call starts, if its callee is a service.
+std::string called_handler(const std::string& caller, const handlers::Invocation& call,
+                           const core::GroupContext& group) {
+  const auto callee = std::ranges::find(group.connections, call.group, &core::Connection::group);
+  if (callee != group.connections.end() && callee->offer.has_endpoint(call.operation))
+    return call.operation;
+  if (call.operation == handlers::kForward)
+    return std::string(caller == handlers::kRead ? handlers::kRead : handlers::kWrite);
+  Function function{};
+  if (!core::parse(call.operation, function) || !core::is_store_function(function))
+    return call.operation;
+  return std::string(is_write(function) ? handlers::kWrite : handlers::kRead);
+}
+
 // From the text alone, since the groups may not be connected yet.
 std::vector<core::Contract::Reference> references_of(const HandlerTexts& texts,
+                                                     const core::GroupContext& group,
                                                      bool with_triggers) {
   std::vector<core::Contract::Reference> references;
-  const auto add = [&](const handlers::Invocation& call) {
+  const auto add = [&](const std::string& name, const handlers::Invocation& call) {
     const bool publishes = call.operation == handlers::kPublish && !call.arguments.empty();
-    references.push_back({.group = call.group, .topic = publishes ? call.arguments[0] : ""});
+    references.push_back({.group = call.group,
+                          .topic = publishes ? call.arguments[0] : "",
+                          .handler = name,
+                          .called_handler = called_handler(name, call, group)});
   };
   for (const auto& [name, text] : texts) {
     if (const auto trigger = handlers::parse_trigger(name);
@@ -36,8 +54,8 @@ std::vector<core::Contract::Reference> references_of(const HandlerTexts& texts,
     handlers::parse_handler(text, handler);
     for (const auto& step : handler)
       for (const handlers::Action& action : step) {
-        if (!action.is_work()) add(action);
-        if (action.undo) add(*action.undo);
+        if (!action.is_work()) add(name, action);
+        if (action.undo) add(name, *action.undo);
         if (!action.via.empty() && action.via != handlers::kOutbox)
           references.push_back({.group = action.via});
       }
@@ -170,6 +188,17 @@ void declare_reads(const Plans& plans, const core::GroupContext& group, core::Co
             .reason = "only reads are safe to send twice, and no handler reads there"}});
 }
 
+// A mistake in a handler must not be blamed on its callers, for calling what does not exist.
+void offer_unplanned_endpoints(const HandlerTexts& given, const Plans& plans, core::Offer& offer) {
+  for (const auto& [name, text] : given) {
+    const auto trigger = handlers::parse_trigger(name);
+    if (plans.contains(name) || !trigger || trigger->type != handlers::Trigger::Type::call)
+      continue;
+    offer.operations.insert(Function::call);
+    offer.endpoints.push_back(name);
+  }
+}
+
 // Those of the stores that both handlers forward to.
 core::Operations store_operations(const Plan& read, const Plan& write,
                                   const core::GroupContext& group) {
@@ -188,11 +217,13 @@ core::Operations store_operations(const Plan& read, const Plan& write,
 
 core::Contract ServiceSettings::handlers_contract(const core::GroupContext& group) const {
   Plans plans;
-  core::Contract result{.error = make_plans(on, group.connections, plans),
-                        .references = references_of(on, true)};
+  const PlanError error = make_plans(on, group.connections, plans);
+  core::Contract result{.error = error.message, .references = references_of(on, group, true)};
+  if (!error.message.empty())
+    result.error_setting = std::string(handlers::kSettingPrefix) + error.handler;
   // What it subscribes to by default follows from the topics in use, and must not add to them.
   const HandlerTexts defaults = default_handlers(on, group.connections);
-  for (auto& reference : references_of(defaults, false))
+  for (auto& reference : references_of(defaults, group, false))
     result.references.push_back(std::move(reference));
   // `memory` is the node's own, unless it is connected to a group of that name.
   if (std::ranges::count(group.connections, handlers::kMemory, &core::Connection::group) == 0)
@@ -207,6 +238,7 @@ core::Contract ServiceSettings::handlers_contract(const core::GroupContext& grou
     result.offer.endpoints.push_back(name);
     GuaranteeRules(group, name, calls_of({plan.get()})).add_to(result.offer);
   }
+  offer_unplanned_endpoints(on, plans, result.offer);
   const auto read = plans.find(handlers::kRead), write = plans.find(handlers::kWrite);
   if (read != plans.end() && write != plans.end()) {
     result.offer.operations =

@@ -181,17 +181,23 @@ class Planner {
 
   std::string check_outbox(const PlannedAction& action) const {
     if (action.call.function != Function::send) return "only `publish` can go through the outbox";
+    if (action.source.each) return "the outbox ties one message to a row, so it cannot have `each`";
+    const std::string need = "the outbox ties a message to a new row, so ";
     const std::size_t steps = plan_.steps.size();
-    const PlannedAction* const write =
-        steps > 1 && plan_.steps[steps - 2].size() == 1 ? &plan_.steps[steps - 2][0] : nullptr;
-    const bool is_row =
-        write != nullptr && write->call.connection && !write->source.each &&
-        !write->source.fallback && !write->source.is_conditional() && !write->undo &&
-        (write->call.function == Function::put || write->call.function == Function::create) &&
-        write->call.key.find("{id}") != std::string::npos;
-    if (is_row && !action.source.each) return "";
-    return "the outbox ties one message to a new row, so the step before must be a single put with "
-           "{id} in its key";
+    if (steps < 2 || plan_.steps[steps - 2].size() != 1)
+      return need + "the step before must be a single put with {id} in its key";
+    const PlannedAction& write = plan_.steps[steps - 2][0];
+    const std::string shown = in_ticks(handlers::format_action(write.source));
+    if (write.call.function != Function::put && write.call.function != Function::create)
+      return need + "the step before must be a put or a create with {id} in its key, not " + shown;
+    if (!write.call.connection)
+      return need + "that row must be in a store. A crash empties `memory`";
+    if (write.source.each || write.source.fallback || write.source.is_conditional() || write.undo)
+      return need + shown +
+             " must write exactly one. It cannot have each, or, above, up-to or undo";
+    if (write.call.key.find("{id}") == std::string::npos)
+      return need + shown + " needs {id} in its key";
+    return "";
   }
 
   static std::string check_options(const PlannedAction& action) {
@@ -242,16 +248,16 @@ std::string add_plan(const std::string& name, const std::string& text,
 
 }  // namespace
 
-std::string make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
-                       Plans& plans) {
+PlanError make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
+                     Plans& plans) {
   plans.clear();
   HandlerTexts texts = default_handlers(given, connections);
   texts.insert(given.begin(), given.end());
-  std::string first_error;
+  PlanError first_error;
   for (const auto& [name, text] : texts)
     if (const std::string error = add_plan(name, text, connections, plans);
-        first_error.empty() && !error.empty())
-      first_error = "on " + in_ticks(name) + ": " + error;
+        first_error.message.empty() && !error.empty())
+      first_error = {.handler = name, .message = "on " + in_ticks(name) + ": " + error};
   return first_error;
 }
 

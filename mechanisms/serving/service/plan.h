@@ -49,9 +49,12 @@ using Plans = std::map<std::string, std::shared_ptr<const Plan>, std::less<>>;
 HandlerTexts default_handlers(const HandlerTexts& given,
                               std::span<const core::Connection> connections);
 
+struct PlanError {
+  std::string handler{}, message{};
+};
 // Plans the given and the default handlers. Returns what is wrong with the first that cannot be
 // planned, and leaves those out.
-std::string make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
-                       Plans& plans);
+PlanError make_plans(const HandlerTexts& given, std::span<const core::Connection> connections,
+                     Plans& plans);
 
 }  // namespace serving

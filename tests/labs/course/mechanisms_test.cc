@@ -30,7 +30,7 @@ TEST(Mechanisms, PromisesNameTheNodesThatTheyNeed) {
 TEST(Templates, EachServesItsClientsUnmodified) {
   for (const auto& item : catalog::templates()) {
     const world::System system = catalog::system_from_template(item);
-    EXPECT_EQ(world::connection_error(system, catalog::kinds()), "") << item.title;
+    EXPECT_EQ(world::find_wiring_error(system, catalog::kinds()).message, "") << item.title;
     world::SimulatedWorld world(system, 1);
     guide::RunStats facts(world.nodes());
     world.add_listener(&facts);

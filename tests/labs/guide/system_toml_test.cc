@@ -93,7 +93,7 @@ TEST(SystemToml, EveryLabsSystemRoundTrips) {
 
 std::string why_invalid(world::System system) {
   world::connect_groups(system);
-  return world::connection_error(system, catalog::kinds());
+  return world::find_wiring_error(system, catalog::kinds()).message;
 }
 
 // Random systems: any number of groups, settings at their defaults or limits, odd names and times.

@@ -114,7 +114,7 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       if (offered == core::Operations{core::Function::call} && from->name == "cache") continue;
       SCOPED_TRACE(from->name + " -> " + to->name);
       const world::System system = around_connection(from, to);
-      ASSERT_EQ(world::connection_error(system, catalog::kinds_and_forms()), "");
+      ASSERT_EQ(world::find_wiring_error(system, catalog::kinds_and_forms()).message, "");
       world::SimulatedWorld world(system, 1);
       guide::RunStats facts(world.nodes());
       Deliveries delivered;

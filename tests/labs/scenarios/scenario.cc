@@ -35,7 +35,7 @@ world::System system_of(std::initializer_list<std::string> groups) {
   }
   world::connect_groups(system);
   guide::apply_settings(system, settings);
-  EXPECT_EQ(world::connection_error(system, catalog::kinds()), "");
+  EXPECT_EQ(world::find_wiring_error(system, catalog::kinds()).message, "");
   return system;
 }
 

@@ -264,5 +264,51 @@ TEST(RequestWeights, ATableListsWhatUsersSendOrWhatTheyDoNot) {
   EXPECT_EQ(requested("a = 1", {"users.request.b=2"}), "ab");
 }
 
+// The line with the mistake is marked, and is never in the first group.
+TEST(WiringErrors, NameTheCauseAndItsLine) {
+  const std::string log = group("db", "raft", 3) + group("events", "broker", 3);
+  const auto outbox_after = [&](const std::string& step) {
+    return service_with("a", "on.x = ['" + step + "', 'events.publish t via outbox'] # here") + log;
+  };
+  const std::pair<std::string, std::string> mistakes[] = {
+      {service_with("a", "on.x = ['a.x'] # here"), "cycle: `a.x` calls `a.x`"},
+      {service_with("a", "on.x = ['b.y'] # here") + service_with("b", "on.y = ['a.x']"),
+       "cycle: `a.x` calls `b.y`, which calls `a.x`"},
+      {service_with("a", "on.add = ['b.add'] # here") + group("b", "proxy", 1, "to = ['a']"),
+       "cycle"},
+      {"[[group]] # here\nname = 'a'\nkind = 'service'\nto = ['b']\n" +
+           service_with("b", "to = ['a']"),
+       "cycle"},
+      {service_with("a", "on.x = ['b.y']\non.z = ['memory.gte'] # here") +
+           service_with("b", "on.y = ['a.z']"),
+       "`gte`"},
+      {outbox_after("db.put {key}"), "needs {id}"},
+      {outbox_after("memory.put {id}"), "must be in a store"},
+      {outbox_after("db.put {id} or none"), "exactly one"},
+      {outbox_after("db.add {id} 1"), "not `db.add {id} 1`"},
+      {group("a", "proxy", 1, "to = ['b']") +
+           service_with("b", "on.x = ['db.put', 'events.publish t via outbox'] # here") + log,
+       "needs {id}"},
+      {service_with("a", "to = ['b'] # here") + group("b", "synod", 3), "cannot be connected"},
+      {service_with("a", "") + log + "[[connection]] # here\nfrom = 'db'\nto = 'events'\n",
+       "cannot be connected"},
+      {service_with("a", "") + log +
+           "[[connection]]\nfrom = 'a'\nto = 'events'\nsettings = { hedge.on = true } # here\n",
+       "would do nothing"},
+      {"[[group]] # here\nname = 'a'\nkind = 'proxy'\n", "connected to nothing"},
+      {"[[group]] # here\nname = 'a'\nkind = 'service'\nshards = 2\n", "`shards`"}};
+  for (const auto& [groups, cause] : mistakes) {
+    const std::string text = users_of("a") + groups;
+    const auto line = std::ranges::count(text.substr(0, text.find("# here")), '\n') + 1;
+    EXPECT_TRUE(is_refused(text, {"line " + std::to_string(line) + ":", cause}));
+  }
+}
+
+TEST(WiringErrors, ServicesMayCallEachOtherIfNoHandlerCallsItself) {
+  EXPECT_TRUE(SystemRun(users_of("a") + service_with("a", "on = { x = ['b.y'], z = [] }") +
+                        service_with("b", "on.y = ['a.z']"))
+                  .is_healthy());
+}
+
 }  // namespace
 }  // namespace systems

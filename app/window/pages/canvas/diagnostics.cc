@@ -167,7 +167,9 @@ std::vector<Diagnostic::Fix> contract_fixes(const world::System& system, std::si
 void add_contract_diagnostics(const world::System& system, std::vector<Diagnostic>& troubles) {
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const world::Group& group = system.groups[i];
-    if (const std::string why = world::position_error(system, group); !why.empty())
+    std::string why = world::position_error(system, group);
+    if (why.empty()) why = world::find_call_cycle(system, group).message;
+    if (!why.empty())
       troubles.push_back({.to = i,
                           .title = group.name + " cannot work like this",
                           .words = simplify_message(why),

@@ -71,7 +71,7 @@ void preload_where_possible(world::System& system) {
     world::System filled = system;
     filled.groups[i].preload = interfaces::kMaxPreloaded;
     world::connect_groups(filled);
-    if (world::connection_error(filled, {}).empty()) system = std::move(filled);
+    if (world::find_wiring_error(filled, {}).message.empty()) system = std::move(filled);
   }
 }
 

@@ -91,7 +91,7 @@ void remove_wide_area_defaults(Group& group) {
   group.wide_area_defaults.clear();
 }
 
-std::string zone_error(const System& system) {
+WiringError zone_error(const System& system) {
   for (const Group& group : system.groups) {
     // A controller holds no copies itself.
     const bool controls = group.kind->descriptor.provides.empty() && !group.to.empty();
@@ -99,12 +99,14 @@ std::string zone_error(const System& system) {
     if (store == nullptr || store->place.empty()) continue;
     const std::uint64_t copies = std::min<std::uint64_t>(copies_wanted(group), store->shard_size());
     if (const std::size_t zones = count_zones(*store); copies > zones)
-      return "`" + store->name + "` keeps " + std::to_string(copies) +
-             " copies in different zones, but its nodes are in only " + std::to_string(zones) +
-             ". Add zones or a region to its `place`, or lower `" + group.name + "." +
-             std::string(group.kind->descriptor.copies_setting) + "`";
+      return {.message = "`" + store->name + "` keeps " + std::to_string(copies) +
+                         " copies in different zones, but its nodes are in only " +
+                         std::to_string(zones) +
+                         ". Add zones or a region to its `place`, or lower `" + group.name + "." +
+                         std::string(group.kind->descriptor.copies_setting) + "`",
+              .group = store->name};
   }
-  return "";
+  return {};
 }
 
 }  // namespace world

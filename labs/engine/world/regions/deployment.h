@@ -19,7 +19,7 @@ void add_wide_area_defaults(System& system);
 void remove_wide_area_defaults(Group& group);
 
 // Why a store cannot keep its copies in different zones; empty if all can.
-std::string zone_error(const System& system);
+WiringError zone_error(const System& system);
 
 bool spans_regions(const System& system);
 
