@@ -10,10 +10,6 @@
 
 namespace bench {
 
-struct Bench {
-  std::string name;
-  void (*run)(Report&);
-};
 const std::vector<Bench>& all();
 
 double median(std::vector<double> of);

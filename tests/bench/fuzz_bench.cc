@@ -36,7 +36,7 @@ void add(const std::string& of, const check::FuzzTarget& target, Report& report)
       {"seeds per second" + of, static_cast<double>(kSeeds) / seconds, "seeds/core-second", ""});
   report.add({"simulated time" + of, std::chrono::duration<double>(simulated).count(), "s", ""});
   report.add({"events" + of, static_cast<double>(events) / seconds, "events/s", ""});
-  report.add({"failing seeds" + of, static_cast<double>(failed), "", "0"});
+  report.add({"failing seeds" + of, static_cast<double>(failed), "", "<= 0"});
 }
 
 }  // namespace

@@ -1,9 +1,7 @@
 // Runs the benchmarks in this folder, each with its baseline. tests/bench/run builds and starts it.
 #include <algorithm>
-#include <condition_variable>
 #include <csignal>
 #include <iostream>
-#include <thread>
 
 #include "app/cli/cli.h"
 #include "labs/text/strings.h"
@@ -18,28 +16,6 @@ int refuse_argument(const std::string& argument) {
             << "Usage: tests/bench/run [GROUP ..] [--save FILE] [--compare FILE]\n"
             << "The groups are " << strings::join_list(names, "and") << ".\n";
   return cli::kUsage;
-}
-
-// Some figures take a minute.
-void print_signs_of_life(std::stop_token stop, const std::string& group) {
-  constexpr std::chrono::seconds kInterval(15);
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any never;
-  for (auto elapsed = kInterval;; elapsed += kInterval) {
-    if (never.wait_for(lock, stop, kInterval, [&] { return stop.stop_requested(); })) return;
-    std::cerr << "    ... " + group + ", " + std::to_string(elapsed.count()) + " s\n";
-  }
-}
-
-void run_benchmarks(const std::vector<bench::Bench>& groups, const bench::Report::Files& files) {
-  bench::Report report(std::cout, files);
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    report.begin_group(groups[i].name, i, groups.size());
-    const std::jthread progress(print_signs_of_life, groups[i].name);
-    groups[i].run(report);
-  }
-  report.print_summary();
 }
 
 }  // namespace
@@ -57,7 +33,10 @@ int main(int argc, char** argv) {
     else return refuse_argument(argument);
   }
   try {
-    run_benchmarks(groups.empty() ? bench::all() : groups, files);
+    bench::Report report(std::cout, files);
+    report.run(groups.empty() ? bench::all() : groups);
+    report.print_summary();
+    return report.has_failures() ? EXIT_FAILURE : EXIT_SUCCESS;
   } catch (const std::exception& error) {
     std::cerr << "bench: " << error.what() << "\n";
     return EXIT_FAILURE;

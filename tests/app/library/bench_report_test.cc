@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
+#include <csignal>
 #include <sstream>
 
 #include "tests/bench/report.h"
@@ -29,6 +30,22 @@ TEST(BenchReport, PrintsEachFigureAtOnceAgainstItsGoalAndAnEarlierRun) {
   second.print_summary();
   EXPECT_TRUE(program::has(out.str(), "1 of 3"));
   EXPECT_THROW(Report(out, {.earlier = folder.file("other", "[1]")}), std::runtime_error);
+}
+
+TEST(BenchReport, AGroupThatFailsDoesNotEndTheOthers) {
+  std::ostringstream out;
+  Report report(out, {});
+  report.run({{"typo",
+               [](Report& to) {
+                 to.add({"failures", 0, "", "0"});
+               }},
+              {"crash", [](Report&) { std::raise(SIGKILL); }},
+              {"sound", [](Report& to) {
+                 to.add({"ratio", 1, "", ">= 1"});
+               }}});
+  report.print_summary();
+  EXPECT_TRUE(report.has_failures());
+  EXPECT_TRUE(program::has(out.str(), "Goals met: 1 of 1\nFailed: typo and crash")) << out.str();
 }
 
 }  // namespace
