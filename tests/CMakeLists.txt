@@ -90,6 +90,7 @@ target_compile_options(bench PRIVATE $<$<CONFIG:Release>:-O2>)
 target_link_libraries(bench PRIVATE app gateways mechanisms)
 add_dependencies(bench faultline libraries)
 unite(bench)
+add_dependencies(system_builds_test bench)
 
 # Built by two compilers, for Determinism.SameBytesUnderTwoCompilers.
 add_executable(digests EXCLUDE_FROM_ALL determinism/digests.cc)

@@ -1,7 +1,9 @@
 // The benchmarks: see tests/bench/run. Each figure has a baseline from the same run, so machine
 // noise affects both.
 #pragma once
+#include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <ctime>
 #include <string>
 #include <vector>
@@ -11,6 +13,14 @@
 namespace bench {
 
 const std::vector<Bench>& all();
+
+// With FAULTLINE_BRIEF set, the groups only show that they still work, and their figures mean little.
+inline bool is_brief() { return std::getenv("FAULTLINE_BRIEF") != nullptr; }
+// A count, or a duration in milliseconds: a fiftieth of it in a brief run.
+template <class Amount>
+Amount scaled(Amount full) {
+  return is_brief() ? std::max<Amount>(full / 50, Amount(1)) : full;
+}
 
 double median(std::vector<double> of);
 // Of all threads of this process.

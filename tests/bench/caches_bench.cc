@@ -15,8 +15,9 @@
 namespace bench {
 namespace {
 
-constexpr std::size_t kObjects = 1'000'000, kRequests = 10'000'000, kRoom = kObjects / 10;
-constexpr int kCacheRounds = 5;
+const std::size_t kObjects = scaled(1'000'000), kRequests = scaled(10'000'000),
+                  kRoom = kObjects / 10;
+const int kCacheRounds = scaled(5);
 
 // Keys are uncorrelated with their rank.
 std::vector<std::uint64_t> zipf_trace() {
@@ -89,7 +90,7 @@ void round(const std::vector<std::uint64_t>& trace, Rounds& into, Under make) {
   }
   into.rates.push_back(static_cast<double>(trace.size()) * CLOCKS_PER_SEC /
                        static_cast<double>(std::clock() - began));
-  into.bytes = static_cast<double>(allocated() - before) / kRoom;
+  into.bytes = static_cast<double>(allocated() - before) / static_cast<double>(kRoom);
   into.hit_rate = 100.0 * static_cast<double>(hits) / static_cast<double>(trace.size());
 }
 

@@ -18,7 +18,7 @@ double nanoseconds(const Decide& decide) {
   constexpr int kStretch = 1000;
   std::vector<double> each;
   std::uint64_t sum = 0;
-  for (int stretch = 0; stretch < 1000; ++stretch) {
+  for (int stretch = 0; stretch < scaled(1000); ++stretch) {
     const auto began = std::chrono::steady_clock::now();
     for (int i = 0; i < kStretch; ++i) {
       sum += decide(i);

@@ -67,9 +67,9 @@ check::History transactions(std::size_t count) {
 
 void checker_bench(Report& report) {
   const std::pair<const char*, check::WorkloadShape> shapes[] = {
-      {"kv, 10 clients x 10,000, 20 keys", {10, 10'000, 20, 0}},
-      {"kv, 10 clients x 10,000, 20 keys, 0.1 % unknown", {10, 10'000, 20, 0.001}},
-      {"kv, 10 clients x 10,000, 1 key", {10, 10'000, 1, 0}}};
+      {"kv, 10 clients x 10,000, 20 keys", {10, scaled(10'000u), 20, 0}},
+      {"kv, 10 clients x 10,000, 20 keys, 0.1 % unknown", {10, scaled(10'000u), 20, 0.001}},
+      {"kv, 10 clients x 10,000, 1 key", {10, scaled(10'000u), 1, 0}}};
   for (const auto& [name, shape] : shapes) {
     core::Rng rng(1);
     const check::History good = check::generate_history(check::Model::kv, shape, rng),
@@ -83,12 +83,12 @@ void checker_bench(Report& report) {
        {check::StoreConsistency::sequential, check::StoreConsistency::causal,
         check::StoreConsistency::eventual}) {
     core::Rng rng(1);
-    const check::History history = check::generate_history(store, {10, 1'000, 20, 0}, rng);
+    const check::History history = check::generate_history(store, {10, scaled(1'000u), 20, 0}, rng);
     for (const check::Promise promise : check::promises_kept_by("all"))
       report.add(
           judged(core::text(store) + " store, 10 clients x 1,000, 20 keys", history, promise));
   }
-  const check::History history = transactions(100'000);
+  const check::History history = transactions(scaled(100'000));
   const Figure rate = judged("100,000 transactions", history, check::Promise::strict_serializable);
   report.add({rate.measure, rate.value, "transactions/s", ">= 10000"});
 }

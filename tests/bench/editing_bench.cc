@@ -13,7 +13,7 @@ void editing_bench(Report& report) {
     if (!trace) continue;
     std::vector<double> times;
     double bytes = 0;
-    for (int round = 0; round < 3; ++round) {
+    for (int round = 0; round < scaled(3); ++round) {
       const auto began = std::chrono::steady_clock::now();
       const editing::Fugue replica = editing::replay(*trace);
       times.push_back(

@@ -19,7 +19,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kWritten = 10'000'000;
+const std::size_t kWritten = scaled(10'000'000);
 
 template <class JobStatus>
 double took(const JobStatus& work) {

@@ -10,7 +10,7 @@ namespace bench {
 
 namespace {
 
-constexpr std::uint64_t kSeeds = 1000;
+const std::uint64_t kSeeds = scaled(1000);
 
 check::Scenario five_for_ten_seconds(core::Rng& rng, const std::vector<std::string>& flaws) {
   check::Scenario draw = catalog::find_fuzz_target("raft")->draw(rng, flaws);

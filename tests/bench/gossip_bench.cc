@@ -7,7 +7,7 @@ namespace bench {
 namespace {
 
 double times_real_time(const char* kind, world::SettingValues settings, const char* every_second) {
-  constexpr int kSeconds = 10;
+  const int kSeconds = scaled(10);
   world::System system;
   system.groups.push_back({"nodes", catalog::find_kind(kind), 500, {}, std::move(settings)});
   system.link.delay = std::chrono::milliseconds(2);

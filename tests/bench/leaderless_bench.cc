@@ -18,7 +18,7 @@ using partitioning::Arc;
 using partitioning::Position;
 using partitioning::Ring;
 
-constexpr int kLookups = 2'000'000;
+const int kLookups = scaled(2'000'000);
 
 template <class Look>
 double per_second(const Look& look) {
@@ -96,7 +96,7 @@ std::size_t bytes_to_find(const Table& a, const MerkleTree& tree_a, const Merkle
 }
 
 void entropy_figures(Report& report) {
-  constexpr int kKeys = 1'000'000, kDiffer = 100;
+  const int kKeys = scaled(1'000'000), kDiffer = 100;
   core::Rng rng(1);
   Table a;
   MerkleTree tree_a(kWide, 4), tree_b(kWide, 4);

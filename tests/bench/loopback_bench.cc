@@ -18,7 +18,7 @@ namespace {
 
 using asio::ip::tcp;
 using Clock = std::chrono::steady_clock;
-constexpr auto kMeasured = std::chrono::milliseconds(1500);
+const auto kMeasured = scaled(std::chrono::milliseconds(1500));
 
 // Echoes 64 bytes until the time is up.
 struct Player {

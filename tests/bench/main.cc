@@ -9,11 +9,16 @@
 
 namespace {
 
+int list_groups() {
+  for (const bench::Bench& group : bench::all()) std::cout << group.name << "\n";
+  return EXIT_SUCCESS;
+}
+
 int refuse_argument(const std::string& argument) {
   std::vector<std::string> names;
   for (const bench::Bench& benchmark : bench::all()) names.push_back(benchmark.name);
   std::cerr << "bench: unexpected argument `" << argument << "`\n"
-            << "Usage: tests/bench/run [GROUP ..] [--save FILE] [--compare FILE]\n"
+            << "Usage: tests/bench/run [--list] [GROUP ..] [--save FILE] [--compare FILE]\n"
             << "The groups are " << strings::join_list(names, "and") << ".\n";
   return cli::kUsage;
 }
@@ -27,6 +32,7 @@ int main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const std::string argument = argv[i];
     const auto group = std::ranges::find(bench::all(), argument, &bench::Bench::name);
+    if (argument == "--list") return list_groups();
     if (argument == "--save" && i + 1 < argc) files.save = argv[++i];
     else if (argument == "--compare" && i + 1 < argc) files.earlier = argv[++i];
     else if (group != bench::all().end()) groups.push_back(*group);

@@ -100,7 +100,7 @@ void compare_brokers(Producers producers, Report& report) {
 
 void measure_log_recovery(Report& report) {
   BrokerRun run(false, 1, true);
-  const Crowded filled = run.produce({false, 8, 500, std::chrono::hours(1), 1'000'000});
+  const Crowded filled = run.produce({false, 8, 500, std::chrono::hours(1), scaled(1'000'000u)});
   report.add({"a million XADDs to synced files", filled.rate, "messages/s", ""});
   run.world.apply("crash broker");
   const auto began = std::chrono::steady_clock::now();

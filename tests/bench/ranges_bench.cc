@@ -8,7 +8,7 @@ namespace {
 
 // CPU seconds for each simulated one. A range has three copies, and gets one request a second.
 double range_store_cost(std::size_t nodes, std::size_t ranges) {
-  constexpr int kSimulatedSeconds = 10;
+  const int kSimulatedSeconds = scaled(10);
   const std::string count = std::to_string(ranges);
   world::System system;
   system.link.delay = std::chrono::milliseconds(1);
@@ -28,7 +28,7 @@ double range_store_cost(std::size_t nodes, std::size_t ranges) {
 
 void ranges_bench(Report& report) {
   std::vector<double> costs, ratios;
-  for (int round = 0; round < 5; ++round) {
+  for (int round = 0; round < scaled(5); ++round) {
     costs.push_back(range_store_cost(15, 100));
     ratios.push_back(range_store_cost(30, 200) / costs.back());
   }

@@ -59,7 +59,7 @@ double request_cost(int rate, const std::string& path = "") {
 void requests_bench(Report& report) {
   for (const int rate : {1'000, 5'000, 20'000, 50'000}) {
     double cost = 1, flood = 0;
-    for (int round = 0; round < 3; ++round) {
+    for (int round = 0; round < scaled(3); ++round) {
       cost = std::min(cost, request_cost(rate));
       flood = std::max(flood, flood_rate(50));
     }
@@ -71,7 +71,7 @@ void requests_bench(Report& report) {
 
 void record_bench(Report& report) {
   double plain = 1, recorded = 1, bytes = 0;
-  for (int round = 0; round < 3; ++round) {
+  for (int round = 0; round < scaled(3); ++round) {
     const Scratch scratch;
     plain = std::min(plain, request_cost(5'000));
     recorded = std::min(recorded, request_cost(5'000, scratch.path + "/run"));

@@ -77,7 +77,7 @@ struct Trip {
 
 // 64 closed-loop users without think time: nine reads per write over a thousand keys.
 Trip trip(Groups behind, const char* first, bool files = false) {
-  constexpr auto kLasts = std::chrono::seconds(2);
+  const auto kLasts = scaled(std::chrono::milliseconds(2000));
   world::System system;
   system.groups = std::move(behind);
   system.groups.push_back(group("users", "users", {first},
@@ -155,14 +155,14 @@ double seconds_to_simulate(std::string_view name) {
   const auto example = std::ranges::find(catalog::templates(), name, &catalog::Template::name);
   world::SimulatedWorld world(catalog::system_from_template(*example), 1);
   const auto began = std::chrono::steady_clock::now();
-  world.run_for(std::chrono::minutes(1));
+  world.run_for(scaled(std::chrono::seconds(60)));
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
 }
 
 }  // namespace
 
 void serving_bench(Report& report) {
-  constexpr std::uint64_t kRequests = 1'000'000;
+  const std::uint64_t kRequests = scaled(1'000'000);
   for (const auto& [workers, load] : {std::pair{1u, 0.7}, std::pair{4u, 0.8}}) {
     const std::string queue = "M/M/" + std::to_string(workers) + " at " +
                               std::to_string(static_cast<int>(load * 100)) + " %";

@@ -10,7 +10,7 @@
 namespace bench {
 namespace {
 
-constexpr std::uint32_t kLsmWrites = 200'000, kLsmKeyBytes = 16, kLsmValueBytes = 100;
+const std::uint32_t kLsmWrites = scaled(200'000), kLsmKeyBytes = 16, kLsmValueBytes = 100;
 constexpr std::uint32_t kLsmTableBytes = 256 * 1024;
 
 double own_table_bytes() {
@@ -60,7 +60,7 @@ double rocksdb_table_bytes() {
 }  // namespace
 
 void storage_bench(Report& report) {
-  constexpr double kDataBytes = kLsmWrites * (kLsmKeyBytes + kLsmValueBytes);
+  const double kDataBytes = kLsmWrites * (kLsmKeyBytes + kLsmValueBytes);
   const double own = own_table_bytes() / kDataBytes;
   report.add({"LSM tree: bytes of tables written per byte of data", own, "", ""});
   if (const double rocksdb = rocksdb_table_bytes() / kDataBytes; rocksdb > 0) {

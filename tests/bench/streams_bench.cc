@@ -52,7 +52,7 @@ StreamRates run_stream_job(const char* checkpoint_every) {
 
 void streams_bench(Report& report) {
   std::vector<double> without, with, checkpoints;
-  for (int round = 0; round < 5; ++round) {
+  for (int round = 0; round < scaled(5); ++round) {
     without.push_back(run_stream_job("0s").events);
     const StreamRates rates = run_stream_job("100ms");
     with.push_back(rates.events);

@@ -11,7 +11,7 @@
 namespace bench {
 namespace {
 
-constexpr int kTurns = 3;
+const int kTurns = scaled(3);
 
 double seconds_with(const sweep::PreparedSweep& sweep, unsigned jobs) {
   const Scratch scratch;
@@ -32,7 +32,7 @@ void sweep_bench(Report& report) {
   grid.program = app::program_version();
   grid.lab = lab.name;
   grid.lab_text = lab.text;
-  grid.last_seed = 200;
+  grid.last_seed = scaled(200);
   const sweep::PreparedSweep prepared(grid, lab);
   std::vector<double> one, two, ratio;
   for (int turn = 0; turn < kTurns; ++turn) {

@@ -17,7 +17,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 using record::EventKind;
-constexpr std::size_t kLongRun = 10'000'000;
+const std::size_t kLongRun = scaled(10'000'000);
 constexpr core::NodeId kLanes = 5;
 enum Name : record::NameId { append = 1, reply, latency, election, follower };
 
@@ -168,7 +168,7 @@ double raft_bytes_per_event() {
   world::SimulatedWorld world(system, 1);
   record::Recording recording(header(world.nodes()));
   world.add_listener(&recording);
-  while (recording.size() < 1'000'000) world.run_for(std::chrono::seconds(1));
+  while (recording.size() < scaled(1'000'000u)) world.run_for(std::chrono::seconds(1));
   timeline::Timeline timeline(recording);
   while (!timeline.catch_up(std::chrono::seconds(1))) {}
   return static_cast<double>(timeline.memory_usage()) / static_cast<double>(timeline.rows());
@@ -181,7 +181,8 @@ void timeline_bench(Report& report) {
     record::Recording recording(header(), std::size_t{4} << 30);
     report_rounds(recording, kLongRun, plain);
     double bare = 0, ours = 0, bytes = 0;
-    for (int round = 0; round < 3; ++round) {  // Take the best; noise can only slow it down.
+    for (int round = 0; round < scaled(3);
+         ++round) {  // Take the best; noise can only slow it down.
       timeline::Timeline timeline(recording);
       bare = std::max(bare, sum_of_a_column(recording));
       ours = std::max(ours, read_rate(recording, timeline));
@@ -194,7 +195,8 @@ void timeline_bench(Report& report) {
     report.add({"memory" + what, bytes, "bytes/event", "<= 16"});
     if (!plain) ask(recording, report);
   }
-  const double million = columns_micros(1'000'000), ten = columns_micros(10'000'000);
+  const double million = columns_micros(scaled(1'000'000)),
+               ten = columns_micros(scaled(10'000'000));
   report.add({"1,600 columns of 1 M samples", million, "us", ""});
   report.add({"1,600 columns of 10 M samples", ten, "us", ""});
   report.add({"10 M / 1 M samples", ten / million, "", "<= 4"});

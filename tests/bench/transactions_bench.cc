@@ -121,7 +121,7 @@ void measure_throughput(Report& report) {
 // One transaction per millisecond reads two keys and writes the first. The given share of accesses
 // goes to two hot keys.
 double abort_percent(const char* control, const char* isolation, double hot) {
-  constexpr int kTransactions = 2000;
+  const int kTransactions = scaled(2000);
   world::SimulatedWorld world(
       store_of(
           "database", 1,

@@ -13,10 +13,12 @@
 namespace bench {
 namespace {
 
-constexpr std::uint64_t kMessages = 1'000'000;
-constexpr int kWorldRounds = 5;
+const std::uint64_t kMessages = scaled(1'000'000);
+const int kWorldRounds = scaled(5);
 
-double messages_per_second(double began) { return kMessages / (cpu_seconds() - began); }
+double messages_per_second(double began) {
+  return static_cast<double>(kMessages) / (cpu_seconds() - began);
+}
 
 struct Queued {
   std::int64_t at;

@@ -277,15 +277,6 @@ TEST_F(Scripts, TestsRunBuildsEveryLibrary) {
   EXPECT_TRUE(fs::exists(library("consensus")));
 }
 
-TEST_F(Scripts, TheLongTierBuildsTheBenchmarks) {
-  // Nothing is really built, so the sample cases that misbehave do not run.
-  tool("cmake", "echo \"cmake $*\" >>\"$LOG\"");
-  script("tests/run", {"--system"});
-  EXPECT_FALSE(has(asked(), " bench ")) << asked();
-  script("tests/run", {"--long"});
-  EXPECT_TRUE(has(asked(), " bench ")) << asked();
-}
-
 TEST_F(Scripts, BenchRunBuildsTheBenchmarksAndPassesItsArguments) {
   const Ran ran = script("tests/bench/run", {"world", "requests"}, "/usr");
   EXPECT_EQ(ran.code, 0) << ran.err;

@@ -15,7 +15,7 @@ namespace bench {
 namespace {
 
 constexpr int kPlots = 12;
-constexpr int kFrames = 40, kPlotRounds = 7;
+const int kFrames = 40, kPlotRounds = scaled(7);
 
 // A ten-second run in which each node has a gauge with the given number of samples. The first
 // `timed` nodes also have that many latencies.
@@ -151,8 +151,8 @@ void plots_bench(Report& report) {
   // Tall enough to show all twelve. Twelve series of ten million samples would take gigabytes, so
   // that case and its baseline use two nodes with six plots each.
   window::HeadlessUi stage(800, 1700);
-  const Run few(12, 2'000), many(12, 1'000'000), many_of_two(2, 1'000'000),
-      most_of_two(2, 10'000'000);
+  const Run few(12, 2'000), many(12, scaled(1'000'000)), many_of_two(2, scaled(1'000'000)),
+      most_of_two(2, scaled(10'000'000));
   Window windows[] = {twelve(few), twelve(many), twelve(many_of_two), twelve(most_of_two)};
   using Hand = Window::Hand;
   constexpr Hand kHands[] = {Hand::stands, Hand::goes_along, Hand::zooms};

@@ -52,7 +52,7 @@ double frame_seconds(window::HeadlessShell& screen, int frames, const Before& be
 }
 
 void scrubbing(Report& report) {
-  constexpr std::size_t kEvents = 10'000'000;
+  const std::size_t kEvents = scaled(10'000'000);
   auto owned = made(std::size_t{6} << 30);
   Session& session = *owned;
   session.stop_at_violation(false);
@@ -69,7 +69,7 @@ void scrubbing(Report& report) {
   // A seek runs at the end of one frame and is drawn in the next, so count both. The baseline is
   // one paused frame before and one after.
   std::vector<double> standing, scrubbed;
-  for (int i = 0; i < 200; ++i) {
+  for (int i = 0; i < scaled(200); ++i) {
     const double before = frame();
     screen.shell().enqueue(
         window::Seek{core::kStart + core::Duration(end / 200 * ((i * 37) % 200))});
@@ -123,7 +123,7 @@ Playback play_back(guide::Lab lab) {
     screen.shell().enqueue(window::Seek{end - std::chrono::seconds(3)});
     screen.draw_until_idle();
     screen.shell().enqueue(window::Play{true});
-    constexpr int kPlayed = 120;
+    const int kPlayed = scaled(120);
     const double began = thread_seconds();
     for (int i = 0; i < kPlayed; ++i) screen.frame();
     return (thread_seconds() - began) / kPlayed * 1e3;  // The mean, since some work runs at 10 Hz.
@@ -166,7 +166,7 @@ double speed_with_window() {
 // down.
 void throughput(Report& report) {
   double headless = 0, open = 0;
-  for (int round = 0; round < 8; ++round) {
+  for (int round = 0; round < scaled(8); ++round) {
     headless = std::max(headless, headless_speed());
     open = std::max(open, speed_with_window());
   }
@@ -216,7 +216,7 @@ void first_frame(Report& report) {
   std::vector<double> bare, ours, opening;
   try {
     window_seconds(false);  // Warm-up: loads the driver.
-    for (int i = 0; i < 9; ++i) {
+    for (int i = 0; i < scaled(9); ++i) {
       bare.push_back(window_seconds(false));
       ours.push_back(window_seconds(true));
     }
@@ -230,7 +230,7 @@ void first_frame(Report& report) {
   report.add({"first frame of a bare window", least * 1e3, "ms", ""});
   report.add({"first frame of the gallery", gallery * 1e3, "ms", ""});
   report.add({"first frame, ours / bare", gallery / least, "", "<= 1.5"});
-  for (int i = 0; i < 5; ++i) {
+  for (int i = 0; i < scaled(5); ++i) {
     let_it_forget();
     opening.push_back(opening_ms());
   }
@@ -242,7 +242,7 @@ void first_frame(Report& report) {
 
 void traffic_bench(Report& report) {
   const Playback quiet = play_back(hundred_services(500)),
-                 busy = play_back(hundred_services(50'000));
+                 busy = play_back(hundred_services(scaled(50'000)));
   const auto compare = [&](const std::string& what, double Playback::*ms) {
     report.add({what + ", 500 requests/s", quiet.*ms, "ms", ""});
     report.add({what + ", 50,000 requests/s", busy.*ms, "ms", "<= 16"});

@@ -14,7 +14,7 @@
 namespace bench {
 namespace {
 
-constexpr int kSpaceTimeRounds = 40;
+const int kSpaceTimeRounds = scaled(40);
 constexpr std::size_t kEvents = 20'000;
 constexpr core::NodeId kNodes = 5;
 

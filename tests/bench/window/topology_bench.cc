@@ -8,7 +8,7 @@ namespace bench {
 namespace {
 
 using namespace window;
-constexpr int kRounds = 200;
+const int kRounds = scaled(200);
 
 void add(Report& report, const std::string& what, const Cost& cost, const std::string& goal) {
   report.add({what + ", fold and submit", cost.whole_ms, "ms", ""});

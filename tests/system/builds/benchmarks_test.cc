@@ -1,0 +1,26 @@
+// What is never run rots, so each group of the benchmarks runs briefly. No figure is judged here.
+#include <gtest/gtest.h>
+
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
+
+namespace {
+
+std::vector<std::string> benchmark_groups() {
+  return program::lines_of(program::run({build_path("tests/bench"), "--list"}).out);
+}
+
+struct BenchmarkGroup : testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(, BenchmarkGroup, testing::ValuesIn(benchmark_groups()),
+                         [](const auto& group) { return group.param; });
+
+TEST_P(BenchmarkGroup, RunsToItsEnd) {
+  program::How how;
+  how.time = std::chrono::minutes(10);
+  how.environment = {"FAULTLINE_BRIEF=1"};
+  const program::Ran ran = program::run({build_path("tests/bench"), GetParam()}, how);
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  EXPECT_GT(program::lines_of(ran.out).size(), 3u) << "it has no figure: " << ran.out;
+}
+
+}  // namespace
