@@ -49,6 +49,7 @@ void calls_bench(Report& report);
 void timeline_bench(Report& report);
 void caches_bench(Report& report);
 void serving_bench(Report& report);
+void templates_bench(Report& report);
 void storage_bench(Report& report);
 void streams_bench(Report& report);
 void sweep_bench(Report& report);

@@ -161,6 +161,21 @@ double seconds_to_simulate(std::string_view name) {
 
 }  // namespace
 
+// If each second costs as much as the first, the ratio is 1. If its cost grows steadily, it is up to 7.
+void templates_bench(Report& report) {
+  for (const catalog::Template& item : catalog::templates()) {
+    world::SimulatedWorld world(catalog::system_from_template(item), 1);
+    std::vector<double> minutes;
+    for (int minute = 0; minute < 4; ++minute) {
+      const double began = cpu_seconds();
+      world.run_for(scaled(std::chrono::seconds(60)));
+      minutes.push_back(cpu_seconds() - began);
+    }
+    report.add({std::string(item.name) + ", CPU of the fourth minute / the first",
+                minutes.back() / minutes.front(), "", "<= 1.5"});
+  }
+}
+
 void serving_bench(Report& report) {
   const std::uint64_t kRequests = scaled(1'000'000);
   for (const auto& [workers, load] : {std::pair{1u, 0.7}, std::pair{4u, 0.8}}) {
