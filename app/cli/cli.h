@@ -33,6 +33,7 @@ struct RunArguments {
   double speed = 0;  // 0: as fast as possible.
   bool watch_only = false;
   std::size_t challenge = 0;  // Plays the lab's nth challenge instead of its steps; 0: none.
+  bool force = false;
 };
 int run_lab_command(const RunArguments& arguments);
 
@@ -99,6 +100,7 @@ struct FuzzArguments {
   std::vector<std::string> flaws;
   MachineArguments machines;
   bool list_flaws = false;
+  bool force = false;
 };
 int run_fuzzer(const FuzzArguments& arguments);
 
@@ -110,6 +112,7 @@ struct ScreenshotArguments {
   std::uint64_t step = 0;             // Counted from 1; 0: none.
   bool has_seed = false;
   double scale = 1;
+  bool force = false;
 };
 int take_screenshot(const ScreenshotArguments& arguments);
 
@@ -124,6 +127,7 @@ struct SweepArguments {
   std::vector<std::string> settings;
   MachineArguments machines;
   bool json = false;
+  bool force = false;
 };
 int run_sweep_command(const SweepArguments& arguments);
 
@@ -131,6 +135,7 @@ struct MergeArguments {
   std::vector<std::string> folders;
   std::string out, metrics;
   bool json = false;
+  bool force = false;
 };
 int merge_sweeps(const MergeArguments& arguments);
 
@@ -149,6 +154,7 @@ int compare_paths(const CompareArguments& arguments);
 
 struct ShrinkArguments {
   std::string path, promises, out, record;
+  bool force = false;
 };
 int shrink_run(const ShrinkArguments& arguments);
 
@@ -156,6 +162,7 @@ struct WhatIfArguments {
   std::string path, at, command, setting, record;
   std::uint64_t without = 0;  // 1-based; 0: omit nothing.
   bool all = false, json = false;
+  bool force = false;
 };
 int run_what_if(const WhatIfArguments& arguments);
 
@@ -179,6 +186,7 @@ struct DesignArguments {
   std::string out, runs;
   unsigned jobs = 0;
   bool json = false;
+  bool force = false;
 };
 struct ReviewArguments : DesignArguments {
   std::vector<std::string> designs;

@@ -18,6 +18,7 @@ void add_design_options(CLI::App& command, DesignArguments& a) {
       ->type_name("K=V");
   command.add_option("--runs", a.runs, "Write the run behind each figure here, as a lab file")
       ->type_name("FOLDER");
+  add_force_flag(command, a.force);
   command.add_option("--jobs", a.jobs, "Number of parallel runs (default: one per core)")
       ->type_name("N")
       ->check(number_validator<std::uint32_t>("a positive integer", 1));

@@ -21,6 +21,7 @@ int export_animation(const ExportArguments& a, std::shared_ptr<const record::Rec
   library::ExportJobSpec job;
   job.run = std::move(recording);
   job.range = range;
+  job.from_path = a.path;
   job.to_path = a.out;
   job.force = a.force;
   const InterruptGuard interruptible;
@@ -42,6 +43,7 @@ int export_run(const ExportArguments& a) {
   request.format = exports::find_format(a.format);
   request.path = a.out;
   request.force = a.force;
+  request.inputs = {a.path};
   request.metric = a.metric;
   core::Duration from{}, to{};
   if (!a.from.empty() && core::parse(a.from, from)) request.range.from = core::kStart + from;

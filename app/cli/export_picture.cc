@@ -29,7 +29,7 @@ std::vector<std::string> plot_specs_for_metrics(const std::string& metrics,
 }  // namespace
 
 int export_picture(const ExportArguments& a, std::shared_ptr<const record::Recording> recording) {
-  exports::AtomicOutput out(a.out, a.force, false);
+  exports::AtomicOutput out(a.out, {.replace = a.force, .inputs = {a.path}});
   const auto layout = plot_specs_for_metrics(a.metric, *recording);
   window::HeadlessShell::Setup setup;
   setup.width = kWidth;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
 #include <sstream>
 
@@ -14,6 +13,7 @@
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
+#include "app/library/atomic_file.h"
 #include "app/version.h"
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/sweep/grid.h"
@@ -50,13 +50,9 @@ struct FuzzTotals {
   std::string undecided_why;  // For the first undecided seed.
 };
 
-void save_failure(const std::string& folder, std::uint64_t seed, const std::string& text) {
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  const std::string path = folder + "/fuzz-" + std::to_string(seed) + ".md";
-  std::ofstream out(path);
-  out << text << std::flush;
-  if (!out) throw record::StoreError("cannot write " + path);
+void save_failure(const FuzzArguments& a, std::uint64_t seed, const std::string& text) {
+  const std::string path = library::save_numbered_lab(
+      a.save, "fuzz-" + std::to_string(seed), text, {.replace = a.force, .inputs = {a.mechanism}});
   std::cout << "saved; to run it: faultline run " << strings::shell_quote(path) << "\n";
 }
 
@@ -78,7 +74,7 @@ void report_failure(std::uint64_t seed, const check::Search::Finding& finding,
     std::cout << (line.empty() ? "" : "    ") << line << "\n";
   std::cout << "\n";
   try {
-    save_failure(a.save, seed, finding.lab_text);
+    save_failure(a, seed, finding.lab_text);
   } catch (const record::StoreError& error) {
     if (a.save != FuzzArguments{}.save) throw;
     std::cout << "not saved: " << error.what() << "\n";

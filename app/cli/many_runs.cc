@@ -61,8 +61,6 @@ int with_machines(const MachineArguments& arguments,
     return report_error(kUnavailable, error.what());
   } catch (const record::StoreError& error) {
     return report_error(kCannotWrite, error.what());
-  } catch (const library::StorageError& error) {
-    return report_error(kCannotWrite, error.what());
   }
 }
 

@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <iostream>
-#include <iterator>
 
 #include "app/cli/cli.h"
+#include "app/library/atomic_file.h"
 #include "labs/engine/catalog/libraries.h"
 #include "labs/text/strings.h"
 
@@ -51,19 +50,16 @@ std::string fill_family_template(std::string text, const std::string& name) {
                               strings::replace_all(faultline_launcher(), "'", "'\\''"));
 }
 
-bool copy_family_template(const std::filesystem::path& from, const std::string& name) {
+void copy_family_template(const std::filesystem::path& from, const std::string& name) {
+  exports::AtomicOutput out(name, {.is_folder = true});
   for (const auto& entry : std::filesystem::directory_iterator(from)) {
     if (!entry.is_regular_file()) continue;
-    std::ifstream in(entry.path());
-    const std::string text{std::istreambuf_iterator<char>(in), {}};
-    std::ofstream out(name + "/" + fill_family_template(entry.path().filename(), name));
-    out << fill_family_template(text, name) << std::flush;
-    if (!in || !out) return false;
+    const std::string file = fill_family_template(entry.path().filename(), name);
+    const std::string text = library::read_file(entry.path(), 1u << 20).value_or("");
+    out.write(fill_family_template(text, name),
+              out.begin_file(file, /*is_executable=*/file == "run"));
   }
-  std::error_code error;
-  std::filesystem::permissions(name + "/run", std::filesystem::perms::owner_exec,
-                               std::filesystem::perm_options::add, error);
-  return !error;
+  out.finish();
 }
 
 }  // namespace
@@ -86,11 +82,10 @@ int create_family(const NewFamilyArguments& arguments) {
   if (std::filesystem::exists(name, error))
     return report_error(kCannotWrite,
                         "./" + name + " already exists; remove it, or choose another name");
-  if (!std::filesystem::create_directory(name, error))
-    return report_error(kCannotWrite, "cannot create ./" + name + ": " + error.message());
-  if (!copy_family_template(source, name)) {
-    std::filesystem::remove_all(name, error);
-    return report_error(kCannotWrite, "cannot write the files in ./" + name);
+  try {
+    copy_family_template(source, name);
+  } catch (const record::StoreError& failure) {
+    return report_error(kCannotWrite, failure.what());
   }
 
   std::cout << fill_family_template(

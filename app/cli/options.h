@@ -42,6 +42,12 @@ inline CLI::App* add_subcommand(CLI::App& app, const char* name, const char* hel
 // A repeatable option with one value each time, so `--set a.b=c LAB` does not consume the lab.
 inline CLI::Option* make_repeatable(CLI::Option* option) { return option->allow_extra_args(false); }
 
+// Every command that writes files has this flag.
+inline void add_force_flag(CLI::App& command, bool& force,
+                           const char* help = "Overwrite existing files, but never an input") {
+  command.add_flag("--force", force, help);
+}
+
 void add_design_subcommands(CLI::App& app, CommandLine& arguments);
 
 }  // namespace cli

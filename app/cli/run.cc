@@ -26,6 +26,7 @@
 #include "labs/gateways/gateways.h"
 #include "labs/guide/challenge_attempt.h"
 #include "labs/guide/postmortem.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 #include "labs/text/shell_quote.h"
 #include "mechanisms/core/text.h"
@@ -231,6 +232,22 @@ void print_gateway_stats(const gateways::Gateways& gateways) {
               << "\n";
 }
 
+// A run is written as it goes, so --force has to delete the earlier run first.
+void make_room_for_recording(const RunArguments& a) {
+  if (a.record.empty()) return;
+  const std::vector<std::string> inputs{a.lab, a.script};
+  exports::check_outputs(record::run_file_paths(a.record), {.replace = a.force, .inputs = inputs});
+  if (a.world == "loopback") {
+    const std::string disks = a.record + ".disks";
+    exports::check_outputs({disks}, {.replace = true, .inputs = inputs, .is_folder = true});
+    if (a.force)
+      exports::remove_own_files(disks, [](const std::string& name) {
+        return exports::name_matches(name, "node-+([0-9]).disk?(.next)");
+      });
+  }
+  if (a.force) record::remove_run_file(a.record);
+}
+
 std::unique_ptr<world::World> make_world(const RunArguments& a, const world::System& system,
                                          std::uint64_t seed) {
   if (a.world != "loopback") return std::make_unique<world::SimulatedWorld>(system, seed);
@@ -309,6 +326,7 @@ int execute_lab(const RunArguments& given) {
     return report_error(kUsage,
                         "--speed applies only to simulated runs: loopback runs in real time");
   if (!a.gateways.empty()) serve_until_stopped(a, lab, options);
+  make_room_for_recording(a);
   const auto hosting = make_world(a, lab.system, seed);
   world::World& world = *hosting;
 

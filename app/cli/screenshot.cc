@@ -13,6 +13,8 @@
 #include "app/window/platform/headless_shell.h"
 #include "app/window/shell/open_file.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/run_file.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
@@ -111,6 +113,14 @@ void apply_view_options(const ScreenshotArguments& a, core::Duration from, core:
   selection.to = a.to.empty() ? selection.from + std::chrono::seconds(10) : core::kStart + to;
 }
 
+// In place of a lab, there may be a sweep's folder.
+std::vector<std::string> screenshot_inputs(const ScreenshotArguments& a) {
+  std::vector<std::string> inputs{a.lab, a.lab + "/sweep.json", a.lab + "/results.jsonl", a.script,
+                                  a.theme};
+  inputs.insert(inputs.end(), a.compare.begin(), a.compare.end());
+  return inputs;
+}
+
 }  // namespace
 
 int take_screenshot(const ScreenshotArguments& a) {
@@ -127,6 +137,7 @@ int take_screenshot(const ScreenshotArguments& a) {
       width > 8192 || height > 8192)
     return report_error(kUsage, "--size takes a size such as `1600x1000`, not `" + a.size + "`");
   try {
+    exports::AtomicOutput out(a.out, {.replace = a.force, .inputs = screenshot_inputs(a)});
     window::HeadlessShell::Setup setup;
     setup.width = width;
     setup.height = height;
@@ -156,10 +167,12 @@ int take_screenshot(const ScreenshotArguments& a) {
     // Some dialogs depend on the open run.
     if (dialog) screen.shell().enqueue(window::OpenDialog{a.panel});
     screen.draw_until_idle();
-    if (!window::write_png(screen.stage().picture(), a.out))
-      return report_error(kCannotWrite, "cannot write " + a.out);
+    out.write(window::encode_png(screen.stage().picture()));
+    out.finish();
     std::cout << "image written to " << escape_line(a.out) << "\n";
     return kValid;
+  } catch (const record::StoreError& error) {
+    return report_error(kCannotWrite, error.what());
   } catch (const guide::BadLab& bad) {
     return report_error(kUsage, bad.what());
   } catch (const world::BadCommand& bad) {

@@ -2,7 +2,6 @@
 // Exit 0: found; 2: there was no violation, or it does not reproduce.
 #include "labs/analysis/compare/shrink.h"
 
-#include <fstream>
 #include <iostream>
 
 #include "app/cli/cli.h"
@@ -13,6 +12,7 @@
 #include "app/cli/text/terminal_escape.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/replay/record_recipe.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 #include "labs/text/shell_quote.h"
 #include "mechanisms/core/text.h"
@@ -33,13 +33,11 @@ std::string rerun_command_line(const ShrinkArguments& a, const replay::Recipe& r
          line;
 }
 
-void write_script(const ShrinkArguments& a, const std::string& text) {
-  std::ofstream out(a.out, std::ios::binary);
-  out << text << std::flush;
-  if (!out) throw record::StoreError("cannot write " + a.out);
-}
-
 int run_shrink(const ShrinkArguments& a) {
+  const exports::OutputOptions output{.replace = a.force, .inputs = {a.path}};
+  std::vector<std::string> targets = record::run_file_paths(a.record);
+  targets.push_back(a.out);
+  exports::check_outputs(targets, output);
   const replay::Recipe recipe = load_recipe(a.path);
   const auto promises =
       a.promises.empty() ? std::vector<check::Promise>{} : check::promises_kept_by(a.promises);
@@ -60,8 +58,10 @@ int run_shrink(const ShrinkArguments& a) {
             << escape_text(script) << "\n"
             << escape_text(shrunk.broken.reason) << "\n";
   if (!a.out.empty()) {
-    write_script(a, "# Violates " + escape_line(compare::name_of(shrunk.broken)) + ": " +
-                        escape_line(shrunk.broken.reason) + "\n" + script);
+    exports::write_file(a.out,
+                        "# Violates " + escape_line(compare::name_of(shrunk.broken)) + ": " +
+                            escape_line(shrunk.broken.reason) + "\n" + script,
+                        output);
     std::cout << "\nwritten to " << escape_line(a.out) << "\n";
   }
   std::cout << (a.out.empty() ? "\n" : "")
@@ -69,6 +69,7 @@ int run_shrink(const ShrinkArguments& a) {
                    rerun_command_line(a, shrunk.recipe, a.out.empty() ? "script.txt" : a.out))
             << "\n";
   if (!a.record.empty()) {
+    if (a.force) record::remove_run_file(a.record);
     replay::record_recipe(shrunk.recipe, a.record, line);
     line(1);
     std::cout << "recorded in " << escape_line(a.record) << "\n";

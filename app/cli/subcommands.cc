@@ -75,6 +75,7 @@ void add_run_subcommand(CLI::App& app, RunArguments& a) {
   run->add_option("--script", a.script, "Read commands from this file instead of the lab")
       ->type_name("FILE");
   run->add_option("--record", a.record, "Record the run to this file")->type_name("FILE");
+  add_force_flag(*run, a.force);
   run->add_option("--record-limit", a.record_limit,
                   "Limit the file's size by dropping the oldest events; events near\nbookmarks are "
                   "dropped last")
@@ -139,7 +140,7 @@ void add_export_subcommand(CLI::App& app, ExportArguments& a) {
          "--metric", a.metric,
          "Comma-separated metrics to draw: for plot, or for png instead of the\nspace-time diagram")
       ->type_name("NAMES");
-  out->add_flag("--force", a.force, "Overwrite existing files");
+  add_force_flag(*out, a.force);
 }
 
 void add_replay_subcommand(CLI::App& app, ReplayArguments& a) {
@@ -241,6 +242,8 @@ void add_misc_commands(CLI::App& app, CommandLine& w) {
   fuzz->add_option("--save", w.fuzz.save,
                    "Save failures to this folder as lab files (default: `found`)")
       ->type_name("FOLDER");
+  add_force_flag(*fuzz, w.fuzz.force,
+                 "Overwrite a saved failure instead of taking the next free name");
   add_machine_options(*fuzz, w.fuzz.machines);
   fuzz->add_flag("--list-flaws", w.fuzz.list_flaws, "List the known bugs");
 }
@@ -355,6 +358,7 @@ void add_compare_commands(CLI::App& app, CommandLine& w) {
       ->type_name("K=V");
   whatif->add_option("--record", what_if.record, "Record the changed run to this file")
       ->type_name("FILE");
+  add_force_flag(*whatif, what_if.force);
   whatif->add_flag("--all", what_if.all, "Include unchanged values");
   whatif->add_flag("--json", what_if.json, "Output JSON");
   CompareArguments& a = w.compare;
@@ -396,6 +400,7 @@ void add_rerun_commands(CLI::App& app, CommandLine& w) {
   shrink->add_option("--out", w.shrink.out, "Write the script to this file")->type_name("FILE");
   shrink->add_option("--record", w.shrink.record, "Record the reduced run to this file")
       ->type_name("FILE");
+  add_force_flag(*shrink, w.shrink.force);
   BisectArguments& d = w.decided;
   auto* decided = add_subcommand(
       app, "bisect",
@@ -496,6 +501,7 @@ void add_window_options(CLI::App& app, CommandLine& w) {
       shot->add_option("--set", a.settings, "Override a setting: KIND.SETTING=VALUE (repeatable)"))
       ->type_name("K=V");
   shot->add_option("--out", a.out, "The image file to write")->type_name("FILE")->required();
+  add_force_flag(*shot, a.force);
 }
 
 }  // namespace

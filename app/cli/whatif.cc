@@ -10,7 +10,9 @@
 #include "app/cli/text/terminal_escape.h"
 #include "labs/analysis/compare/what_if.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
+#include "labs/engine/record/run_file.h"
 #include "labs/engine/replay/record_recipe.h"
+#include "labs/output/exports/atomic_output.h"
 #include "mechanisms/core/text.h"
 
 namespace cli {
@@ -37,6 +39,8 @@ compare::WhatIf parse_what_if(const WhatIfArguments& a) {
 }
 
 int execute_what_if(const WhatIfArguments& a) {
+  exports::check_outputs(record::run_file_paths(a.record),
+                         {.replace = a.force, .inputs = {a.path}});
   const auto recorded = catalog::open_run(a.path);
   const compare::ChangedRecipe change =
       compare::apply_what_if(load_recipe(a.path), parse_what_if(a));
@@ -44,6 +48,7 @@ int execute_what_if(const WhatIfArguments& a) {
   const auto part_of = [&](double from, double share) {
     return [&line, from, share](double part) { line(from + share * part); };
   };
+  if (a.force) record::remove_run_file(a.record);
   const replay::RecordedRun made = replay::record_recipe(change.recipe, a.record, part_of(0, 0.4));
   std::vector<std::shared_ptr<const compare::Run>> runs;
   auto base = compare::run_from_recording(recorded, a.path, part_of(0.4, 0.2));

@@ -22,14 +22,6 @@ constexpr std::size_t kLargest = std::size_t{32} << 20;
   throw StorageError("cannot " + action + " " + path + ": " + std::strerror(errno));
 }
 
-void sync_parent_folder(const std::string& path) {
-  const int folder =
-      ::open(fs::path(path).parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) return;
-  ::fsync(folder);  // Some file systems do not support this, and do not need it.
-  ::close(folder);
-}
-
 }  // namespace
 
 void make_folder(const std::string& path) {
@@ -63,26 +55,21 @@ std::optional<std::string> read_file(const std::string& path, std::size_t at_mos
   return content;
 }
 
-void write_file_atomically(const std::string& path, const std::string& content) {
-  // Use a unique temporary name so that concurrent writers never share a file.
-  std::string beside = path + ".XXXXXX";
-  const int file = ::mkostemp(beside.data(), O_CLOEXEC);
-  if (file < 0) throw_file_error("write", path);
-  std::size_t written = 0;
-  bool good = true;
-  while (good && written < content.size()) {
-    const ssize_t now = ::write(file, content.data() + written, content.size() - written);
-    if (now < 0 && errno == EINTR) continue;
-    good = now > 0;
-    if (good) written += static_cast<std::size_t>(now);
+std::string save_numbered_lab(const std::string& folder, const std::string& name,
+                              const std::string& text, const exports::OutputOptions& options) {
+  std::error_code ignored;
+  fs::create_directories(folder, ignored);
+  for (int i = 1;; ++i) {
+    const std::string path = folder + "/" + name + (i > 1 ? "-" + std::to_string(i) : "") + ".md";
+    try {
+      if (fs::file_size(path, ignored) != text.size() || read_file(path, text.size()) != text)
+        exports::write_file(path, text, options);
+      return path;
+    } catch (const StorageError&) {
+      // Another name helps only if this one is taken.
+      if (!fs::exists(fs::symlink_status(path, ignored))) throw;
+    }
   }
-  good = good && ::fsync(file) == 0;
-  good = ::close(file) == 0 && good;
-  if (good && ::rename(beside.c_str(), path.c_str()) == 0) return sync_parent_folder(path);
-  const int why = errno;
-  ::unlink(beside.c_str());
-  errno = why;
-  throw_file_error("write", path);
 }
 
 void copy_file(const std::string& from, const std::string& to,
@@ -97,24 +84,18 @@ void copy_file(const std::string& from, const std::string& to,
   struct stat info {};
   if (in.file < 0 || ::fstat(in.file, &info) != 0) throw_file_error("read", from);
   if (!S_ISREG(info.st_mode)) throw StorageError(from + " is not a regular file");
-  const Open out{::open(to.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC | O_NOFOLLOW, 0600)};
-  if (out.file < 0) throw_file_error("write", to);
+  exports::AtomicOutput out(to, {.is_private = true});
   std::vector<char> part(std::size_t{1} << 20);
   for (off_t done = 0;;) {
     const ssize_t got = ::read(in.file, part.data(), part.size());
     if (got < 0) throw_file_error("read", from);
     if (got == 0) break;
-    for (ssize_t written = 0; written < got;) {
-      const ssize_t now =
-          ::write(out.file, part.data() + written, static_cast<std::size_t>(got - written));
-      if (now < 0) throw_file_error("write", to);
-      written += now;
-    }
+    out.write({part.data(), static_cast<std::size_t>(got)});
     done += got;
     if (!tell(info.st_size > 0 ? static_cast<double>(done) / static_cast<double>(info.st_size) : 1))
       throw StorageError("copying " + fs::path(from).filename().string() + " was cancelled");
   }
-  if (::fsync(out.file) != 0) throw_file_error("write", to);
+  out.finish();
 }
 
 FileLock::FileLock(const std::string& path, Mode how) {
@@ -178,8 +159,9 @@ const nlohmann::json& SharedJson::update(const std::function<void(nlohmann::json
   load();
   change(last_);
   try {
-    write_file_atomically(
-        path_, last_.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+    exports::write_file(path_,
+                        last_.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n",
+                        {.replace = true, .is_private = true});
   } catch (const StorageError& refused) {
     trouble = refused.what();
   }

@@ -5,25 +5,28 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <stdexcept>
 #include <string>
+
+#include "labs/engine/record/run_file.h"
+#include "labs/output/exports/atomic_output.h"
 
 namespace library {
 
 // A storage error, with a message for the user.
-struct StorageError : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
+using StorageError = record::StoreError;
 
-// Creates a folder and its parents, accessible only to this user. Throws Refused.
+// Creates a folder and its parents, accessible only to this user. Throws StorageError.
 void make_folder(const std::string& path);
-// Empty if the file does not exist. Throws Refused if it is unreadable or larger than `at_most`.
+// Empty if the file does not exist. Throws StorageError if it is unreadable or larger than `at_most`.
 std::optional<std::string> read_file(const std::string& path, std::size_t at_most);
-// Atomic, even if the process is killed or the power fails. Throws Refused.
-void write_file_atomically(const std::string& path, const std::string& content);
+
+// Saves a lab as NAME.md, or else as NAME-2.md and so on, and returns its path. It takes the first
+// name that is free, has this text already, or may be replaced. Throws StorageError.
+std::string save_numbered_lab(const std::string& folder, const std::string& name,
+                              const std::string& text, const exports::OutputOptions& options);
 
 // Makes a copy that only this user can read. `tell` receives progress and returns false to cancel.
-// Throws Refused, also on cancel.
+// Throws StorageError, also on cancel.
 void copy_file(const std::string& from, const std::string& to,
                const std::function<bool(double part)>& tell);
 

@@ -37,7 +37,7 @@ void DesignStore::save(const std::string& id, const std::string& text) {
   designs_.insert(designs_.begin(), {id, design_title(text), text});
   if (folder_.empty()) return;
   make_folder(folder_);
-  write_file_atomically(folder_ + "/" + id + ".md", text);
+  exports::write_file(folder_ + "/" + id + ".md", text, {.replace = true, .is_private = true});
 }
 
 void DesignStore::save_notes(const std::string& text) {

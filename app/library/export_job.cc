@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "labs/engine/catalog/open_run_with_kinds.h"
+#include "labs/output/exports/atomic_output.h"
 #include "mechanisms/core/codec.h"
 
 namespace library {
@@ -16,6 +17,8 @@ ExportResult check_export_target(const ExportJobSpec& job) {
   const fs::path folder = fs::path(job.to_path).parent_path();
   if (!fs::is_directory(folder, ignored))
     return {.error = "No such folder: " + folder.string() + "."};
+  if (exports::holds_input(job.to_path, {job.from_path}))
+    return {.error = "The export would replace the run's own file. Choose another name."};
   if (!job.force && fs::exists(fs::symlink_status(job.to_path, ignored)))
     return {.error = job.to_path + " already exists.", .exists = true};
   return {};
@@ -24,6 +27,7 @@ ExportResult check_export_target(const ExportJobSpec& job) {
 ExportResult run_export(const ExportJobSpec& job, Task& task) {
   if (ExportResult refused = check_export_target(job); !refused.error.empty()) return refused;
   exports::ExportRequest request{job.format, job.to_path, job.force, job.range};
+  request.inputs = {job.from_path};
   request.metric = job.metric;
   request.progress = [&](double part) {
     task.set_progress(part);

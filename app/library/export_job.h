@@ -1,5 +1,4 @@
-// Exports a run from the window. Opens the run if necessary, and writes to a temporary file next to
-// the target.
+// Exports a run from the window. Opens the run if necessary.
 #pragma once
 #include <memory>
 #include <string>

@@ -188,7 +188,8 @@ void Library::Impl::scan_runs(bool keeps) {
   }));
   if (cache == before || jobs.cancelled() || !keeps) return;
   try {
-    write_file_atomically(cache_path, cache.dump(-1, ' ', false, json::error_handler_t::replace));
+    exports::write_file(cache_path, cache.dump(-1, ' ', false, json::error_handler_t::replace),
+                        {.replace = true, .is_private = true});
   } catch (const StorageError&) {
     // This only makes the next scan slower.
   }
@@ -417,15 +418,11 @@ void Library::Impl::import_run(const std::string& path, double part, double shar
       std::error_code error;
       const std::string from = path + ending;
       if (!fs::exists(from, error)) continue;
-      const std::string beside = to + ending + ".part";
-      made.push_back(beside);
-      copy_file(from, beside, [&](double done) {
+      copy_file(from, to + ending, [&](double done) {
         return jobs.report_progress("Copying " + fs::path(path).filename().string(),
                                     part + share * done);
       });
-      if (::rename(beside.c_str(), (to + ending).c_str()) != 0)
-        throw StorageError("cannot write " + to + ": " + std::strerror(errno));
-      made.back() = to + ending;
+      made.push_back(to + ending);
     }
     SharedJson names(folders.data + "/runs.json");  // `marks` belongs to the UI thread.
     names.update([&](json& document) {

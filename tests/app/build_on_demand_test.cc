@@ -101,7 +101,7 @@ TEST_F(BuildOnDemand, ARunFileNeedsTheFamiliesOfItsNodes) {
 }
 
 TEST_F(BuildOnDemand, TheGalleryAndTheCanvasAreDrawnWithoutTheMissingFamilies) {
-  const program::Words shot{"shot", "--size", "640x400", "--out", folder_ / "a.png"};
+  const program::Words shot{"shot", "--size", "640x400", "--out", folder_ / "a.png", "--force"};
   program::Words canvas = shot;
   canvas.insert(canvas.end(), {"--panel", "new"});
   EXPECT_EQ(run(canvas).code, 0);

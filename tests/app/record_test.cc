@@ -187,7 +187,8 @@ TEST(Record, AnExportReplacesNoDevicePipeOrFolder) {
   const Folder folder;
   ASSERT_EQ(faultline({"run", kLab, "--record", folder / "a.run"}).code, 0);
   ASSERT_EQ(::mkfifo((folder / "pipe").c_str(), 0600), 0);
-  for (const auto& target : {folder / "pipe", folder.path()})
+  const Folder other;
+  for (const auto& target : {folder / "pipe", other.path()})
     expect_one_line(
         faultline({"export", folder / "a.run", "--format", "json", "--out", target, "--force"}), 73,
         "it is not a regular file");

@@ -85,7 +85,7 @@ TEST_F(ReviewCommand, EstimatesAreMarkedInEveryForm) {
                         "--html",  folder_ / "a.html"};
   EXPECT_TRUE(has(review_with(scaled).out, "* An estimate"));
   EXPECT_TRUE(has(program::text_of(folder_ / "a.html"), "*</a>"));
-  scaled.push_back("--json");
+  scaled.insert(scaled.end(), {"--json", "--force"});
   EXPECT_EQ(nlohmann::json::parse(review_with(scaled).out)["verdicts"][0]["run"]["is_estimate"],
             true);
 }

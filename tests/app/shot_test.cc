@@ -23,6 +23,7 @@ program::How patient() {
 std::string drawn(const Folder& folder, Words words) {
   const std::string path = folder / "a.png";
   Words all{"shot", "raft-elections", "--at", "500ms", "--size", "640x400", "--out", path};
+  all.push_back("--force");
   all.insert(all.end(), words.begin(), words.end());
   const Ran ran = faultline(all, patient());
   EXPECT_EQ(ran.code, 0) << ran.err;

@@ -76,7 +76,7 @@ void write_as(const record::Recording& run, const char* format, Report& report) 
   const std::string block(1 << 20, 'x');
   // The same I/O path without any formatting.
   const double bare = took([&] {
-    exports::AtomicOutput out(folder.path + "/bare", false, false);
+    exports::AtomicOutput out(folder.path + "/bare", {});
     for (std::uintmax_t written = 0; written < bytes; written += block.size()) out.write(block);
     out.finish();
   });

@@ -1,13 +1,13 @@
 // `faultline review` judges a design or compares two, and `faultline advise` proposes some.
 #include <filesystem>
 #include <iostream>
+#include <set>
 
 #include "app/cli/cli.h"
 #include "app/cli/design/review_printer.h"
 #include "app/cli/interrupt_guard.h"
 #include "app/library/atomic_file.h"
 #include "app/library/design_text.h"
-#include "app/library/run_folder.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/output/exports/atomic_output.h"
 #include "labs/output/review/writers.h"
@@ -20,17 +20,32 @@ namespace {
 
 using reports::Reviewed;
 
-void write_review_file(const std::string& path, std::string_view content) {
-  exports::AtomicOutput file(path, true, false);
-  file.write(content);
-  file.finish();
+exports::OutputOptions review_output(const ReviewArguments& a) {
+  return {.replace = a.force, .inputs = a.designs};
 }
 
-void write_review_runs(const std::string& folder, const reports::RunIndex& runs) {
+// The number of runs is not known yet, so every name that a run could get counts as an output.
+void check_review_outputs(std::vector<std::string> files, const std::string& runs_folder,
+                          const exports::OutputOptions& output) {
+  if (!runs_folder.empty()) {
+    library::make_folder(runs_folder);
+    std::set<std::string> names{"run-1.md"};
+    for (const std::string& file : files)
+      names.insert(std::filesystem::path(file).filename().string());
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(runs_folder, ignored))
+      names.insert(entry.path().filename().string());
+    for (const std::string& name : names)
+      if (exports::name_matches(name, "run-+([0-9]).md")) files.push_back(runs_folder + "/" + name);
+  }
+  exports::check_outputs(files, output);
+}
+
+void write_review_runs(const std::string& folder, const reports::RunIndex& runs,
+                       const exports::OutputOptions& output) {
   if (folder.empty()) return;
-  library::make_folder(folder);
   for (const reports::RunIndex::Run& run : runs.all())
-    write_review_file(folder + "/" + run.name + ".md", run.lab_file);
+    exports::write_file(folder + "/" + run.name + ".md", run.lab_file, output);
 }
 
 std::string with_overrides(const std::string& text, std::string_view block, review::Entries given) {
@@ -65,7 +80,7 @@ std::vector<Reviewed> read_designs(const ReviewArguments& a) {
     try {
       text = with_design_options(library::with_default_requirements(text), a);
       review::parse_requirements(review::read_entries(text, review::kRequirementsBlock));
-      if (!a.out.empty() && a.fix.empty()) write_review_file(a.out, text);
+      if (!a.out.empty() && a.fix.empty()) exports::write_file(a.out, text, review_output(a));
       designs.push_back(reports::read_for_review(name, text));
     } catch (const guide::BadLab& bad) {
       const advice::Exercise* const exercise = advice::exercise_of(text);
@@ -99,7 +114,7 @@ void write_fixed_design(const Reviewed& reviewed, const ReviewArguments& a) {
     if (fixed !=
         review::with_block(reviewed.design.text, review::kSystemBlock, verdict.fix->system))
       std::cerr << "faultline: the lab's steps do not fit the new system, and are left out\n";
-    return write_review_file(a.out, fixed);
+    return exports::write_file(a.out, fixed, review_output(a));
   }
   throw guide::BadLab("the review has no fix for `" + a.fix + "`, so " + a.out +
                       " was not written");
@@ -114,6 +129,7 @@ int review_exit_code(const std::vector<Reviewed>& designs) {
 }
 
 int review_and_report(const ReviewArguments& a) {
+  check_review_outputs({a.out, a.html}, a.runs, review_output(a));
   std::vector<Reviewed> designs = read_designs(a);
   reports::RunIndex runs;
   ReviewPrinter printer(a.runs.empty() ? nullptr : &runs, a.json);
@@ -138,8 +154,9 @@ int review_and_report(const ReviewArguments& a) {
   printer.print_estimate_note();
   printer.clear_progress();
   if (a.json) std::cout << reports::review_json(designs, runs);
-  if (!a.html.empty()) write_review_file(a.html, reports::review_html(designs, runs));
-  write_review_runs(a.runs, runs);
+  if (!a.html.empty())
+    exports::write_file(a.html, reports::review_html(designs, runs), review_output(a));
+  write_review_runs(a.runs, runs, review_output(a));
   if (!a.fix.empty() && !interrupted) write_fixed_design(designs.front(), a);
   return review_exit_code(designs);
 }
@@ -156,13 +173,12 @@ std::string read_requirements_text(const std::string& name) {
   }
 }
 
-// An earlier suggestion may have been edited since, so no file is replaced.
-void save_advice_file(const std::string& folder, const std::string& name, std::string_view content,
-                      ReviewPrinter& printer) {
+// An earlier suggestion may have been edited since, so a file is replaced only with --force.
+void save_advice_file(const std::string& folder, const std::string& name, const std::string& text,
+                      exports::OutputOptions& output, ReviewPrinter& printer) {
   if (folder.empty()) return;
-  library::make_folder(folder);
-  const std::string path = library::unused_path(folder, name, ".md");
-  write_review_file(path, content);
+  const std::string path = library::save_numbered_lab(folder, name, text, output);
+  output.inputs.push_back(path);  // The next suggestion must not replace this one.
   printer.print_line("\n  Saved as " + path);
 }
 
@@ -178,6 +194,9 @@ void print_candidate(const advice::Candidate& candidate, ReviewPrinter& printer)
 
 int advise_and_report(const AdviseArguments& a) {
   const std::string text = with_design_options(read_requirements_text(a.design), a);
+  exports::OutputOptions output{.replace = a.force, .inputs = {a.design}};
+  check_review_outputs({}, a.runs, output);
+  if (!a.out.empty()) library::make_folder(a.out);
   reports::RunIndex runs;
   ReviewPrinter printer(a.runs.empty() ? nullptr : &runs, a.json);
   const InterruptGuard guard;
@@ -192,19 +211,19 @@ int advise_and_report(const AdviseArguments& a) {
   bool passes = false;
   for (const advice::Candidate& candidate : answer.candidates) {
     print_candidate(candidate, printer);
-    save_advice_file(a.out, "design", candidate.text, printer);
+    save_advice_file(a.out, "design", candidate.text, output, printer);
     passes |= candidate.report.passes();
   }
   printer.print(reports::conflicts_table(answer));
   for (const advice::Conflict& conflict : answer.conflicts)
     if (!conflict.run.empty())
-      save_advice_file(a.out, "conflict", review::lab_file_of(conflict.run), printer);
+      save_advice_file(a.out, "conflict", review::lab_file_of(conflict.run), output, printer);
   printer.print_estimate_note();
   if (a.out.empty())
     printer.print_line("\n`--out FOLDER` saves each design, and the run that shows a conflict.");
   printer.clear_progress();
   if (a.json) std::cout << reports::advice_json(answer, runs);
-  write_review_runs(a.runs, runs);
+  write_review_runs(a.runs, runs, output);
   if (interrupted) return kInterrupted;
   return passes ? kValid : answer.conflicts.empty() ? kUnknown : kInvalid;
 }
@@ -216,8 +235,6 @@ int catch_design_errors(const std::function<int()>& work) {
     return report_error(kUsage, bad.what());
   } catch (const record::StoreError& error) {
     return report_error(kCannotWrite, error.what());
-  } catch (const library::StorageError& error) {
-    return report_error(kCannotWrite, error.what());
   }
 }
 
@@ -227,8 +244,6 @@ int review_designs(const ReviewArguments& a) {
   if (a.designs.size() > 2)
     return report_error(kUsage, "review takes one design, or two to compare");
   if (a.designs.size() > 1 && !a.out.empty()) return report_error(kUsage, "--out takes one design");
-  if (std::error_code ignored; std::filesystem::exists(a.out, ignored))
-    return report_error(kCannotWrite, a.out + " exists; --out writes only a new file");
   return catch_design_errors([&] { return review_and_report(a); });
 }
 

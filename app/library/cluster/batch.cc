@@ -115,7 +115,8 @@ bool run_batch(const Batch& batch, std::set<std::uint64_t> runs, const std::stri
                const Options& options,
                const std::function<void(std::uint64_t, const std::string&)>& on_result) {
   library::make_folder(folder);
-  if (!std::ofstream(folder + "/lock")) throw library::StorageError("cannot write to " + folder);
+  exports::check_outputs({folder}, {.replace = true, .is_folder = true});
+  if (!std::filesystem::exists(folder + "/lock")) exports::write_file(folder + "/lock", "");
   const library::FileLock lock(folder + "/lock", library::FileLock::Mode::alone_now);
   if (!lock.held()) throw ClusterError("another process is using " + folder + " now");
   ResultReader reader(batch, folder);

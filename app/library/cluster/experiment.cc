@@ -1,8 +1,7 @@
 #include "app/library/cluster/experiment.h"
 
-#include <filesystem>
-
 #include "app/library/atomic_file.h"
+#include "app/library/run_folder.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/fingerprint.h"
@@ -10,11 +9,12 @@
 namespace cluster {
 namespace {
 
-// Writes `stem`.md, and plays it into the run file that it returns.
+// Saves the lab, and plays it into the run file that it returns.
 std::string record_found_lab(const std::string& program, const std::string& text,
-                             const std::string& stem, const std::function<bool()>& go_on) {
-  library::write_file_atomically(stem + ".md", text);
-  const guide::Lab lab = catalog::load_lab(stem + ".md");
+                             const std::string& folder, const std::string& name,
+                             const std::function<bool()>& go_on) {
+  const guide::Lab lab =
+      catalog::load_lab(library::save_numbered_lab(folder, name, text, {.is_private = true}));
   const sweep::PreparedSweep once({.program = program,
                                    .lab = lab.name,
                                    .lab_text = text,
@@ -22,10 +22,10 @@ std::string record_found_lab(const std::string& program, const std::string& text
                                    .last_seed = lab.seed,
                                    .axes = {}},
                                   lab);
-  std::filesystem::remove(stem + ".run");
+  const std::string path = library::unused_path(folder, name, ".run");
   sweep::RunOutcome outcome;
-  sweep::execute_run(once, 0, stem + ".run", go_on, outcome);
-  return stem + ".run";
+  sweep::execute_run(once, 0, path, go_on, outcome);
+  return path;
 }
 
 }  // namespace
@@ -95,8 +95,8 @@ Experiment::Outcome Experiment::run_as_search(const Options& options, const std:
     const check::Search::Finding finding = search.investigate(seed, result, options.go_on);
     first_failure.summary = " With seed " + std::to_string(seed) + ", " + finding.description;
     if (finding.lab_text.empty()) return;
-    first_failure.path = record_found_lab(grid.program, finding.lab_text,
-                                          folder + "/fuzz-" + std::to_string(seed), options.go_on);
+    first_failure.path = record_found_lab(grid.program, finding.lab_text, folder,
+                                          "fuzz-" + std::to_string(seed), options.go_on);
   };
   run_search(search, grid.first_seed, grid.last_seed, folder, options, {on_progress, on_result});
   std::string summary = strings::format_integer(failed) + " of " +

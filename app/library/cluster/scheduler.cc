@@ -38,7 +38,8 @@ std::string job_command() {
 
 // In a group of its own, so that Ctrl+C reaches only us.
 pid_t start_logged(const std::vector<std::string>& command, const std::string& log) {
-  const int output = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  const int output =
+      ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0644);
   if (output < 0) throw library::StorageError("cannot write " + log);
   try {
     const pid_t process = library::spawn_process(command, output, /*own_group=*/true);
@@ -83,7 +84,7 @@ JobArray::JobArray(const Machines& machines, const std::string& folder,
   while (std::filesystem::exists(folder + "/" + std::to_string(round) + ".jobs")) ++round;
   const std::string name = std::to_string(round);
   const std::string list = folder + "/" + name + ".jobs";
-  library::write_file_atomically(list, strings::join(jobs, "\n") + "\n");
+  exports::write_file(list, strings::join(jobs, "\n") + "\n", {.is_private = true});
   const std::string log = folder + "/" + name + ".out";
   if (machines.scheduler == Machines::Scheduler::ssh) {
     // Nobody could answer a prompt, and a machine that dies must not keep its jobs forever.

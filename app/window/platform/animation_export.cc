@@ -64,7 +64,10 @@ void draw_animation_caption(const RunView& view, double part) {
 
 struct AnimationExport::Renderer {
   Renderer(const library::ExportJobSpec& job, const Theme& chosen)
-      : out(job.to_path, job.force, false), run(job.run), line(*job.run), colors(chosen) {
+      : out(job.to_path, {.replace = job.force, .inputs = {job.from_path}}),
+        run(job.run),
+        line(*job.run),
+        colors(chosen) {
     screen.colors = &colors;
     ImGui::GetIO().ConfigFlags |= ImGuiConfigFlags_NoMouse;  // So the stage gives no hints for it.
   }

@@ -177,9 +177,4 @@ std::string encode_png(const Picture& picture) {
   return out;
 }
 
-bool write_png(const Picture& picture, const std::string& path) {
-  return stbi_write_png(path.c_str(), picture.width, picture.height, 4, picture.rgba.data(),
-                        picture.width * 4) != 0;
-}
-
 }  // namespace window

@@ -20,7 +20,5 @@ Picture rasterize(const ImDrawData& data, ImU32 ground);
 Picture cropped(const Picture& picture, int x, int y, int width, int height);
 // Encodes the picture as PNG.
 std::string encode_png(const Picture& picture);
-// Returns false if the file cannot be written.
-bool write_png(const Picture& picture, const std::string& path);
 
 }  // namespace window

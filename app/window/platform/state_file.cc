@@ -1,10 +1,10 @@
 #include "app/window/platform/state_file.h"
 
-#include <cstdio>
-#include <fstream>
 #include <sstream>
 
 #include "app/window/shell/shell.h"
+#include "labs/engine/record/run_file.h"
+#include "labs/output/exports/atomic_output.h"
 
 namespace window {
 
@@ -46,11 +46,12 @@ void StateFile::write(Shell& shell, const std::vector<TestProbe>& probes) {
   }
   std::string now = out.str();
   if (now == last_) return;
-  {
-    std::ofstream file(path_ + ".new", std::ios::binary | std::ios::trunc);
-    file << "frame " << frames_ << "\n" << now;
+  try {
+    exports::write_file(path_, "frame " + std::to_string(frames_) + "\n" + now,
+                        {.replace = true, .is_durable = false});
+  } catch (const record::StoreError&) {
+    return;  // The next frame tries again.
   }
-  std::rename((path_ + ".new").c_str(), path_.c_str());
   last_ = std::move(now);
 }
 

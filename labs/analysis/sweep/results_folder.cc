@@ -68,12 +68,6 @@ std::size_t read_lines(const std::string& path, const std::string& text, const G
   }
 }
 
-void replace_file(const std::string& path, const std::string& content) {
-  exports::AtomicOutput out(path, true, false);
-  out.write(content);
-  out.finish();
-}
-
 [[noreturn]] void throw_conflicting_results(const Grid& grid, std::uint64_t run,
                                             const std::string& item, const std::string& other) {
   throw BadSweep("cell " + std::to_string(grid.cell_of(run) + 1) + ", seed " +
@@ -136,7 +130,7 @@ void ResultsFolder::create_or_validate() {
   fs::remove(file + ".part", error);
   if (!fs::is_empty(path_, error))
     throw BadSweep(path_ + " is not empty and is not a sweep folder");
-  replace_file(file, grid_json(grid_, shard_));
+  exports::write_file(file, grid_json(grid_, shard_));
 }
 
 void ResultsFolder::read_results() {
@@ -179,7 +173,7 @@ void ResultsFolder::finish(const std::map<std::uint64_t, std::string>& others) {
       throw_conflicting_results(grid_, run, path_, "the others");
   std::string text;
   for (const auto& [run, line] : lines_) text += line;
-  replace_file(path_ + kResultsFile, text);
+  exports::write_file(path_ + kResultsFile, text, {.replace = true});
 }
 
 SweepResults read_sweep_results(const std::string& path) {

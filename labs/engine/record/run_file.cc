@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <cctype>
 #include <cstdlib>
@@ -62,6 +63,15 @@ CREATE TABLE nodes(id INTEGER PRIMARY KEY, name TEXT, kind TEXT, family TEXT);
 CREATE TABLE names(id INTEGER PRIMARY KEY, name TEXT);
 CREATE TABLE blocks(first_row INTEGER PRIMARY KEY, first_id INTEGER, first_ns INTEGER, last_row INTEGER, last_id INTEGER, last_ns INTEGER, events INTEGER, data BLOB);
 )sql";
+
+std::vector<std::string> run_file_paths(const std::string& path) {
+  if (path.empty()) return {};
+  return {path, path + "-wal", path + "-shm", path + "-journal"};
+}
+
+void remove_run_file(const std::string& path) {
+  for (const std::string& file : run_file_paths(path)) ::unlink(file.c_str());
+}
 
 Database::Database(const std::string& path, Mode mode) {
   int flags = SQLITE_OPEN_READONLY;

@@ -32,6 +32,10 @@ inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970,
 inline constexpr const char* kUnfinishedKey = "unfinished";
 extern const char* const kSchema;  // Every CREATE statement.
 
+// A run file and the files that SQLite keeps beside it. An empty path has none.
+std::vector<std::string> run_file_paths(const std::string& path);
+void remove_run_file(const std::string& path);  // Deletes all of those files.
+
 // A connection. Closes itself.
 class Database {
  public:

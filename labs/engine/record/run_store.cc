@@ -78,12 +78,12 @@ RunStore::RunStore(Recording& recording, std::string path, Options options)
     source_ = std::make_shared<LiveFileChunks>(path_, recording_.header().nodes.size());
   } catch (...) {
     writer_.reset();
-    unlink_files();
+    remove_run_file(path_);
     throw;
   }
   // Both connections have opened the file and its log by now, and will not look them up by name
   // again.
-  if (options_.temporary) unlink_files();
+  if (options_.temporary) remove_run_file(path_);
   else guard_ = std::make_unique<FileGuard>(path_);
   status_.path = options_.temporary ? "" : path_;
   recording_.attach_chunk_source(source_);
@@ -99,10 +99,6 @@ void RunStore::finish() {
   thread_.join();
   recording_.limit_backlog(0);
   writer_.reset();
-}
-
-void RunStore::unlink_files() const {
-  for (const char* ending : {"", "-wal", "-shm", "-journal"}) ::unlink((path_ + ending).c_str());
 }
 
 StoreStatus RunStore::status() const {
@@ -283,7 +279,7 @@ void RunStore::handle_file_changes() {
 void RunStore::on_file_removed() {
   guard_.reset();
   // These files are ours, unless another run has started at that path.
-  if (::access(path_.c_str(), F_OK) != 0) unlink_files();
+  if (::access(path_.c_str(), F_OK) != 0) remove_run_file(path_);
   const std::lock_guard lock(mutex_);
   status_.removed = true;
 }

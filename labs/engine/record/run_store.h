@@ -101,7 +101,6 @@ class RunStore {
   void resume_writing();
   void store_essential_rows();
   void close_file();
-  void unlink_files() const;
   // The file disappears with the process.
   bool is_unlinked() const { return !guard_; }
   void publish_status();

@@ -1,7 +1,5 @@
 #include "labs/engine/replay/record_recipe.h"
 
-#include <filesystem>
-
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/record/spill.h"
@@ -58,8 +56,7 @@ RecordedRun record_recipe(const Recipe& recipe, const std::string& path,
     store.finish();
   } catch (...) {
     store.finish();
-    std::error_code none;
-    std::filesystem::remove(path, none);
+    record::remove_run_file(path);
     throw;
   }
   if (const auto trouble = store.error_message(); !trouble.empty())

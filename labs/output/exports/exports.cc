@@ -66,7 +66,9 @@ const Format* find_format(std::string_view name) {
 }
 
 ExportResult export_recording(const record::Recording& recording, const ExportRequest& request) {
-  AtomicOutput out(request.path, request.force, request.format->ending.empty());
+  AtomicOutput out(request.path, {.replace = request.force,
+                                  .inputs = request.inputs,
+                                  .is_folder = request.format->ending.empty()});
   ExportContext e(recording, request, out);
   request.format->write(e);
   out.finish();

@@ -46,6 +46,7 @@ struct ExportRequest {
   std::string metric{};  // For a plot: the metric to show.
   BodyFormatter body_text = catalog::body_text;
   Progress progress{};
+  std::vector<std::string> inputs{};  // These files are never replaced.
 };
 
 // The export was cancelled, and nothing was written.

@@ -483,6 +483,7 @@ TEST(Library, ACopyThatIsCancelledLeavesNothing) {
   EXPECT_THROW(copy_file(folder / "large", folder / "copy", [&](double) { return ++told < 3; }),
                StorageError);
   EXPECT_EQ(told, 3);
+  EXPECT_FALSE(fs::exists(folder / "copy"));
 }
 
 TEST(Library, RecentKeepsTheLastTwelveWithoutDuplicates) {

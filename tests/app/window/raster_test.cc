@@ -97,13 +97,9 @@ TEST(Raster, ACropIsClampedToThePicture) {
   EXPECT_EQ(cropped(picture, 90, 90, 5, 5).width, 0);
 }
 
-TEST(Raster, AnUnwritableFileIsReported) {
-  const record::Folder folder;
+TEST(Raster, APictureIsEncodedAsPng) {
   const Picture picture = picture_of([](ImDrawList&) {});
-  EXPECT_FALSE(write_png(picture, folder / "no/such/folder.png"));
-  ASSERT_TRUE(write_png(picture, folder / "p.png"));
-  std::ifstream in(folder / "p.png", std::ios::binary);
-  const std::string bytes{std::istreambuf_iterator<char>(in), {}};
+  const std::string bytes = encode_png(picture);
   ASSERT_GT(bytes.size(), 33u);
   EXPECT_EQ(bytes.substr(0, 8), "\x89PNG\r\n\x1a\n");
   EXPECT_EQ(bytes.substr(12, 4), "IHDR");

@@ -137,8 +137,9 @@ void DraftStore::autosave(const Draft& draft) {
   kinds_of_latest_.clear();
   if (folder_.empty()) return;
   library::make_folder(folder_);
-  library::write_file_atomically(
-      path_of(draft, ".json"), to_json(draft).dump(1, ' ', false, json::error_handler_t::replace));
+  exports::write_file(path_of(draft, ".json"),
+                      to_json(draft).dump(1, ' ', false, json::error_handler_t::replace),
+                      {.replace = true, .is_private = true});
   for (std::error_code ignored; drafts_.size() > kMax; drafts_.pop_back()) {
     fs::remove(path_of(drafts_.back(), ".json"), ignored);
     fs::remove_all(path_of(drafts_.back(), ""), ignored);
@@ -150,7 +151,7 @@ std::string DraftStore::write_runnable_lab(const Draft& draft) const {
   if (folder_.empty()) throw std::runtime_error("no data folder is available");
   library::make_folder(path_of(draft, ""));
   const std::string path = path_of(draft, "/") + file_stem_of(draft.title) + ".md";
-  library::write_file_atomically(path, lab_text(draft));
+  exports::write_file(path, lab_text(draft), {.replace = true, .is_private = true});
   return path;
 }
 

@@ -98,7 +98,7 @@ void DesignFileDialog::write(const std::string& title, const char* ending,
     const std::string folder = library::expand_home(folder_);
     library::make_folder(folder);
     const std::string path = library::unused_path(folder, file_stem_of(title), ending);
-    library::write_file_atomically(path, content);
+    exports::write_file(path, content);
     path_ = path;
   } catch (const library::StorageError& why) {
     error_ = why.what();

@@ -50,12 +50,12 @@ std::string LabList::save_lab(const std::string& text, const SavedLab& before) c
     if (lab.text == text && lab.name.starts_with(folder + "/")) return lab.name;
   if (!before.path.empty() &&
       library::read_file(before.path, std::size_t{1} << 20) == before.text) {
-    library::write_file_atomically(before.path, text);
+    exports::write_file(before.path, text, {.replace = true, .is_private = true});
     return before.path;
   }
   const std::string path =
       library::unused_path(folder, file_stem_of(text.substr(0, text.find('\n'))), ".md");
-  library::write_file_atomically(path, text);
+  exports::write_file(path, text, {.is_private = true});
   return path;
 }
 

@@ -25,7 +25,7 @@ void ScreenshotSaver::save_pending() {
       const std::string folder = context_.platform.folders.data + "/pictures";
       library::make_folder(folder);
       const std::string path = library::unused_path(folder, stem, ".png");
-      if (!write_png(part, path)) throw library::StorageError("cannot write " + path);
+      exports::write_file(path, encode_png(part), {.is_private = true});
       if (context_.platform.copy) context_.platform.copy(path);
       context_.actions.enqueue(ShowToast{"Saved as " + path + ". The path was copied."});
     } catch (const library::StorageError& why) {
