@@ -8,17 +8,21 @@
 #include "app/cli/text/terminal_escape.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 
 namespace cli {
 namespace {
 
 int run_merge(const MergeArguments& a) {
+  if (exports::holds_input(a.out, a.folders))
+    return report_error(
+        kCannotWrite, "cannot write " + a.out + ": it would replace an input; choose another name");
   const sweep::SweepResults stored = sweep::merge_folders(a.folders);
   const sweep::Grid& grid = stored.grid;
   const guide::Lab lab = guide::read_lab(grid.lab, grid.lab_text, catalog::kind_resolver());
   const auto figures = sweep::select_figures(a.metrics, lab);
-  sweep::ResultsFolder whole(a.out, grid, {});
+  sweep::ResultsFolder whole(a.out, grid, {}, a.force);
   whole.finish(stored.lines);
   const auto cells = sweep::summarize(grid, whole.result_lines(), figures);
   std::cout << (a.json ? sweep_json(grid, cells, figures) : sweep_table(grid, cells, figures));

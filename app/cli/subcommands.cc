@@ -269,6 +269,7 @@ void add_cache_sim(CLI::App& app, CacheSimArguments& a) {
 void add_sweep_subcommands(CLI::App& app, CommandLine& w) {
   const char* const metrics =
       "Comma-separated table columns: metrics, or totals such as `operations ok`";
+  const char* const force = "Replace a different sweep in that folder";
   SweepArguments& a = w.sweep;
   auto* sweep = add_subcommand(
       app, "sweep",
@@ -293,6 +294,7 @@ void add_sweep_subcommands(CLI::App& app, CommandLine& w) {
       ->add_option("--record", a.record, "Results folder; runs already completed there are skipped")
       ->type_name("FOLDER")
       ->required();
+  add_force_flag(*sweep, a.force, force);
   sweep->add_option("--keep", a.keep, "Which run files to keep: failed, all or none")
       ->type_name("WHICH")
       ->check(choice_validator({"failed", "all", "none"}));
@@ -311,6 +313,7 @@ void add_sweep_subcommands(CLI::App& app, CommandLine& w) {
   merge->add_option("--out", m.out, "Folder for the merged results")
       ->type_name("FOLDER")
       ->required();
+  add_force_flag(*merge, m.force, force);
   merge->add_option("--metric", m.metrics, metrics)->type_name("NAMES");
   merge->add_flag("--json", m.json, "Output the table as JSON");
 }

@@ -42,7 +42,7 @@ int execute_sweep(const SweepArguments& a, const cluster::Options& options) {
   const auto figures = sweep::select_figures(a.metrics, lab);
   sweep::KeepPolicy keep{};
   core::parse(a.keep, keep);
-  sweep::ResultsFolder folder(a.record, grid, sweep::parse_shard(a.shard));
+  sweep::ResultsFolder folder(a.record, grid, sweep::parse_shard(a.shard), a.force);
   if (!a.json) {
     std::cout << escape_line(grid.program + "  sweep " + grid.lab) << "  "
               << strings::format_integer(grid.cell_count()) << " cells of "

@@ -81,7 +81,6 @@ struct Library::Impl {
                : path;
   }
   void create_folders();
-  void remove_stale_files();
   void update_labels(const std::string& path, const std::function<void(json&)>& change);
   void load_labels(RunEntry& entry) const;
   std::int64_t labels_lost_at() const;
@@ -101,7 +100,7 @@ Library::Library(Folders folders, std::function<std::int64_t()> clock) : impl_(n
   in.marks.read();
   in.collect_notices(in.marks);
   in.collect_notices(in.progress);
-  if (in.trouble.empty()) in.remove_stale_files();
+  if (in.trouble.empty()) in.trash().purge_expired(in.clock());
 }
 
 Library::~Library() {
@@ -142,23 +141,6 @@ void Library::Impl::create_folders() {
     file->trouble = trouble;
     file->said.clear();
   }
-}
-
-// Removes expired trash, and temporary files left by a killed window.
-void Library::Impl::remove_stale_files() {
-  std::error_code error;
-  const std::int64_t now = clock();
-  trash().purge_expired(now);
-  for (const auto& folder : {folders.data, folders.config, runs_folder()})
-    for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
-      const std::string name = it->path().filename().string();
-      const bool half = name.find(".json.") != std::string::npos &&
-                        name.find(".damaged-") == std::string::npos && !name.ends_with(".lock");
-      struct stat info {};
-      if ((half || name.ends_with(".part")) && ::lstat(it->path().c_str(), &info) == 0 &&
-          now - info.st_mtime > 3600)
-        ::unlink(it->path().c_str());
-    }
 }
 
 void Library::on_change(std::function<void()> call) { impl_->jobs.on_change(std::move(call)); }
@@ -289,7 +271,7 @@ void Library::close_run(const std::string& path) {
     const record::RunSummary brief = record::read_run_summary(path);
     if (brief.end - core::kStart < std::chrono::seconds(1) &&
         session::commands_of(*record::open_run(path)).empty())
-      delete_run(path);
+      record::remove_run_file(path);
   } catch (const std::exception&) {
     // It will be listed with its error.
   }

@@ -176,11 +176,6 @@ void move_run(const std::string& from, const std::string& to) {
   for (const char* ending : kBeside) ::rename((from + ending).c_str(), (to + ending).c_str());
 }
 
-void delete_run(const std::string& path) {
-  ::unlink(path.c_str());
-  for (const char* ending : kBeside) ::unlink((path + ending).c_str());
-}
-
 bool has_bookmarks(const std::string& path) {
   struct stat log {};
   // They may be only in the WAL.

@@ -30,8 +30,6 @@ std::string lab_of_stem(const std::string& stem);
 std::string default_run_name(const std::string& stem, const std::string& lab_title);
 // Moves a run and its sidecar files. Throws Refused, in which case nothing was moved.
 void move_run(const std::string& from, const std::string& to);
-// Deletes a run and its sidecar files.
-void delete_run(const std::string& path);
 // For a file that read_brief() accepts. Also true when in doubt, because this check guards
 // deletion.
 bool has_bookmarks(const std::string& path);

@@ -1,7 +1,5 @@
 #include "app/library/trash.h"
 
-#include <unistd.h>
-
 #include <filesystem>
 #include <vector>
 
@@ -41,7 +39,7 @@ void Trash::restore(const std::string& path) {
   if (file.empty() || file.find('/') != std::string::npos)
     throw StorageError(fs::path(path).filename().string() + " is no longer in the trash");
   std::error_code error;
-  if (fs::exists(path, error)) throw StorageError(path + " already exists");
+  if (fs::exists(fs::symlink_status(path, error))) throw StorageError(path + " already exists");
   move_run(folder_ + "/" + file, path);
   index_.update([&](json& marks) { ensure_object(marks, "trash").erase(file); });
 }
@@ -56,8 +54,7 @@ void Trash::purge_expired(std::int64_t now) {
     const std::string file = it->path().filename().string();
     const json entry = trash.is_object() ? trash.value(file, json::object()) : json::object();
     if (now - json_member_or<std::int64_t>(entry, "deleted", now) < kTrashDays * 86'400) continue;
-    for (const char* ending : {"", "-wal", "-shm", "-journal"})
-      ::unlink((it->path().string() + ending).c_str());
+    record::remove_run_file(it->path());
     purged.push_back(file);
   }
   if (!purged.empty())

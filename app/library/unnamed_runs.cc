@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/library/run_folder.h"
+#include "labs/engine/record/run_file.h"
 
 namespace library {
 
@@ -28,7 +29,7 @@ std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit,
     if (!is_unlabeled_run(run) || std::find(open.begin(), open.end(), run.path) != open.end())
       continue;
     if (has_bookmarks(run.path)) continue;  // Another window added one since the scan.
-    delete_run(run.path);
+    record::remove_run_file(run.path);
     bytes -= run.bytes;
     runs.erase(runs.begin() + static_cast<std::ptrdiff_t>(i));
   }

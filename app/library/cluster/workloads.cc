@@ -1,10 +1,10 @@
 #include "app/library/cluster/workloads.h"
 
-#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <thread>
 
 #include "labs/engine/catalog/labs.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/fingerprint.h"
 
@@ -22,8 +22,9 @@ unsigned thread_count(const Options& options) {
 }
 
 void remove_job_files(const std::string& folder) {
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
+  exports::remove_own_files(folder, [](const std::string& name) {
+    return exports::name_matches(name, "@(lock|+([0-9]).jobs|+([0-9])?(-+([0-9])).out)");
+  });
 }
 
 std::string to_line(const nlohmann::json& json) {

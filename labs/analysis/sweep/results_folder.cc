@@ -4,7 +4,9 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -38,14 +40,20 @@ std::string read_file(const std::string& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-// Removes temporary files left by a killed writer. A run file leaves several.
-void remove_partial_files(const std::string& folder) {
-  std::error_code none;
-  std::vector<fs::path> parts;
-  for (const auto& entry : fs::directory_iterator(folder, none))
-    if (entry.path().filename().string().find(".part") != std::string::npos)
-      parts.push_back(entry.path());
-  for (const auto& path : parts) fs::remove(path, none);
+// Deletes the files, and their logs, that have exactly the name of one of the shard's runs followed
+// by `ending`.
+void remove_run_files(const std::string& folder, const Grid& grid, const Shard& shard,
+                      const char* ending) {
+  exports::remove_own_files(folder + kRunFiles, [&](const std::string& name) {
+    char* rest = nullptr;
+    const std::uint64_t cell = std::strtoull(name.c_str(), &rest, 10) - 1;
+    if (*rest != '-') return false;
+    const std::uint64_t seed = std::strtoull(rest + 1, nullptr, 10);
+    const std::uint64_t run = cell * grid.seed_count() + (seed - grid.first_seed);
+    if (run >= grid.run_count() || !shard.has(run)) return false;
+    const auto paths = record::run_file_paths(run_file(folder, grid, run) + ending);
+    return std::ranges::count(paths, folder + kRunFiles + "/" + name) > 0;
+  });
 }
 
 // Reads complete lines by run number, and returns their total size.
@@ -87,7 +95,7 @@ Grid read_grid_file(const std::string& folder, Shard& shard) {
 
 }  // namespace
 
-ResultsFolder::ResultsFolder(std::string path, Grid grid, Shard shard)
+ResultsFolder::ResultsFolder(std::string path, Grid grid, Shard shard, bool replace)
     : path_(std::move(path)), grid_(std::move(grid)), shard_(shard) {
   while (path_.size() > 1 && path_.ends_with('/')) path_.pop_back();
   std::error_code error;
@@ -97,8 +105,9 @@ ResultsFolder::ResultsFolder(std::string path, Grid grid, Shard shard)
   try {
     if (::flock(lock_, LOCK_EX | LOCK_NB) != 0)
       throw BadSweep("another process is writing to " + path_ + " now");
-    create_or_validate();
+    create_or_validate(replace);
     read_results();
+    remove_run_files(path_, grid_, shard_, ".part");  // A killed sweep leaves them behind.
   } catch (...) {
     if (results_ >= 0) ::close(results_);
     ::close(lock_);
@@ -111,31 +120,36 @@ ResultsFolder::~ResultsFolder() {
   ::close(lock_);
 }
 
-void ResultsFolder::create_or_validate() {
+void ResultsFolder::create_or_validate(bool replace) {
   const std::string file = path_ + kGridFile;
   std::error_code error;
-  if (fs::exists(file, error)) {
-    remove_partial_files(path_);
-    remove_partial_files(path_ + kRunFiles);
-    Shard lies_there;
-    const Grid there = read_grid_file(path_, lies_there);
-    if (const auto why = describe_difference(there, grid_); !why.empty())
-      throw BadSweep(path_ + " holds another sweep: " + why);
-    if (!(lies_there == shard_))
-      throw BadSweep(path_ + " holds part " + std::to_string(lies_there.part) + " of " +
-                     std::to_string(lies_there.of) + " of this sweep");
-    return;
+  if (!fs::exists(file, error)) {
+    if (!fs::is_empty(path_, error))
+      throw BadSweep(path_ + " is not empty and is not a sweep folder");
+    return exports::write_file(file, grid_json(grid_, shard_));
   }
-  // A sweep killed at its very start leaves at most this.
-  fs::remove(file + ".part", error);
-  if (!fs::is_empty(path_, error))
-    throw BadSweep(path_ + " is not empty and is not a sweep folder");
-  exports::write_file(file, grid_json(grid_, shard_));
+  exports::check_outputs({file, path_ + kResultsFile}, {.replace = true});
+  exports::check_outputs({path_ + kRunFiles}, {.replace = true, .is_folder = true});
+  Shard old_shard;
+  const Grid old_grid = read_grid_file(path_, old_shard);
+  const std::string difference = describe_difference(old_grid, grid_);
+  if (difference.empty() && old_shard == shard_) return;
+  if (!replace) {
+    const std::string content = difference.empty()
+                                    ? "part " + std::to_string(old_shard.part) + " of " +
+                                          std::to_string(old_shard.of) + " of this sweep"
+                                    : "another sweep: " + difference;
+    throw BadSweep(path_ + " holds " + content + "; use --force to replace it");
+  }
+  // The grid changes last, so that a crash cannot leave old results under the new grid.
+  exports::write_file(path_ + kResultsFile, "", {.replace = true});
+  for (const char* ending : {"", ".part"}) remove_run_files(path_, old_grid, old_shard, ending);
+  exports::write_file(file, grid_json(grid_, shard_), {.replace = true});
 }
 
 void ResultsFolder::read_results() {
   const std::string file = path_ + kResultsFile;
-  results_ = ::open(file.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  results_ = ::open(file.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0644);
   if (results_ < 0) throw_write_error(file);
   const std::size_t whole = read_lines(file, read_file(file), grid_, lines_);
   if (::ftruncate(results_, static_cast<::off_t>(whole)) != 0) throw_write_error(file);

@@ -7,6 +7,7 @@
 // 3. finish() sorts the lines, so the same grid and shard produce the same bytes, regardless of
 //    order, parallelism or restarts.
 // 4. Only one process at a time writes to a folder.
+// 5. Other files in the folder are left alone, and no link in it is written or deleted through.
 #pragma once
 #include <map>
 #include <mutex>
@@ -20,8 +21,9 @@ namespace sweep {
 class ResultsFolder {
  public:
   // Creates or resumes the folder. Throws BadSweep if it holds something else or a different sweep,
-  // or is in use; throws record::StoreError if it cannot be written.
-  ResultsFolder(std::string path, Grid grid, Shard shard);
+  // or is in use; throws record::StoreError if it cannot be written. With `replace`, a different
+  // sweep is deleted instead.
+  ResultsFolder(std::string path, Grid grid, Shard shard, bool replace = false);
   ~ResultsFolder();
   ResultsFolder(const ResultsFolder&) = delete;
   ResultsFolder& operator=(const ResultsFolder&) = delete;
@@ -45,7 +47,7 @@ class ResultsFolder {
   void finish(const std::map<std::uint64_t, std::string>& others = {});
 
  private:
-  void create_or_validate();
+  void create_or_validate(bool replace);
   void read_results();
 
   std::string path_;

@@ -9,10 +9,22 @@
 #include <exception>
 #include <thread>
 
+#include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_file.h"
 
 namespace sweep {
 namespace {
+
+bool hold_same_run(const std::string& path, const std::string& other_path) {
+  try {
+    const record::RunSummary a = record::read_run_summary(path);
+    const record::RunSummary b = record::read_run_summary(other_path);
+    return a.header.lab_text == b.header.lab_text && a.header.seed == b.header.seed &&
+           a.header.settings == b.header.settings && a.events == b.events;
+  } catch (const record::BadRun&) {
+    return false;
+  }
+}
 
 // What the threads of a sweep share.
 class SweepExecutor {
@@ -86,12 +98,18 @@ class SweepExecutor {
     return folder_.run_file(run) + ".part";
   }
   void rename_partial_file(const std::string& path, std::uint64_t run) const {
-    if (::rename(path.c_str(), folder_.run_file(run).c_str()) != 0)
-      throw record::StoreError("cannot write " + folder_.run_file(run) + ": " +
-                               std::strerror(errno));
+    const std::string target = folder_.run_file(run);
+    if (struct stat existing{}; ::lstat(target.c_str(), &existing) == 0) {
+      // A sweep that was killed just before it wrote the run's line has left the same run here.
+      const bool is_same = hold_same_run(path, target);
+      discard_file(path);
+      if (!is_same) throw record::StoreError(target + " is not from this sweep; move it elsewhere");
+    } else if (::rename(path.c_str(), target.c_str()) != 0) {
+      throw record::StoreError("cannot write " + target + ": " + std::strerror(errno));
+    }
   }
   static bool discard_file(const std::string& path) {
-    for (const char* beside : {"", "-wal", "-shm", "-journal"}) ::unlink((path + beside).c_str());
+    record::remove_run_file(path);
     return false;
   }
 

@@ -142,7 +142,9 @@ void DraftStore::autosave(const Draft& draft) {
                       {.replace = true, .is_private = true});
   for (std::error_code ignored; drafts_.size() > kMax; drafts_.pop_back()) {
     fs::remove(path_of(drafts_.back(), ".json"), ignored);
-    fs::remove_all(path_of(drafts_.back(), ""), ignored);
+    exports::remove_own_files(path_of(drafts_.back(), ""), [&](const std::string& name) {
+      return name == file_stem_of(drafts_.back().title) + ".md";
+    });
   }
 }
 

@@ -244,14 +244,64 @@ TEST_F(SweepFolder, AStoppedSweepResumesAndDropsATornLine) {
   EXPECT_GE(done, 7u);
   EXPECT_LT(done, 48u);
   write("parts/results.jsonl", half + R"({"cell":4,"seed":14,"set)");
-  write("parts/results.jsonl.part", "of one who was killed");
   std::size_t now = 0;
   Options goes_on = with(2, KeepPolicy::none);
   goes_on.told = [&](const Progress&) { ++now; };
   EXPECT_TRUE(sweep_into("parts", sweep, goes_on));
   EXPECT_EQ(now, 48u - done);
   EXPECT_EQ(content("parts/results.jsonl"), content("whole/results.jsonl"));
-  EXPECT_FALSE(fs::exists(*this / "parts/results.jsonl.part"));
+}
+
+TEST_F(SweepFolder, ResumingDeletesOnlyItsOwnUnfinishedRuns) {
+  const PreparedSweep sweep = one_election(1);
+  ASSERT_TRUE(sweep_into("a", sweep, with(1, KeepPolicy::none)));
+  fs::create_directory(*this / "a/runs");
+  const std::vector<std::string> unfinished{"a/runs/1-3.run.part", "a/runs/4-3.run.part-wal"};
+  const std::vector<std::string> foreign{"a/latency.partition.csv", "a/results.jsonl.part",
+                                         "a/runs/notes.part",       "a/runs/1-3.run.part2",
+                                         "a/runs/1-4.run.part",     "a/runs/5-3.run.part",
+                                         "a/runs/01-3.run.part"};
+  for (const auto& name : unfinished) write(name, "torn");
+  for (const auto& name : foreign) write(name, "mine");
+  EXPECT_THROW(sweep_into("a", one_election(2)), BadSweep);
+  for (const auto& name : unfinished) EXPECT_EQ(content(name), "torn") << name;
+  ASSERT_TRUE(sweep_into("a", sweep, with(1, KeepPolicy::none)));
+  for (const auto& name : unfinished) EXPECT_FALSE(fs::exists(*this / name)) << name;
+  for (const auto& name : foreign) EXPECT_EQ(content(name), "mine") << name;
+}
+
+TEST_F(SweepFolder, ResumingFollowsNoLink) {
+  const PreparedSweep sweep = one_election(1);
+  ASSERT_TRUE(sweep_into("a", sweep, with(1, KeepPolicy::none)));
+  fs::create_directory(*this / "mine");
+  write("mine/1-3.run.part", "mine");
+  fs::create_symlink(*this / "mine", *this / "a/runs");
+  EXPECT_THROW(sweep_into("a", sweep), record::StoreError);
+  fs::remove(*this / "a/runs");
+  fs::remove(*this / "a/results.jsonl");
+  fs::create_symlink(*this / "mine/1-3.run.part", *this / "a/results.jsonl");
+  EXPECT_THROW(sweep_into("a", sweep), record::StoreError);
+  EXPECT_EQ(content("mine/1-3.run.part"), "mine");
+}
+
+TEST_F(SweepFolder, ResumingAcceptsItsOwnRunFileAndKeepsAForeignOne) {
+  const PreparedSweep sweep = one_election(1);
+  ASSERT_TRUE(sweep_into("a", sweep, with(1, KeepPolicy::all)));
+  write("a/results.jsonl", "");
+  EXPECT_TRUE(sweep_into("a", sweep, with(1, KeepPolicy::all)));
+  write("a/results.jsonl", "");
+  write("a/runs/1-3.run", "mine");
+  EXPECT_THROW(sweep_into("a", sweep, with(1, KeepPolicy::all)), record::StoreError);
+  EXPECT_EQ(content("a/runs/1-3.run"), "mine");
+}
+
+TEST_F(SweepFolder, ReplacingASweepKeepsOtherFiles) {
+  ASSERT_TRUE(sweep_into("a", one_election(1), with(1, KeepPolicy::all)));
+  write("a/runs/best.run", "mine");
+  const ResultsFolder replaced(*this / "a", one_election(2).grid, {}, /*replace=*/true);
+  EXPECT_EQ(replaced.finished_run_count(), 0u);
+  EXPECT_FALSE(fs::exists(*this / "a/runs/1-3.run"));
+  EXPECT_EQ(content("a/runs/best.run"), "mine");
 }
 
 TEST_F(SweepFolder, AForeignLineIsReported) {
