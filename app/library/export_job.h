@@ -10,7 +10,7 @@ namespace library {
 
 struct ExportJobSpec {
   std::shared_ptr<const record::Recording> run;  // Null: open `from_path`.
-  std::string from_path;
+  std::string from_path;                         // The export never replaces this file.
   const exports::Format* format = &exports::formats().front();
   exports::Range range;
   std::string metric;  // For plots: comma-separated metrics; empty: the main ones.

@@ -1,6 +1,7 @@
 #include "app/library/unnamed_runs.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "app/library/run_folder.h"
 #include "labs/engine/record/run_file.h"
@@ -8,6 +9,8 @@
 namespace library {
 
 bool is_unlabeled_run(const RunEntry& run) {
+  // A file with another kind of name was put there, or renamed, by the person.
+  if (lab_of_stem(std::filesystem::path(run.path).stem()).empty()) return false;
   const bool whole = !run.recording && !run.cut_off && run.trouble.empty();
   return whole && !run.kept && run.name == run.plain_name && run.note.empty() && run.tags.empty();
 }

@@ -68,6 +68,14 @@ TEST_F(UnnamedRuns, NamedAnnotatedTaggedBookmarkedAndOpenRunsStay) {
   EXPECT_EQ(bytes_of_unnamed(made.library.runs()), one * 2);
 }
 
+TEST_F(UnnamedRuns, AFileThatThePersonNamedStays) {
+  make(3);
+  const std::string renamed = std::filesystem::path(runs[0]).replace_filename("mine.run");
+  std::filesystem::rename(runs[0], renamed);
+  runs[0] = renamed;
+  EXPECT_EQ(left(1), "101");
+}
+
 TEST_F(UnnamedRuns, AnotherWindowsBookmarkCountsEvenIfNewerThanTheList) {
   make(3);
   record::save_bookmarks(runs[0], {{core::kStart + 1s, "here", false}});

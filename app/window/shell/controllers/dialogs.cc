@@ -58,6 +58,7 @@ void Dialogs::open_export(const std::string& path) {
   } else if (run_.player()) {
     const RunView view = run_.player()->view();
     source.run = run_.player()->session().shared_recording();
+    source.path = run_.path();
     source.name = view.lab.name;
     source.shown = {run_.selection.from, run_.selection.to};
     source.marked = run_.selection.range;
