@@ -7,7 +7,6 @@
 
 #include "app/cli/interrupt_guard.h"
 #include "app/cli/text/terminal_escape.h"
-#include "app/library/atomic_file.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/text/format.h"
 

@@ -307,7 +307,8 @@ TEST(Fuzz, AFlawIsFoundAndTheSavedLabReproducesIt) {
   words.back() = "/proc/nowhere";
   const Ran nowhere = faultline(words);
   EXPECT_EQ(nowhere.code, 73);
-  EXPECT_EQ(nowhere.err, "faultline: cannot write /proc/nowhere/fuzz-" + seed + ".md\n");
+  EXPECT_EQ(nowhere.err, "faultline: cannot write /proc/nowhere/fuzz-" + seed +
+                             ".md: No such file or directory\n");
 }
 
 }  // namespace

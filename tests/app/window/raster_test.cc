@@ -3,11 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <iterator>
-
 #include "app/window/platform/headless_ui.h"
-#include "tests/labs/engine/record/made_run.h"
 
 namespace window {
 namespace {
