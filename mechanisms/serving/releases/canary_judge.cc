@@ -21,6 +21,10 @@ std::string mean_text(std::span<const double> values, const char* unit) {
   return values.empty() ? "" : core::text(std::round(mean_of(values) * 10) / 10) + unit;
 }
 
+std::string error_rate_text(ErrorCount count) {
+  return count.requests == 0 ? "" : core::text(std::round(count.rate() * 1000) / 10) + " %";
+}
+
 void append_sample(std::vector<double>& values, double value) {
   if (values.size() == CanaryJudge::kMaxSamples) values.erase(values.begin());
   values.push_back(value);
@@ -51,15 +55,29 @@ bool is_worse(std::span<const double> canary, std::span<const double> baseline, 
          mean_of(canary) > mean_of(baseline) * (1 + tolerance / 100);
 }
 
+bool fails_more_often(ErrorCount canary, ErrorCount baseline, double tolerance) {
+  if (canary.requests == 0 || baseline.requests == 0) return false;
+  const ErrorCount pooled{.requests = canary.requests + baseline.requests,
+                          .errors = canary.errors + baseline.errors};
+  const double scale =
+      1 / static_cast<double>(canary.requests) + 1 / static_cast<double>(baseline.requests);
+  const double deviation = std::sqrt(pooled.rate() * (1 - pooled.rate()) * scale);
+  return canary.rate() - baseline.rate() - scale / 2 > kZ98 * deviation &&
+         canary.rate() > baseline.rate() * (1 + tolerance / 100);
+}
+
 void CanaryJudge::add(bool is_canary, const Sample& sample) {
-  if (sample.requests == 0) return;
   Series& series = is_canary ? canary_ : baseline_;
+  series.outcomes.requests += sample.requests + sample.refused;
+  series.outcomes.errors += sample.errors + sample.refused;
+  if (sample.requests == 0) return;
   ++series.total;
-  const auto requests = static_cast<double>(sample.requests);
-  append_sample(series.latency_ms, core::to_ms(sample.latency) / requests);
-  const auto refused = static_cast<double>(sample.refused);
-  append_sample(series.error_percent,
-                100 * (static_cast<double>(sample.errors) + refused) / (requests + refused));
+  append_sample(series.latency_ms,
+                core::to_ms(sample.latency) / static_cast<double>(sample.requests));
+}
+
+std::uint64_t CanaryJudge::request_count() const {
+  return canary_.outcomes.requests + baseline_.outcomes.requests;
 }
 
 std::size_t CanaryJudge::sample_count() const {
@@ -78,8 +96,8 @@ std::vector<core::Comparison> CanaryJudge::summary() const {
            .candidate = mean_text(canary_.latency_ms, " ms"),
            .samples = sample_count()},
           {.name = "error rate",
-           .baseline = mean_text(baseline_.error_percent, " %"),
-           .candidate = mean_text(canary_.error_percent, " %"),
+           .baseline = error_rate_text(baseline_.outcomes),
+           .candidate = error_rate_text(canary_.outcomes),
            .samples = sample_count()}};
 }
 
@@ -87,7 +105,7 @@ std::vector<core::Comparison> CanaryJudge::judge(double tolerance) const {
   std::vector<core::Comparison> results = summary();
   if (!ignores_latency_)
     results[0].passes = !is_worse(canary_.latency_ms, baseline_.latency_ms, tolerance);
-  results[1].passes = !is_worse(canary_.error_percent, baseline_.error_percent, tolerance);
+  results[1].passes = !fails_more_often(canary_.outcomes, baseline_.outcomes, tolerance);
   return results;
 }
 

@@ -97,7 +97,8 @@ void Controller::choose_baseline(const core::Locations& locations) {
   }
 }
 
-// It judges once. Looking again and again until a difference shows would raise false alarms.
+// It judges when it has its samples, so that a clearly bad version goes early, and once more if the
+// requests were then too few to show errors. Looking again and again would raise false alarms.
 void Controller::judge_trial(core::Step& step) {
   for (const core::NodeId node : state_.canaries) {
     const Member& canary = members_.at(node);
@@ -107,7 +108,9 @@ void Controller::judge_trial(core::Step& step) {
   }
   if (observed_ >= settings_.observe && judge_.is_canary_starved(settings_.min_samples))
     return reject(step, "it answers too few requests");
-  if (observed_ < settings_.observe || judge_.sample_count() < settings_.min_samples) {
+  const bool lacks_requests = judge_.request_count() < settings_.min_requests;
+  if (observed_ < settings_.observe || judge_.sample_count() < settings_.min_samples ||
+      (passed_first_check_ && lacks_requests)) {
     choose_baseline(step.locations);
     observed_ += kRound;
     comparisons_ = judge_.summary();
@@ -116,6 +119,8 @@ void Controller::judge_trial(core::Step& step) {
   comparisons_ = judge_.judge(settings_.tolerance);
   for (const core::Comparison& metric : comparisons_)
     if (!metric.passes.value_or(true)) return reject(step, "its " + metric.name + " is higher");
+  passed_first_check_ = true;
+  if (lacks_requests) return;
   step.alert("canary " + version_name(wanted_) + " is promoted");
   approve();
 }
@@ -126,6 +131,7 @@ void Controller::end_trial() {
   baseline_.clear();
   judge_ = {};
   observed_ = {};
+  passed_first_check_ = false;
 }
 
 void Controller::approve() {

@@ -67,6 +67,7 @@ class Controller {
   std::map<core::NodeId, Member> members_;  // All nodes, once its rounds have begun.
   std::uint64_t round_ = 0;
   bool is_changing_ = false;
+  bool passed_first_check_ = false;  // The trial now waits only for `min_requests`.
   CanaryJudge judge_;
   std::set<core::NodeId> baseline_;
   core::Duration observed_{};  // How long all canaries have been serving.

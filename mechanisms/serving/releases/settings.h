@@ -32,9 +32,10 @@ struct Settings {
   std::uint32_t batch = 1;
   core::Duration observe = std::chrono::seconds(5);
   std::uint32_t min_samples = 20;
+  std::uint32_t min_requests = 400;
   double tolerance = 10;
   Flaws flaws;
-  FIELDS(Settings, strategy, batch, observe, min_samples, tolerance, flaws)
+  FIELDS(Settings, strategy, batch, observe, min_samples, min_requests, tolerance, flaws)
   static constexpr std::array kDeclared{
       core::Setting{
           "strategy", "", "", "",
@@ -45,6 +46,9 @@ struct Settings {
       core::Setting{
           "min_samples", "1", "300", "samples",
           "The judge waits for this many. A sample is a quarter of a second with requests."},
+      core::Setting{
+          "min_requests", "0", "1000000000", "requests",
+          "A canary is promoted only after it and its baseline have had this many together."},
       core::Setting{"tolerance", "0", "1000", "percent",
                     "A canary whose mean is at most this much higher passes in any case."}};
 };

@@ -85,7 +85,26 @@ TEST(Releases, ACanaryThatIsSlowOrFailsIsRolledBackAndAGoodOneIsRolledOut) {
     run.run_for(200ms);
     EXPECT_EQ(version_history(run, 3s), "1111") << "the verdict is on disk";
     run.apply("set app.version=3");
-    EXPECT_EQ(version_history(run, 12s), "1113 3113 3313 3333");
+    EXPECT_EQ(version_history(run, 17s), "1113 3113 3313 3333");
+  }
+}
+
+TEST(Releases, TheDefaultCanaryTellsTenPercentErrorsFromNoneAtAnyLoad) {
+  const auto promotions = [](int rate, const std::string& errors) {
+    int count = 0;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+      SystemRun run(
+          versioned_app("release.strategy = 'canary', version = 2, versions.2.errors = " + errors),
+          seed);
+      run.apply("set users.rate=" + std::to_string(rate));
+      run.run_for(12s + 1000s / rate);
+      count += version_history(run, 100ms) == "2222";
+    }
+    return count;
+  };
+  for (const int rate : {10, 100, 400}) {
+    EXPECT_EQ(promotions(rate, "0.1"), 0) << rate;
+    EXPECT_GE(promotions(rate, "0"), 18) << rate;
   }
 }
 
@@ -131,7 +150,7 @@ TEST(Releases, AVerdictIsAnAlert) {
     SystemRun run(versioned_app(
         std::string("release.strategy = 'canary', version = 2, versions.2.errors = ") + errors));
     run.world.add_listener(&alerts);
-    run.run_for(10s);
+    run.run_for(14s);
     EXPECT_PRED_FORMAT2(testing::IsSubstring, verdict, alerts.text);
   }
 }

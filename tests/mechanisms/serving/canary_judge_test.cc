@@ -19,6 +19,26 @@ TEST(CanaryJudge, AgreesWithKayenta) {
   EXPECT_FALSE(is_worse(high, low, 1000));
 }
 
+TEST(CanaryJudge, SeesErrorsThatMostSamplesLackAndExcusesThoseThatBothSidesHave) {
+  const auto rejections = [](double canary_rate, double baseline_rate) {
+    core::Rng rng(1);
+    int count = 0;
+    for (int trial = 0; trial < 1000; ++trial) {
+      CanaryJudge judge;
+      judge.ignore_latency();
+      for (int sample = 0; sample < 200; ++sample) {
+        judge.add(true, {.requests = 1, .errors = rng.chance(canary_rate)});
+        judge.add(false, {.requests = 1, .errors = rng.chance(baseline_rate)});
+      }
+      count += judge.judge(10)[1].passes == false;
+    }
+    return count;
+  };
+  EXPECT_GE(rejections(0.1, 0), 995);
+  EXPECT_LE(rejections(0.1, 0.1), 15);
+  EXPECT_EQ(rejections(0, 0), 0);
+}
+
 TEST(CanaryJudge, ItsIntervalMissesTheTrueShiftTwiceInAHundredTimes) {
   core::Rng rng(1);
   int misses = 0;

@@ -53,7 +53,8 @@ check::Scenario releases_scenario(core::Rng& rng, const std::vector<std::string>
        {"release.strategy", pick_random(rng, {"rolling", "blue_green", "canary"})},
        {"release.batch", pick_random(rng, {"1", "1", "2"})},
        {"release.observe", "500ms"},
-       {"release.min_samples", "2"}}};
+       {"release.min_samples", "2"},
+       {"release.min_requests", "20"}}};
   const world::Group users{"users", require_kind("users"), 1, {"app"}, {{"rate", "40"}}};
   check::Scenario draw = make_scenario({app, users}, std::chrono::milliseconds(400), rng, flaws);
   draw.faults.insert(draw.faults.end(),
