@@ -55,9 +55,15 @@ void add_basic_credentials(const HttpRequest& http, oauth::OAuthRequest& request
   const std::size_t colon = pair.find(':');
   if (colon == pair.npos)
     throw BadHttp(400, "the Basic credentials are not NAME:PASSWORD in base64");
-  const bool of_user = request.endpoint == oauth::Endpoint::authorize;
-  request.parameters[of_user ? "username" : "client_id"] = pair.substr(0, colon);
-  request.parameters[of_user ? "password" : "client_secret"] = pair.substr(colon + 1);
+  const std::string name = pair.substr(0, colon), password = pair.substr(colon + 1);
+  if (request.endpoint == oauth::Endpoint::authorize) {
+    request.parameters["username"] = name;
+    request.parameters["password"] = password;
+    return;
+  }
+  // Unlike a browser, a client form-encodes both parts first (RFC 6749, section 2.3.1).
+  request.parameters["client_id"] = form_decoded(name);
+  request.parameters["client_secret"] = form_decoded(password);
 }
 
 bool takes_query(oauth::Endpoint endpoint) {

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "labs/gateways/http/oauth.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"
 
@@ -36,6 +37,21 @@ Heard hear_http(Visitor& visitor) {
 Heard ask_http(Visitor& visitor, const std::string& request) {
   visitor.say(request);
   return hear_http(visitor);
+}
+
+TEST(HttpOAuth, BasicCredentialsAreFormDecodedForAClientButNotForAUser) {
+  const auto parse = [](const std::string& endpoint) {
+    // The credentials are `my%2Dapp%3A1:a+b%2B%25`.
+    const std::string text = http("POST", "/oauth/" + endpoint, "",
+                                  "Authorization: Basic bXklMkRhcHAlM0ExOmErYiUyQiUyNQ==\r\n");
+    std::size_t taken = 0;
+    return gateways::parse_oauth_request(gateways::HttpReader().read(text, taken).value());
+  };
+  for (const char* endpoint : {"token", "revoke"}) {
+    EXPECT_EQ(parse(endpoint)["client_id"], "my-app:1") << endpoint;
+    EXPECT_EQ(parse(endpoint)["client_secret"], "a b+%") << endpoint;
+  }
+  EXPECT_EQ(parse("authorize")["password"], "a+b%2B%25");
 }
 
 class HttpGateway : public ::testing::TestWithParam<bool> {
