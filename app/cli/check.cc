@@ -1,4 +1,4 @@
-// `faultline check HISTORY --promise P --model M`. Exit 0: all promises hold; 1: one is violated;
+// `faultline check HISTORY --guarantee G --model M`. Exit 0: all hold; 1: one is violated;
 // 2: none is violated but one is unknown. --json prints the same as JSON, versioned by kJsonFormat.
 #include <unistd.h>
 

@@ -61,7 +61,7 @@ void report_failure(std::uint64_t seed, const check::Search::Finding& finding,
   std::cout << finding.description << "\n";
   std::cout << "again: faultline fuzz " << a.mechanism << " --seeds " << seed;
   for (const auto& flaw : a.flaws) std::cout << " --flaw " << flaw;
-  if (!a.promise.empty()) std::cout << " --promise " << a.promise;
+  if (!a.promise.empty()) std::cout << " --guarantee " << a.promise;
   if (a.lie != "off") std::cout << " --lie " << a.lie;
   std::cout << "\n" << std::endl;
   if (finding.lab_text.empty()) {

@@ -234,9 +234,9 @@ void add_misc_commands(CLI::App& app, CommandLine& w) {
       ->type_name("A..B");
   make_repeatable(fuzz->add_option("--flaw", w.fuzz.flaws, "Enable a known bug (repeatable)"))
       ->type_name("FLAW");
-  fuzz->add_option("--promise", w.fuzz.promise,
+  fuzz->add_option("--guarantee", w.fuzz.promise,
                    "For a system: also search for a run that breaks this, such as linearizable")
-      ->type_name("NAME");
+      ->type_name("GUARANTEES");
   fuzz->add_option("--lie", w.fuzz.lie, "Make one node lie: silent, equivocate, forge or replay")
       ->type_name("HOW");
   fuzz->add_option("--save", w.fuzz.save,

@@ -43,6 +43,13 @@ TEST(Usage, TheHelpListsEverything) {
   for (const auto& name : kSubcommands) EXPECT_TRUE(has(ran.out, "\n  " + name + " ")) << name;
 }
 
+TEST(Usage, EveryCommandCallsAGuaranteeAGuarantee) {
+  for (const auto& name : kSubcommands)
+    EXPECT_FALSE(has(faultline({name, "--help"}).out, "promise")) << name;
+  for (const char* name : {"check", "fuzz", "shrink"})
+    EXPECT_TRUE(has(faultline({name, "--help"}).out, "--guarantee ")) << name;
+}
+
 TEST(Usage, TheVersionIsOneLine) {
   const Ran ran = faultline({"--version"});
   EXPECT_EQ(ran.code, 0);

@@ -28,7 +28,8 @@ FuzzTarget target_of(const SearchDefinition& search) {
       throw BadSearch("unknown mechanism `" + search.name + "` to fuzz" +
                       suggest_name(search.name, catalog::fuzz_target_names()));
     if (!search.promise.empty())
-      throw BadSearch("--promise is for a system; `" + search.name + "` has promises of its own");
+      throw BadSearch("--guarantee is for a system; `" + search.name +
+                      "` has guarantees of its own");
     return *target;
   }
   world::System system =
