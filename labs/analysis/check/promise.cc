@@ -203,20 +203,28 @@ class PromiseChecker {
     if (limits_.smallest) part = minimize_witness(std::move(part), model_, breaks, over);
     const Finding last = find(part.history);
     verdict.relevant = part.operations;
-    verdict.operation = part.operations.back();
+    verdict.operation = offending_operation(part, last);
     verdict.prefix = found.told.prefix;
     for (const std::size_t i : part.operations) {
       const Operation& o = history_.operations()[i];
       if (found.told.prefix == 0)
         verdict.prefix = std::max(verdict.prefix, o.end == Operation::kNever ? o.call : o.end);
-      if (is_read(o) && o.call >= history_.operations()[verdict.operation].call)
-        verdict.operation = i;
     }
     constexpr std::size_t kTold = 12;
     const std::string why = last.answer == Answer::broken ? last.why : found.why;
     verdict.reason = part.operations.size() > kTold
                          ? std::to_string(part.operations.size()) + " operations together: " + why
                          : describe_history(part.history) + ": " + why;
+  }
+
+  // The last successful operation of the finding. A part that was not minimized also has operations
+  // that prove nothing, and some of those never ended.
+  std::size_t offending_operation(const Subhistory& part, const Finding& finding) const {
+    std::optional<std::size_t> last;
+    for (const std::size_t i : finding.operations)
+      if (part.history.operations()[i].outcome == core::Outcome::ok)
+        last = std::max(last.value_or(0), part.operations[i]);
+    return last.value_or(part.operations.back());
   }
 
   // A long history usually shows a violation early. Finds the shortest prefix that breaks the

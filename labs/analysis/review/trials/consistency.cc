@@ -172,10 +172,13 @@ std::string describe_anomaly(const Accesses& accesses, const Access& read,
                              const check::Verdict& verdict, Promise promise) {
   if (promise == Promise::convergent)
     return "Long after the last write, users read different values of " + read.key + ".";
+  if (promise == Promise::linearizable && read.result.value && !read.result.siblings.empty())
+    return "A user read " + std::to_string(read.result.siblings.size() + 1) +
+           " conflicting values of " + read.key + " at once.";
   const bool is_session =
       promise == Promise::read_your_writes || promise == Promise::monotonic_reads;
   const Access* const proof =
-      read.is_read() ? proof_of_staleness(accesses, read, is_session) : nullptr;
+      read.is_read() && read.is_ok() ? proof_of_staleness(accesses, read, is_session) : nullptr;
   if (proof == nullptr)
     return "The history is not " + core::text(promise) + ": " +
            core::abbreviate(verdict.reason, 200) + ".";

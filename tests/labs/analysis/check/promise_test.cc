@@ -443,4 +443,19 @@ TEST(Promises, HaveTheirConventionalNames) {
   }
 }
 
+TEST(Counterexample, BlamesTheOffendingReadAndNotALaterOneThatNeverEnded) {
+  History history;
+  history.begin({1, 1, core::Function::put, "x", "a", ""});
+  history.begin({2, 2, core::Function::put, "x", "b", ""});
+  history.end({.id = 1, .outcome = core::Outcome::ok});
+  history.end({.id = 2, .outcome = core::Outcome::ok});
+  history.begin({3, 1, core::Function::get, "x", "", ""});
+  history.end({.id = 3, .outcome = core::Outcome::ok, .value = "a", .siblings = {"b"}});
+  history.begin({4, 2, core::Function::get, "x", "", ""});
+  for (const Promise promise : {Promise::linearizable, Promise::sequential})
+    for (const bool smallest : {false, true})
+      EXPECT_EQ(check::check_promise(history, promise, Model::kv, {.smallest = smallest}).operation,
+                2u);
+}
+
 }  // namespace

@@ -1,4 +1,5 @@
 #include <atomic>
+#include <regex>
 
 #include "labs/analysis/review/handbook.h"
 #include "labs/analysis/review/runs/monitor.h"
@@ -36,6 +37,20 @@ TEST(Review, AvailabilityAgreesWithTheRatesOfFaults) {
   EXPECT_TRUE(found.low <= found.estimate && found.estimate <= found.high);
   EXPECT_EQ(report.verdicts[1].status, Status::missed);
   EXPECT_NEAR(*report.cost->outages, 13.25 / 12 * 3600 * 150 * 0.002, 15);
+}
+
+TEST(Review, AnAnomalyHappensWithinItsRun) {
+  for (const char* name : {"dynamo-cluster", "primary-with-failover", "cached-service"})
+    for (const char* consistency : {"linearizable", "causal"}) {
+      const std::string text = with_entries(catalog::load_lab(name).text, kRequirementsBlock,
+                                            {{"load", "50/s"}, {"consistency", consistency}});
+      const Report report = quick_review(read_design(name, text));
+      for (const Verdict& verdict : report.verdicts) {
+        SCOPED_TRACE(name);
+        EXPECT_FALSE(std::regex_search(verdict.sentence, std::regex("[0-9.]{7} s")))
+            << verdict.sentence;
+      }
+    }
 }
 
 TEST(Review, CostsFollowTheAssumptions) {
