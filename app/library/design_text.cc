@@ -6,6 +6,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/catalog/templates.h"
 #include "labs/guide/markdown.h"
+#include "labs/text/strings.h"
 
 namespace library {
 
@@ -40,7 +41,11 @@ std::string with_requirements_of(std::string_view other, std::string text) {
 }
 
 std::string with_new_system(std::string_view text, std::string_view system) {
-  std::string changed = review::with_block(text, review::kSystemBlock, system);
+  const std::string old_system = review::block_text(text, review::kSystemBlock);
+  std::string new_system(system);
+  for (const std::string& line : strings::split<std::string>(old_system, '\n'))
+    if (line.starts_with(kBoxComment)) new_system += "\n" + line;
+  std::string changed = review::with_block(text, review::kSystemBlock, new_system);
   try {
     guide::read_lab("design", changed, catalog::kind_resolver());
   } catch (const guide::BadLab&) {

@@ -111,8 +111,8 @@ void write_fixed_design(const Reviewed& reviewed, const ReviewArguments& a) {
   for (const review::Verdict& verdict : reviewed.report.verdicts) {
     if (!verdict.fix || core::text(verdict.topic) != a.fix) continue;
     const std::string fixed = library::with_new_system(reviewed.design.text, verdict.fix->system);
-    if (fixed !=
-        review::with_block(reviewed.design.text, review::kSystemBlock, verdict.fix->system))
+    if (fixed != review::with_block(reviewed.design.text, review::kSystemBlock,
+                                    review::block_text(fixed, review::kSystemBlock)))
       std::cerr << "faultline: the lab's steps do not fit the new system, and are left out\n";
     return exports::write_file(a.out, fixed, review_output(a));
   }

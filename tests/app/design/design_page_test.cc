@@ -1,5 +1,8 @@
 // The Design page, with the mouse.
+#include "app/library/design_text.h"
 #include "app/window/pages/canvas/draft.h"
+#include "labs/engine/catalog/templates.h"
+#include "labs/guide/system_toml.h"
 #include "labs/output/review/reviewed.h"
 #include "tests/app/design/designer.h"
 #include "tests/support/program.h"
@@ -69,6 +72,54 @@ TEST(DesignCanvas, ATypedCountReplacesTheOldOneAndIsPriced) {
     d.type(count);
     d.key({kEnter});
     EXPECT_TRUE(d.shows(std::string("text:Its nodes cost ") + price));
+  }
+}
+
+TEST(DesignJourney, AFixKeepsTheLayoutAndIsOneMoreStepToUndo) {
+  Designer d;
+  const auto is_moved = [&] { return d.center("box:app").y > d.center("box:users").y + 50; };
+  const auto costs = [&](const std::string& price) {
+    d.press("box:app");
+    return d.shows("text:Its nodes cost " + price);
+  };
+  d.open_sample();
+  d.press("button:Edit design");
+  d.drag_down("box:app", 160);
+  ASSERT_TRUE(is_moved());
+  d.press("button:Review");
+  d.press("fix:Survives a node");
+  d.fill("field:budget", "$900 a month");
+  d.press("button:Edit design");
+  EXPECT_TRUE(is_moved());
+  EXPECT_FALSE(costs("$140"));
+  d.key({kCtrl, kZ});
+  EXPECT_TRUE(is_moved());
+  EXPECT_TRUE(costs("$140"));
+
+  d.press("button:Review");
+  EXPECT_TRUE(d.shows("verdict:Survives a node:missed"));
+  EXPECT_TRUE(d.shows("verdict:Budget")) << "the canvas does not undo requirements";
+  d.press("button:Edit design");
+  d.key({kCtrl, kZ});
+  EXPECT_FALSE(is_moved());
+  d.key({kCtrl, kY});
+  d.key({kCtrl, kY});
+  EXPECT_TRUE(is_moved());
+  EXPECT_FALSE(costs("$140"));
+}
+
+TEST(DesignCanvas, TheBoxesOfEveryTemplateStayWhenAFixAddsOne) {
+  for (const catalog::Template& item : catalog::templates()) {
+    Draft draft = draft_of_design("", library::load_design_text(std::string(item.name)));
+    for (std::size_t i = 0; i < draft.spots.size(); ++i)
+      draft.spots[i] = {0, 100 * static_cast<float>(i)};
+    const std::string system =
+        guide::format_system_toml(draft.system) + "\n[[group]]\nname = 'added'\nkind = 'service'\n";
+    std::vector<BoxPosition> spots =
+        draft_of_design("", library::with_new_system(lab_text(draft), system)).spots;
+    EXPECT_TRUE(free_position(draft.spots, spots.back()) == spots.back()) << item.name;
+    spots.pop_back();
+    EXPECT_TRUE(spots == draft.spots) << item.name;
   }
 }
 

@@ -161,16 +161,33 @@ const Draft* SystemCanvas::find_draft(const std::string& id) const {
 Draft SystemCanvas::draft_for_design(const std::string& id, const std::string& text) const {
   const Draft* const old = find_draft(id);
   if (old == nullptr) return draft_of_design(id, text);
-  Draft updated = library::same_system(old->source, text) ? *old : draft_of_design(id, text);
+  const bool is_current =
+      library::same_system(old->source, text) || library::same_system(lab_text(*old), text);
+  Draft updated = is_current ? *old : draft_of_design(id, text);
   updated.source = text;
   updated.saved = old->saved;
   return updated;
 }
 
+// What the Design page has done to the open draft becomes one step of its history.
+void SystemCanvas::adopt_design(Draft updated) {
+  if (updated.id != draft.id) {
+    edits_ = {};
+    return begin(std::move(updated));
+  }
+  edits_.checkpoint(draft);
+  edits_.set_source(updated.id, updated.source);
+  edits_.checkpoint(updated);
+  // The view is fitted again only if a box may now be out of sight.
+  if (updated.spots.size() != draft.spots.size()) return begin(std::move(updated));
+  draft = std::move(updated);
+  diagram_.chosen = {};
+  properties_.clear_state();
+}
+
 void SystemCanvas::edit_design(const std::string& id, const std::string& text) {
-  begin(draft_for_design(id, text));
+  adopt_design(draft_for_design(id, text));
   shelf_ = {};
-  edits_ = {};
   borrowed_ = false;
   lab_of_run_.clear();
   open();
@@ -189,8 +206,7 @@ void SystemCanvas::follow_design(const std::string& id, const std::string& text,
       actions.enqueue(ShowToast{"Your unfinished drawing is kept among the canvas's drafts."});
     }
     if (draft.id == id) {
-      begin(updated);
-      edits_ = {};
+      adopt_design(updated);
       lab_of_run_.clear();
       running_.reset();
     }

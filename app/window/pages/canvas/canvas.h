@@ -69,6 +69,7 @@ class SystemCanvas {
   void run_draft(ActionQueue& actions);
   void exit_editor(ActionQueue& actions);
   void begin(Draft fresh);
+  void adopt_design(Draft updated);
   const Draft* find_draft(const std::string& id) const;
   Draft draft_for_design(const std::string& id, const std::string& text) const;
 

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <sstream>
 #include <utility>
 
+#include "app/library/design_text.h"
 #include "app/window/pages/canvas/cells.h"
 #include "app/window/pages/canvas/handler_edits.h"
 #include "labs/analysis/review/design.h"
@@ -38,8 +40,8 @@ std::string unique_group_name(const world::System& system, const std::string& wa
   return name;
 }
 
-// A comment in the system block says where a box is: `# box users at 0 -54`.
-constexpr std::string_view kBoxComment = "# box ";
+using library::kBoxComment;
+
 constexpr std::string_view kOwnSummary = "A custom system: ";
 constexpr std::string_view kBlankLab =
     "# Title\n\n```lab\n```\n\nBreak it and see what happens.\n\n```system\n```\n";
@@ -111,6 +113,17 @@ std::string rewrite_lab_text(const Draft& draft, bool steps) {
          lab_block_text(draft, lab_lines, steps) + "```\n\n" + body;
 }
 
+// A box without a position, such as one that a fix has added, must not cover another.
+void place_boxes(Draft& draft, const std::map<std::string, BoxPosition>& positions) {
+  std::vector<BoxPosition> taken;
+  for (const auto& [name, position] : positions) taken.push_back(position);
+  for (std::size_t i = 0; i < draft.spots.size(); ++i) {
+    const auto given = positions.find(draft.system.groups[i].name);
+    if (given != positions.end()) draft.spots[i] = given->second;
+    else draft.spots[i] = taken.emplace_back(free_position(taken, draft.spots[i]));
+  }
+}
+
 bool parses_as_lab(const std::string& text) {
   try {
     guide::read_lab("canvas", text, catalog::kind_resolver());
@@ -145,6 +158,7 @@ Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
   constexpr int kFarthest = 100'000;
   Draft draft = make_draft(std::move(title), seed, std::move(system));
   draft.source = lab.text;
+  std::map<std::string, BoxPosition> positions;  // By group.
   std::istringstream in(lab.text);
   for (std::string line; std::getline(in, line);) {
     if (!line.starts_with(kBoxComment)) continue;
@@ -154,10 +168,9 @@ Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
     if (!(fields >> name >> at >> x >> y) || std::min(x, y) < -kFarthest ||
         std::max(x, y) > kFarthest)
       continue;
-    for (std::size_t i = 0; i < draft.spots.size(); ++i)
-      if (draft.system.groups[i].name == name)
-        draft.spots[i] = {static_cast<float>(x), static_cast<float>(y)};
+    positions[name] = {static_cast<float>(x), static_cast<float>(y)};
   }
+  if (!positions.empty()) place_boxes(draft, positions);
   return draft;
 }
 
@@ -346,6 +359,15 @@ void UndoHistory::checkpoint(const Draft& draft) {
     undone_.clear();
   }
   current_ = draft;
+}
+
+void UndoHistory::set_source(const std::string& id, const std::string& source) {
+  const auto update = [&](Draft& draft) {
+    if (draft.id == id) draft.source = source;
+  };
+  std::ranges::for_each(past_, update);
+  std::ranges::for_each(undone_, update);
+  update(current_);
 }
 
 bool UndoHistory::move_between_stacks(std::vector<Draft>& from, std::vector<Draft>& to,

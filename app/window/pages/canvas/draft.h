@@ -88,6 +88,9 @@ class UndoHistory {
  public:
   // Call when input is idle: records the current draft as an undo point.
   void checkpoint(const Draft& draft);
+  // Gives every version of a draft the current text of its design. Undo then changes only the
+  // drawing, and does not bring back old requirements.
+  void set_source(const std::string& id, const std::string& source);
   // Return false if there is nothing to undo or redo.
   bool undo(Draft& draft);
   bool redo(Draft& draft);
