@@ -23,6 +23,7 @@ json encode_json(const LabProgress& p) {
                  {"answers", std::move(answers)},
                  {"right_answers", p.right_answers},
                  {"when", p.when}};
+  for (const std::size_t step : p.pending_steps) object["pending_steps"].push_back(step);
   for (const auto& [question, review] : p.reviews)
     object["reviews"].push_back(
         {question.first, question.second, review.when, review.right ? 1 : 0});
@@ -69,6 +70,8 @@ LabProgress progress_from_json(const json& j) {
   p.when = json_member_or<std::int64_t>(j, "when", 0);
   read_reviews(j, p);
   read_challenges(j, p);
+  for (const json& step : json_member_or<json>(j, "pending_steps", json::array()))
+    if (step.is_number_unsigned()) p.pending_steps.insert(step.get<std::size_t>());
   for (const json& answer : json_member_or<json>(j, "answers", json::array())) {
     if (!answer.is_array() || answer.size() < 3 || answer.size() > 4 ||
         !std::all_of(answer.begin(), answer.end(),

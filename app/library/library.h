@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -66,6 +67,8 @@ struct LabProgress {
   std::map<std::string, ChallengeProgress> challenges;                  // By title.
   std::size_t right_answers = 0;
   std::int64_t when = 0;  // Time of the last change.
+  // Steps that were predicted and not yet done. Nothing may tell whether their answers are right.
+  std::set<std::size_t> pending_steps{};
   bool operator==(const LabProgress&) const = default;
 };
 

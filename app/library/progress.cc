@@ -8,6 +8,7 @@ std::vector<QuestionId> wrong_answers(const guide::Lab& lab, const LabProgress& 
   std::vector<QuestionId> wrong;
   for (const auto& [question, choice] : progress.answers) {
     const auto& [step, ask] = question;
+    if (progress.pending_steps.contains(step)) continue;
     // The progress may be from an older version of the lab.
     if (step >= lab.steps.size() || ask >= lab.steps[step].asks.size()) continue;
     const auto& choices = lab.steps[step].asks[ask].choices;

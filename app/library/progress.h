@@ -10,7 +10,7 @@ namespace library {
 // Identifies a lab's question by its step and its index in that step.
 using QuestionId = std::pair<std::size_t, std::size_t>;
 
-// Questions that were answered wrongly and not corrected since.
+// Predictions that have turned out wrong, and were not corrected since.
 std::vector<QuestionId> wrong_answers(const guide::Lab& lab, const LabProgress& progress);
 
 struct DueReview {

@@ -109,18 +109,28 @@ std::string find_flaw_command(const guide::LabStep& step) {
   return {};
 }
 
-// The prediction results for the whole lab.
+// Whether the user has yet to see how a step turns out. The lab's last page gives all answers.
+bool awaits_outcome(const guide::Lab& lab, std::size_t step, const GuideStatus& status,
+                    const library::LabProgress& progress) {
+  if (step >= status.done_at.size())
+    return progress.pending_steps.contains(step);  // A recorded run.
+  if (status.done_at[step] || status.step >= lab.steps.size()) return false;
+  return step == status.step || progress.pending_steps.contains(step);
+}
+
+// The results of the predictions whose outcome the user has seen.
 struct Score {
   std::size_t right = 0, asked = 0;
 };
-Score prediction_score(const guide::Lab& lab, const library::LabProgress& progress,
-                       const GuideAnswers& memory) {
+Score prediction_score(const guide::Lab& lab, const GuideStatus& status,
+                       const library::LabProgress& progress, const GuideAnswers& memory) {
   Score score;
   for (std::size_t s = 0; s < lab.steps.size(); ++s)
     for (std::size_t a = 0; a < lab.steps[s].asks.size(); ++a) {
       const auto answer = answer_to(progress, memory, s, a);
       const auto& choices = lab.steps[s].asks[a].choices;
       if (!answer || *answer >= choices.size()) continue;
+      if (awaits_outcome(lab, s, status, progress)) continue;
       ++score.asked;
       score.right += choices[*answer].right ? 1 : 0;
     }
@@ -163,6 +173,8 @@ void build_step(GuidePage& page, const guide::Lab& lab, const GuideStatus& statu
   page.explain = step.explain;
   build_questions(page, step, progress, memory);
   page.unopened = live && page.step > status.step && !page.past && page.veiled;
+  if (!page.under_way && progress.pending_steps.contains(page.step))
+    page.unopened = awaits_outcome(lab, page.step, status, progress);
   page.passed_over = page.under_way && page.veiled && outcome_may_be_visible(status, memory);
   page.veiled = page.veiled && page.under_way && !page.passed_over;
   page.intro = page.veiled && page.step == 0 && !memory.intro_read &&
@@ -268,7 +280,7 @@ GuidePage build_guide_page(const guide::Lab& lab, const GuideStatus& status, boo
   }
   page.past =
       page.step < steps && !page.under_way && page.pips[page.step] == GuidePage::StepDotState::done;
-  const Score score = prediction_score(lab, progress, memory);
+  const Score score = prediction_score(lab, status, progress, memory);
   const std::size_t hints = std::max(progress.hints, memory.hints.size());
   if (steps == 0 || page.step == steps) {
     page.prose = lab.prose;

@@ -81,7 +81,7 @@ struct GuidePage {
   // The user went on without predicting, and may have seen the answer: the question counts as
   // skipped.
   bool passed_over = false;
-  // A later step that is read ahead. It has a question, so only its situation is shown.
+  // A step that is read before it is done. It has a question, so only its situation is shown.
   bool unopened = false;
   // Until the act, since they would tell how the prediction turns out.
   bool goals_wait = false;

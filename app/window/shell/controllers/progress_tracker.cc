@@ -16,9 +16,14 @@ void ProgressTracker::record_steps(const RunView& view) {
   const auto done = static_cast<std::size_t>(
       std::find(done_at.begin(), done_at.end(), std::nullopt) - done_at.begin());
   const library::LabProgress& saved = for_lab(view.lab.name);
-  if (view.lab.steps.empty() || (done <= saved.steps_done && saved.steps == view.lab.steps.size()))
-    return;
+  const auto is_done = [&](std::size_t step) {
+    return step < done_at.size() && done_at[step].has_value();
+  };
+  const bool is_saved = done <= saved.steps_done && saved.steps == view.lab.steps.size() &&
+                        std::ranges::none_of(saved.pending_steps, is_done);
+  if (view.lab.steps.empty() || is_saved) return;
   library::LabProgress progress = saved;
+  std::erase_if(progress.pending_steps, is_done);
   progress.steps_done = std::max(done, saved.steps_done);
   progress.steps = view.lab.steps.size();
   library_.save_progress(view.lab.name, progress);
@@ -60,6 +65,7 @@ void ProgressTracker::record_answer(const RunView& view, const RecordAnswer& ans
   if (!progress.answers.emplace(std::pair(answered.step, answered.ask), answered.choice).second ||
       answered.choice >= choices.size())
     return;
+  progress.pending_steps.insert(answered.step);
   progress.sure[{answered.step, answered.ask}] = answered.sure;
   if (choices[answered.choice].right) ++progress.right_answers;
   progress.steps = view.lab.steps.size();

@@ -295,7 +295,7 @@ TEST(GuidePanel, TheFirstAnswerIsFinal) {
   p.tester.frame();
   EXPECT_FALSE(p.tester.sees("radio:Nothing"));
   EXPECT_TRUE(p.tester.sees("text:Your prediction")) << p.tester.all();
-  EXPECT_TRUE(p.tester.sees("text:1 step done \u00b7 prediction score 1 of 1")) << p.tester.all();
+  EXPECT_TRUE(p.tester.sees("text:1 step done")) << p.tester.all();
 }
 
 TEST(GuidePanel, SkippingRevealsTheStepAndCountsNothing) {
