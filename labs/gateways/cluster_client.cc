@@ -44,12 +44,13 @@ bool ClusterClient::relays(std::string_view request_type) const {
                                                       &world::Kind::Request::name) > 0;
 }
 
-bool ClusterClient::has_endpoint(std::string_view name) const {
-  if (node_ == core::kNobody) return false;
+std::set<std::string> ClusterClient::endpoints() const {
+  if (node_ == core::kNobody) return {};
   const world::Group& group = *world_.system().find(world_.nodes()[node_ - 1].group);
-  return std::ranges::any_of(group.connections, [&](const core::Connection& connection) {
-    return connection.offer.has_endpoint(name);
-  });
+  std::set<std::string> names;
+  for (const core::Connection& connection : group.connections)
+    names.insert(connection.offer.endpoints.begin(), connection.offer.endpoints.end());
+  return names;
 }
 
 ClusterClient::Ticket ClusterClient::reserve_tickets(FairQueueSource& of, std::size_t operations) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -62,8 +63,8 @@ class ClusterClient final : public record::Listener {
   bool supports(core::Function function) const;
   // Whether a client library in the node takes this type of request: interfaces/native_request.h.
   bool relays(std::string_view request_type) const;
-  // Whether the node is connected to something that has this endpoint.
-  bool has_endpoint(std::string_view name) const;
+  // The endpoints of everything that the node is connected to.
+  std::set<std::string> endpoints() const;
   // How large a value a read of this key will probably return.
   std::size_t estimated_value_size(std::string_view key) const { return sizes_->lookup(key); }
   core::NodeId node() const { return node_; }

@@ -12,17 +12,40 @@ namespace {
 constexpr std::size_t kMaxKey = 1024;
 constexpr std::string_view kKeysBeginAt = "/kv/", kEndpointsBeginAt = "/api/";
 
+// Commands for what this system offers. They can be pasted into a shell in this order.
+std::string curl_examples(const Gateway& gateway) {
+  using core::Function;
+  const ClusterClient& client = gateway.asker;
+  const std::string host = "localhost:" + std::to_string(gateway.ports().front());
+  const std::string key = host + std::string(kKeysBeginAt) + "k1";
+  std::string lines;
+  const auto add = [&](std::string arguments, const std::string& purpose) {
+    constexpr std::size_t kWidth = 40;
+    if (arguments.size() < kWidth) arguments.resize(kWidth, ' ');
+    lines += "  curl " + arguments + "  # " + purpose + "\n";
+  };
+  if (client.supports(Function::put)) add("-X PUT -d 1 " + key, "write the key k1");
+  if (client.supports(Function::append)) add("-d 2 " + key, "append to k1");
+  if (client.supports(Function::get)) add(key, "read k1");
+  if (client.supports(Function::del)) add("-X DELETE " + key, "remove k1");
+  for (const std::string& endpoint : client.endpoints())
+    add("-d 1 " + host + std::string(kEndpointsBeginAt) + endpoint + "/k1",
+        "call " + endpoint + " with the key k1 and the value 1");
+  add(host + "/healthz", "see whether the node is up");
+  return lines;
+}
+
 std::string help_page(const Gateway& gateway) {
   const auto& node = gateway.house.world.nodes()[gateway.asker.node() - 1];
-  return "This is a Faultline gateway. Requests become operations of " + node.name +
-         ", a node of kind " + node.kind +
-         ",\nand are subject to the cluster's faults like any other operation.\n\n"
-         "  curl localhost:PORT/kv/KEY                     read a value\n"
-         "  curl -X PUT -d VALUE localhost:PORT/kv/KEY     write it\n"
-         "  curl -d MORE localhost:PORT/kv/KEY             append to it\n"
-         "  curl -X DELETE localhost:PORT/kv/KEY           remove it\n"
-         "  curl -d VALUE localhost:PORT/api/ENDPOINT/KEY  call a service\n\n"
-         "404: there is no such key. 503: the operation failed. 504: the outcome is unknown.\n";
+  std::string page =
+      "This is a Faultline gateway. Requests become operations of " + node.name +
+      ", a node of kind " + node.kind +
+      ",\nand are subject to the cluster's faults like any other operation.\n\n" +
+      curl_examples(gateway) +
+      "\n404: there is no such key. 503: the operation failed. 504: the outcome is unknown.\n";
+  if (gateway.asker.relays(oauth::OAuthRequest::kTypeName))
+    page += "401: get a token from /oauth/token, and add -H 'Authorization: Bearer TOKEN'.\n";
+  return page;
 }
 
 std::string format_siblings(const OperationResult& read) {
@@ -132,7 +155,8 @@ void serve_endpoint(Gateway& gateway, const HttpRequest& request, const HttpResp
   const std::string_view rest = request.path().substr(kEndpointsBeginAt.size());
   const std::string endpoint(rest.substr(0, rest.find('/')));
   const auto key = percent_decoded(rest.substr(std::min(endpoint.size() + 1, rest.size())));
-  if (!gateway.asker.has_endpoint(endpoint)) return say({404, "there is no such endpoint\n"});
+  if (!gateway.asker.endpoints().contains(endpoint))
+    return say({404, "there is no such endpoint\n"});
   if (refuse_bad_key(key, say)) return;
   submit_http_operation(gateway, request, {core::Function::call, *key, request.body, "", endpoint},
                         say);
