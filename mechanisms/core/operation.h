@@ -101,6 +101,8 @@ struct CallIds {
   bool answer = false;
   // If the calls for one operation may differ in it, as a cache's get and fill do.
   std::optional<Function> function{};
+  // The endpoint or operation that a request asks for, and its key. Either may be empty.
+  std::string name{}, key{};
 };
 
 }  // namespace core

@@ -64,7 +64,11 @@ struct Request {
     return attempt > 0 ? core::TrafficClass::again : core::TrafficClass::ordinary;
   }
   core::CallIds call() const {
-    return {.operation = trace_id(), .number = id, .function = function};
+    return {.operation = trace_id(),
+            .number = id,
+            .function = function,
+            .name = function == Function::call ? endpoint : std::string(core::name_of(function)),
+            .key = key};
   }
 };
 

@@ -370,6 +370,8 @@ void RequestTracer::on_call(std::size_t row, const record::Event& e, const core:
     return same_target_group(earlier, hop);
   });
   hop.function = call.function;
+  hop.name = call.name.empty() ? line_.recording().name(e.type) : call.name;
+  hop.key = call.key;
   if (first != hops.end() && hop.function && hop.function != first->function)
     hop.note = core::name_of(*hop.function);
   link_to_parent(hops, hop);

@@ -76,6 +76,8 @@ struct Hop {
   // Tells apart the calls that one handler makes to one group. All attempts of a call share it.
   std::uint64_t call = 0;
   bool outlasts_request = false;  // It publishes a message, or follows from one.
+  // A call's endpoint or operation, or else its message type; and its key, if it names one.
+  std::string name{}, key{};
 };
 inline constexpr core::Time kNever = core::Time::max();
 

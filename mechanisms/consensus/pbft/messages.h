@@ -22,7 +22,10 @@ struct Request {
   FIELDS(Request, command, signature)
   core::CallIds call() const {
     const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
-    return {operation, operation, false};
+    return {.operation = operation,
+            .number = operation,
+            .name = std::string(core::name_of(command.function)),
+            .key = command.key};
   }
 };
 inline bool has_valid_signature(const Request& request) {

@@ -62,7 +62,10 @@ struct ClientRequest {
   FIELDS(ClientRequest, command)
   core::CallIds call() const {
     const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
-    return {operation, operation, false};
+    return {.operation = operation,
+            .number = operation,
+            .name = std::string(core::name_of(command.function)),
+            .key = command.key};
   }
 };
 struct ClientReply {

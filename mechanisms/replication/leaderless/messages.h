@@ -66,7 +66,10 @@ struct Request {
   clocks::VectorClock context;
   std::uint32_t n{}, r{}, w{};
   FIELDS(Request, id, function, key, value, context, n, r, w)
-  core::CallIds call() const { return {id, id, false}; }
+  core::CallIds call() const {
+    return {
+        .operation = id, .number = id, .name = std::string(core::name_of(function)), .key = key};
+  }
 };
 struct Reply {
   std::uint64_t id{};

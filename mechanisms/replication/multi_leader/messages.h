@@ -14,7 +14,10 @@ struct Request {
   FIELDS(Request, session, serial, command, after)
   core::CallIds call() const {
     const std::uint64_t id = clients::make_operation_id(session, serial);
-    return {.operation = id, .number = id};
+    return {.operation = id,
+            .number = id,
+            .name = std::string(core::name_of(command.function)),
+            .key = command.key};
   }
 };
 struct Reply {

@@ -112,7 +112,10 @@ struct Request {
   FIELDS(Request, command, token, anywhere, client)
   core::CallIds call() const {
     const std::uint64_t operation = clients::make_operation_id(command.session, command.serial);
-    return {operation, operation, false};
+    return {.operation = operation,
+            .number = operation,
+            .name = std::string(core::name_of(command.function)),
+            .key = command.key};
   }
 };
 struct Reply {

@@ -30,7 +30,12 @@ struct Query {
   std::string key, value;
   FIELDS(Query, session, serial, statement, key, value)
   std::uint64_t operation_id() const { return clients::make_operation_id(session, serial); }
-  core::CallIds call() const { return {operation_id(), operation_id(), false}; }
+  core::CallIds call() const {
+    return {.operation = operation_id(),
+            .number = operation_id(),
+            .name = std::string(core::name_of(statement)),
+            .key = key};
+  }
 };
 // A find goes to the shard of its value, which has all its entries if the index is global.
 inline core::NodeId home_shard(const Query& m, const std::vector<core::NodeId>& shards) {

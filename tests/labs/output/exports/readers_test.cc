@@ -11,6 +11,7 @@
 #include "labs/analysis/check/linearizability.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/check/read_history.h"
+#include "labs/engine/catalog/templates.h"
 #include "labs/output/exports/exports.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/engine/record/made_run.h"
@@ -143,11 +144,11 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
   exported(*run, "otlp", folder / "a.json", seconds(0, 4));
   const auto all = nlohmann::json::parse(content(folder / "a.json")).at("resourceSpans");
   std::map<std::string, nlohmann::json> spans;  // By trace and span.
-  std::set<std::string> services;
+  std::set<std::string> nodes;
   for (const auto& resource : all) {
-    const auto& attribute = resource.at("resource").at("attributes").at(0);
-    EXPECT_EQ(attribute.at("key"), "service.name");
-    services.insert(attribute.at("value").at("stringValue"));
+    const auto& attribute = resource.at("resource").at("attributes").at(1);
+    EXPECT_EQ(attribute.at("key"), "service.instance.id");
+    nodes.insert(attribute.at("value").at("stringValue"));
     const auto& of = resource.at("scopeSpans").at(0).at("spans");
     ASSERT_FALSE(of.empty());
     for (const auto& span : of) {
@@ -158,7 +159,7 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
       EXPECT_TRUE(spans.emplace(trace + id, span).second) << "two spans of one number";
     }
   }
-  EXPECT_EQ(services, (std::set<std::string>{"S1", "U1"}));
+  EXPECT_EQ(nodes, (std::set<std::string>{"S1", "U1"}));
   const auto time = [](const nlohmann::json& span, const char* end) {
     return std::stoll(span.at(end).get<std::string>());
   };
@@ -176,11 +177,57 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
   EXPECT_GT(within, 100u);
 }
 
+// The spans of a system's first two seconds, as `service name`. None may name its key or a node.
+std::set<std::string> otlp_operations(const world::System& system) {
+  world::SimulatedWorld world(system, 1);
+  record::RunHeader header;
+  header.level = record::DetailLevel::bodies;
+  header.nodes = world.nodes();
+  record::Recording run(header);
+  world.add_listener(&run);
+  world.run_for(std::chrono::seconds(2));
+  if (counted(run)[EventKind::complete] == 0) return {};
+  Folder folder;
+  exported(run, "otlp", folder / "a.json");
+  const auto file = nlohmann::json::parse(content(folder / "a.json"));
+  std::set<std::string> operations;
+  for (const auto& entry : file.at("resourceSpans")) {
+    const auto& span = entry.at("scopeSpans").at(0).at("spans").at(0);
+    const std::string name = span.at("name");
+    std::map<std::string, std::string> attributes;
+    for (const auto* owner : {&entry.at("resource"), &span})
+      for (const auto& attribute : owner->at("attributes"))
+        attributes[attribute.at("key").get<std::string>()] =
+            attribute.at("value").value("stringValue", "");
+    if (!operations.insert(attributes["service.name"] + " " + name).second) continue;
+    EXPECT_NE(system.find(attributes["service.name"]), nullptr);
+    for (const char* key : {"faultline.key", "server.address", "service.instance.id"})
+      EXPECT_FALSE(name.ends_with(" " + attributes[key])) << name;
+    EXPECT_TRUE(name != "get" || !attributes["faultline.key"].empty());
+    EXPECT_TRUE(!name.empty() && name != "call");
+  }
+  return operations;
+}
+
+TEST(ExportOtlp, EachSpanIsNamedAfterWhatItsOwnServiceWasAsked) {
+  const auto operations = otlp_operations(catalog::load_lab("everything-at-once").system);
+  for (const char* expected : {"users browse", "api browse", "api order", "cache get", "db put"})
+    EXPECT_TRUE(operations.contains(expected)) << expected;
+  EXPECT_FALSE(operations.contains("db order"));
+}
+
+TEST(ExportOtlp, NoTemplateNamesASpanAfterAKeyOrANode) {
+  for (const catalog::Template& item : catalog::templates()) {
+    SCOPED_TRACE(std::string(item.name));
+    otlp_operations(catalog::system_from_template(item));
+  }
+}
+
 TEST(ExportOtlp, HasSpansForReplicasAndBackOffs) {
   Folder folder;
   exported(*lab_run("raft-log-replication", 1), "otlp", folder / "a.json", seconds(0, 1));
   const std::string text = content(folder / "a.json");
-  EXPECT_NE(text.find(R"("name":"AppendEntries to S)"), std::string::npos);
+  EXPECT_NE(text.find(R"("name":"AppendEntries")"), std::string::npos);
   EXPECT_NE(text.find(R"("name":"back-off")"), std::string::npos)
       << "the clients wait for the first election";
 }
