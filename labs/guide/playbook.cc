@@ -1,7 +1,10 @@
 #include "labs/guide/playbook.h"
 
+#include <algorithm>
+
 #include "labs/engine/catalog/labs.h"
 #include "labs/guide/toml_parsing.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
@@ -55,12 +58,18 @@ const PlaybookEntry* find_playbook_entry(std::string_view name) {
 Condition parse_alert_line(std::string_view line, int number) {
   if (!line.starts_with("use ")) return parse_condition_line(line, number);
   const std::string where = "line " + std::to_string(number) + ": ";
-  const std::vector<std::string> words = core::split_words(line);
+  std::vector<std::string> words = core::split_words(line);
+  std::optional<std::string> threshold;
+  if (const auto when = std::ranges::find(words, "when"); when != words.end()) {
+    threshold = strings::join(std::vector<std::string>(when + 1, words.end()), " ");
+    words.erase(when, words.end());
+  }
   if (words.size() != 2 && (words.size() != 4 || words[2] != "of"))
     throw BadLab(where + "expected `use \"ALERT\"` or `use \"ALERT\" of NODE`");
   const PlaybookEntry* const entry = find_playbook_entry(words[1]);
   if (entry == nullptr) throw BadLab(where + unknown_alert_error(core::abbreviate(words[1])));
   std::string text = entry->alert.text;
+  if (threshold) text = text.substr(0, text.find(' ') + 1) + *threshold;
   if (words.size() == 4)
     text = entry->alert.left.what + " of " + words[3] + text.substr(text.find(' '));
   return parse_condition_line(text + " # " + words[1], number);

@@ -19,7 +19,7 @@ const std::vector<PlaybookEntry>& playbooks();
 const PlaybookEntry* find_playbook_entry(std::string_view name);  // Null if there is none.
 
 // A line of an incident's `alerts`: `use "NAME"`, `use "NAME" of NODE`, or a condition of the lab's
-// own. Throws BadLab.
+// own. A `use` may end in a threshold for the lab's system: `when < 80 for 3s`. Throws BadLab.
 Condition parse_alert_line(std::string_view line, int number);
 
 }  // namespace guide

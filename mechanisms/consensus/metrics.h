@@ -20,8 +20,11 @@ inline constexpr core::Metric kCommitIndex{"consensus_commit_index", Kind::gauge
 inline constexpr core::Metric kAppliedIndex{"consensus_applied_index", Kind::gauge, "entries",
                                             "Index of the last applied entry."};
 inline constexpr core::Metric kLogEntries{
-    "consensus_log_entries", Kind::gauge, "entries",
-    "Entries in the log, excluding those replaced by a snapshot."};
+    .name = "consensus_log_entries",
+    .kind = Kind::gauge,
+    .unit = "entries",
+    .help = "Entries in the log, excluding those replaced by a snapshot.",
+    .part_label = "log"};
 inline constexpr core::Metric kLogBytes{
     "consensus_log_size_bytes", Kind::gauge, "bytes",
     "The size of the log since the last snapshot, in whole blocks of 4 KiB."};

@@ -74,7 +74,13 @@ MetricStream::Source& MetricStream::source_of(Node& node, record::NameId id) con
   Source& source = node.sources.emplace(id, Source{.name = name}).first->second;
   if (node.saw_start) source.last = 0;
   const core::Metric* const declared = catalog::find_metric(name);
-  const bool by_part = declared != nullptr && !declared->part_label.empty();
+  // A part's sample comes just before the total, so a total that comes first has no parts.
+  const auto is_of_part = [&](const auto& entry) {
+    return core::is_part_name(entry.second.name) &&
+           catalog::find_metric(entry.second.name) == declared;
+  };
+  const bool by_part = declared != nullptr && !declared->part_label.empty() &&
+                       std::ranges::any_of(node.sources, is_of_part);
   if (core::is_part_name(name) != by_part) return source;
   source.series = {.family = metric_family(by_part ? std::string(declared->name) : name, declared),
                    .node = node.info.id,

@@ -54,6 +54,12 @@ TEST_P(CatalogIncident, ItsAlertsAreThoseOfThePlaybooks) {
         << alert.text << ": move it to labs/course/playbooks.toml";
 }
 
+TEST(Playbooks, AnIncidentMaySetItsOwnThreshold) {
+  EXPECT_EQ(guide::parse_alert_line("use \"The hit rate is low\" of C1 when < 80 for 3s", 1).text,
+            "cache_hit_rate_percent of C1 < 80 for 3s");
+  EXPECT_THROW(guide::parse_alert_line("use \"The hit rate is low\" when", 1), guide::BadLab);
+}
+
 TEST(Playbooks, EveryFamilyHasAlertsOnMetricsThatExist) {
   for (const guide::PlaybookEntry& entry : guide::playbooks()) {
     SCOPED_TRACE(entry.alert.goal);

@@ -281,7 +281,8 @@ struct FeedCosts {
   double feed_ms;
 };
 
-FeedCosts feed_costs(const std::vector<std::string>& settings) {
+FeedCosts feed_costs(std::vector<std::string> settings) {
+  settings.push_back("db.workers=2");  // A small store makes the cost of a fan-out visible.
   SystemRun run(design("news-feed", settings));
   build_followers(run);
   return {fan_out_lag(run, "star"), fan_out_lag(run, "k007"), median_feed_ms(run)};
