@@ -56,7 +56,7 @@ class DecodingWorld : public world::World, record::Listener {
   }
 
   record::Recording names_;
-  const std::uint64_t most_of_a_sort_ = trials(3, 20, ~std::uint64_t{0});
+  const std::uint64_t most_of_a_sort_ = trials(3, 20, 100'000);
   std::map<std::tuple<record::EventKind, record::NameId, core::NodeId, core::NodeId>, std::uint64_t>
       counts_;
 };

@@ -72,7 +72,7 @@ TEST(Fuzz, ThePlanOfASeedIsAlwaysTheSame) {
 // --- A primary and its replicas: each seed asserts what its mode promises, and nothing more.
 
 TEST(Fuzz, WithoutFlawsEveryModeOfSingleLeaderReplicationKeepsWhatItPromises) {
-  const std::uint64_t seeds = long_run() ? 5000 : 100;
+  const std::uint64_t seeds = trials(100, 5000);
   std::map<std::string, std::uint64_t> operations;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const FuzzPlan plan = check::make_plan(single_leader(), seed, {});

@@ -404,7 +404,9 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
   }
   ASSERT_TRUE(first) << "add a system with this mechanism to scenarios()";
   for (std::uint64_t seed = 1;
-       long_run() && (seed <= 2 || campaign.forged < 100'000) && seed <= 1000; ++seed) {
+       long_run() && (seed <= trials(0, 2) || campaign.forged < trials(100, 100'000)) &&
+       seed <= 1000;
+       ++seed) {
     const std::uint64_t before = campaign.forged;
     for (const auto& target : catalog::fuzz_targets()) attack_plan(target, seed, campaign);
     // No fuzz target has this mechanism.
@@ -412,7 +414,7 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
   }
 
   for (const auto& [what, where] : campaign.failures) ADD_FAILURE() << what << " (" << where << ")";
-  EXPECT_GE(campaign.forged, long_run() ? 100'000u : 100u);
+  EXPECT_GE(campaign.forged, trials(100, 100'000));
   std::cout << campaign.forged << " forged messages of " << campaign.types.size() << " types\n";
   for (const world::Kind* kind : catalog::kinds_and_forms())
     for (const auto& type : kind->messages)
