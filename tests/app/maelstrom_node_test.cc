@@ -4,6 +4,7 @@
 
 #include "labs/analysis/check/linearizability.h"
 #include "maelstrom_workbench.h"
+#include "tests/support/wait.h"
 
 namespace {
 
@@ -136,13 +137,13 @@ TEST(MaelstromNode, RaftIsLinearizableThroughPartitionsAndTheIsolationOfItsLeade
   bench.net = {10ms, 0.05};
   Clients clients(bench, 8, 3);
   core::Rng chance(3);
-  ASSERT_TRUE(bench.run_until([&] { return clients.done() > 50; }, 10s)) << "nobody leads";
+  ASSERT_TRUE(bench.run_until([&] { return clients.done() > 50; }, kWaitLimit)) << "nobody leads";
   for (int round = 0; round < 3; ++round) {
     const std::string leader = bench.leader();
     bench.partition({{leader}, all_but(bench, leader)});
     const std::size_t before = clients.done();
     EXPECT_TRUE(bench.run_until(
-        [&] { return bench.leader() != leader && clients.done() > before + 5; }, 4s))
+        [&] { return bench.leader() != leader && clients.done() > before + 5; }, kWaitLimit))
         << "the others choose another leader";
     bench.run_for(400ms);
     bench.heal();
@@ -154,7 +155,7 @@ TEST(MaelstromNode, RaftIsLinearizableThroughPartitionsAndTheIsolationOfItsLeade
   }
   bench.net = {};
   const std::size_t healed = clients.done();
-  EXPECT_TRUE(bench.run_until([&] { return clients.done() > healed + 500; }, 10s))
+  EXPECT_TRUE(bench.run_until([&] { return clients.done() > healed + 500; }, kWaitLimit))
       << "and goes on when all is well";
   clients.stop();
   bench.run_for(3s);
@@ -175,7 +176,7 @@ TEST(MaelstromNode, WithoutSessionsALossyNetworkAppliesRetriesTwice) {
     bench.net = {5ms, 0.3};
     Clients clients(bench, 8, 1);
     bench.run_for(time);
-    EXPECT_GT(clients.done(), 30u);
+    EXPECT_TRUE(bench.run_until([&] { return clients.done() > 30; }, kWaitLimit));
     return clients.judge().answer;
   };
   EXPECT_EQ(judged({"--mechanism", "raft", "--set", "raft.flaw.no_sessions=on"}, 6s),
@@ -234,7 +235,7 @@ TEST(MaelstromNode, TenThousandIdsFromThreeNodesAreUniqueEvenIfANodeIsKilled) {
         ++answered;
       });
     ASSERT_TRUE(bench.run_until(
-        [&] { return answered == 1000u * (static_cast<std::size_t>(batch) + 1); }, 10s));
+        [&] { return answered == 1000u * (static_cast<std::size_t>(batch) + 1); }, kWaitLimit));
     bench.restart(bench.nodes()[static_cast<std::size_t>(batch) % 3]);
   }
   EXPECT_EQ(ids.size(), 10'000u);
@@ -268,15 +269,16 @@ void expect_broadcast_through_a_partition(Workbench& bench) {
               [&](const Json& answer) { acknowledged += answer["type"] == "broadcast_ok"; });
     bench.run_for(1ms);
   }
-  EXPECT_TRUE(bench.run_until([&] { return acknowledged == 200; }, 5s))
+  EXPECT_TRUE(bench.run_until([&] { return acknowledged == 200; }, kWaitLimit))
       << "whoever is told takes it, alone or not";
   bench.run_for(500ms);
   EXPECT_LT(read_all(bench, "n5").size(), 200u) << "nothing crosses a partition";
-  EXPECT_TRUE(bench.run_until([&] { return bench.lost() > 50; }, 10s)) << "they go on trying";
+  EXPECT_TRUE(bench.run_until([&] { return bench.lost() > 50; }, kWaitLimit))
+      << "they go on trying";
   bench.heal();
   for (const auto& node : bench.nodes()) {
     std::multiset<int> read;
-    bench.run_until([&] { return (read = read_all(bench, node)).size() >= 200; }, 10s);
+    bench.run_until([&] { return (read = read_all(bench, node)).size() >= 200; }, kWaitLimit);
     EXPECT_EQ(read, told) << node;
   }
   expect_clean(bench);

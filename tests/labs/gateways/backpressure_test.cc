@@ -6,6 +6,7 @@
 #include "labs/engine/record/recording.h"
 #include "labs/gateways/resp/resp_codec.h"
 #include "tests/labs/gateways/visitor.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -69,8 +70,10 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
                     {"servers"},
                     {{"active", "off"}, {"deadline", "5s"}, {"to.servers.attempt_timeout", "1h"}}}};
   system.disk.files = false;
-  EventCount dropped(record::EventKind::drop, "link full");
+  EventCount dropped(record::EventKind::drop, "link full"),
+      delivered(record::EventKind::deliver, "ClientRequest");
   world::LoopbackWorld world(system, 1);
+  world.add_listener(&delivered);
   world.add_listener(&dropped);
   world.run_for(1ms);
   const auto send_megabytes = [&](int count) {
@@ -80,8 +83,10 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
   };
   world.apply("pause S1");
   send_megabytes(20);
+  eventually_in(world, [&] { return dropped.count >= 12; });
   EXPECT_EQ(dropped.count, 12u);
   world.apply("resume S1");
+  ASSERT_TRUE(eventually_in(world, [&] { return delivered.count >= 8; }));
   world.run_for(500ms);
   send_megabytes(4);
   EXPECT_EQ(dropped.count, 12u);

@@ -30,8 +30,7 @@ struct ClusterClient : testing::Test {
   }
   template <class Holds>
   bool comes(const Holds& holds) {
-    for (int i = 0; i < 1000 && !holds(); ++i) world.run_for(5ms);
-    return holds();
+    return eventually_in(world, holds);
   }
   OperationResult next() {
     const std::size_t before = told.size();
@@ -106,7 +105,7 @@ TEST_F(ClusterClient, AnUnsupportedOperationIsExplained) {
   std::string why;
   there.submit({Function::cas, "k", "a", "b"},
                [&](const OperationResult& answer) { why = answer.why; });
-  other.run_for(20ms);
+  eventually_in(other, [&] { return !why.empty(); });
   EXPECT_EQ(why, "the backing store does not support this: cas");
 }
 

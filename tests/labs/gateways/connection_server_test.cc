@@ -65,8 +65,7 @@ struct Connections : testing::Test {
   }
   template <class Holds>
   bool comes(const Holds& holds) {
-    for (int i = 0; i < 1000 && !holds(); ++i) world.run_for(5ms);
-    return holds();
+    return eventually_in(world, holds);
   }
   void fill(std::size_t i) {
     room.asked[i].line->set_reply(room.asked[i].place, "+" + room.asked[i].word + "\r\n");

@@ -66,7 +66,7 @@ struct KeyCommands : testing::Test {
     });
   }
   bool comes(std::size_t answers) {
-    for (int i = 0; i < 2000 && told.size() < answers; ++i) world.run_for(2ms);
+    eventually_in(world, [&] { return told.size() >= answers; });
     return told.size() == answers;
   }
 };

@@ -141,14 +141,19 @@ TEST_P(MemcachedGateway, ArgumentsToVersionAreIgnored) {
 
 TEST_P(MemcachedGateway, TheLabsOwnValuesHaveFlags0) {
   const std::string client = town.gateways.status().front().node;
+  const auto value_becomes = [&](const std::string& key, const std::string& value) {
+    return eventually([&] {
+      return cached(visitor, "get " + key + "\r\n").ends_with("\n" + value + "\r\nEND\r\n");
+    });
+  };
   town.world.apply("send " + client + " put own word");
-  town.world.run_for(200ms);
+  ASSERT_TRUE(value_becomes("own", "word"));
   EXPECT_EQ(cached(visitor, "get own\r\nappend own 0 0 1\r\ns\r\nget own\r\n"),
             "VALUE own 0 4\r\nword\r\nEND\r\nSTORED\r\nVALUE own 0 5\r\nwords\r\nEND\r\n");
   cached(visitor, set("shared", "a", "7 0"));
   const std::string before = unique_of(visitor, "shared");
   town.world.apply("send " + client + " append shared b");
-  town.world.run_for(200ms);
+  ASSERT_TRUE(value_becomes("shared", "ab"));
   EXPECT_EQ(cached(visitor, "cas shared 0 0 1 " + before + "\r\nx\r\nget shared\r\n"),
             "EXISTS\r\nVALUE shared 7 2\r\nab\r\nEND\r\n");
 }

@@ -34,6 +34,11 @@ class MetricsGateway : public ::testing::Test {
     town.emplace(system, 0ms);
     port = town->open("metrics");
     town->world.run_for(1500ms);
+    EXPECT_TRUE(answers_exceed(10));
+  }
+  bool answers_exceed(double count) {
+    const std::string answers = R"(user_answers_total{node="C1",kind="users",group="clients"})";
+    return eventually([&] { return value_of(scrape(*town, port), answers) > count; });
   }
   std::optional<Town> town;
   std::uint16_t port = 0;
@@ -56,10 +61,7 @@ TEST_F(MetricsGateway, ReportsEveryNodesMetrics) {
   EXPECT_NE(page.find("\n# TYPE user_latency_seconds histogram\n"), page.npos);
   EXPECT_NE(page.find("\n# HELP user_answers_total "), page.npos);
   EXPECT_EQ(page.find("# EOF"), page.npos);
-  town->world.run_for(300ms);
-  EXPECT_GT(value_of(scrape(*town, port),
-                     R"(user_answers_total{node="C1",kind="users",group="clients"})"),
-            done);
+  EXPECT_TRUE(answers_exceed(done));
 }
 
 TEST_F(MetricsGateway, ServesOpenMetricsOnRequest) {
@@ -84,8 +86,7 @@ TEST_F(MetricsGateway, ACrashedNodesMetricsDisappear) {
   EXPECT_EQ(value_of(scrape(*town, port), term), -1);
   EXPECT_EQ(value_of(scrape(*town, port), up), 0);
   town->world.apply("restart S2");
-  town->world.run_for(600ms);
-  EXPECT_GE(value_of(scrape(*town, port), term), 1);
+  EXPECT_TRUE(eventually([&] { return value_of(scrape(*town, port), term) >= 1; }));
   EXPECT_EQ(value_of(scrape(*town, port), up), 1);
 }
 

@@ -44,13 +44,14 @@ class Visitor {
 
   // Returns false if the peer did not accept all of it.
   bool say(std::string_view words) {
-    const auto end = Clock::now() + kWaitLimit;
-    while (!words.empty() && Clock::now() < end) {
-      const ssize_t sent = ::send(socket_, words.data(), words.size(), MSG_NOSIGNAL);
-      if (sent > 0) words.remove_prefix(static_cast<std::size_t>(sent));
-      else if (errno != EAGAIN) return false;
-      else world_.run_for(std::chrono::milliseconds(1));
-    }
+    bool failed = false;
+    eventually([&] { return words.empty() || failed; },
+               [&] {
+                 const ssize_t sent = ::send(socket_, words.data(), words.size(), MSG_NOSIGNAL);
+                 if (sent > 0) words.remove_prefix(static_cast<std::size_t>(sent));
+                 else if (errno != EAGAIN) failed = true;
+                 else world_.run_for(std::chrono::milliseconds(1));
+               });
     return words.empty();
   }
   // Sends as much as is accepted without blocking.
@@ -67,14 +68,12 @@ class Visitor {
 
   // Reads up to and including this text, or until the peer closes or a timeout.
   std::string hear(std::string_view until) {
-    const auto end = Clock::now() + kWaitLimit;
-    std::size_t found;
-    while ((found = heard_.find(until)) == heard_.npos && here_ && Clock::now() < end) listen();
+    listen_until([&] { return heard_.find(until) != heard_.npos; });
+    const std::size_t found = heard_.find(until);
     return hear_bytes(found == heard_.npos ? heard_.size() : found + until.size());
   }
   std::string hear_bytes(std::size_t count) {
-    const auto end = Clock::now() + kWaitLimit;
-    while (heard_.size() < count && here_ && Clock::now() < end) listen();
+    listen_until([&] { return heard_.size() >= count; });
     const std::string words = heard_.substr(0, count);
     heard_.erase(0, count);
     return words;
@@ -85,8 +84,7 @@ class Visitor {
   }
   // Reads until the peer closes.
   std::string hear_out() {
-    const auto end = Clock::now() + kWaitLimit;
-    while (here_ && Clock::now() < end) listen();
+    listen_until([] { return false; });
     return std::exchange(heard_, "");
   }
   bool is_here() {
@@ -95,7 +93,9 @@ class Visitor {
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
+  void listen_until(const std::function<bool()>& done) {
+    eventually([&] { return done() || !here_; }, [&] { listen(); });
+  }
 
   void listen() {
     world_.run_for(std::chrono::milliseconds(1));

@@ -111,26 +111,26 @@ TEST_F(Zookeeper, ASessionResumesWithItsPasswordAndExpiresWithoutItsClient) {
   std::string password;
   {
     Visitor visitor = town.visitor(port);
-    const std::string greeted = ask(visitor, hello(0, "", 300));
+    const std::string greeted = ask(visitor, hello(0, "", 1500));
     session = number_at(greeted, 8, 8);
     password = greeted.substr(20, 16);
     EXPECT_EQ(error(ask(visitor, create(1, "/me", "", 1))), 0);
   }
   {
     Visitor thief = town.visitor(port);
-    EXPECT_EQ(number_at(ask(thief, hello(session, std::string(16, 'x'), 300)), 4, 4), 0)
+    EXPECT_EQ(number_at(ask(thief, hello(session, std::string(16, 'x'), 1500)), 4, 4), 0)
         << "wrong password: as if it had ended";
     Visitor again = town.visitor(port);
-    EXPECT_EQ(number_at(ask(again, hello(session, password, 300)), 8, 8), session);
+    EXPECT_EQ(number_at(ask(again, hello(session, password, 1500)), 8, 8), session);
     EXPECT_EQ(error(ask(again, asks(1, 3, "/me"))), 0);
   }
-  town.world.run_for(1s);
-  Visitor late = town.visitor(port);
-  EXPECT_EQ(number_at(ask(late, hello(session, password, 300)), 4, 4), 0);
-  EXPECT_EQ(late.hear_out(), "");
   Visitor other = town.visitor(port);
   ask(other, hello());
-  EXPECT_EQ(error(ask(other, asks(1, 3, "/me"))), -101);
+  EXPECT_TRUE(
+      visits::run_until_true(town, [&] { return error(ask(other, asks(1, 3, "/me"))) == -101; }));
+  Visitor late = town.visitor(port);
+  EXPECT_EQ(number_at(ask(late, hello(session, password, 1500)), 4, 4), 0);
+  EXPECT_EQ(late.hear_out(), "");
 }
 
 TEST_F(Zookeeper, HostileClientsDoNoHarm) {

@@ -12,6 +12,7 @@
 
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
+#include "tests/support/wait.h"
 
 namespace {
 
@@ -69,9 +70,7 @@ class Served {
   }
   // Waits until there is a leader or the slots are assigned.
   bool ready() const {
-    for (int i = 0; i < 200; ++i, std::this_thread::sleep_for(20ms))
-      if (cli({"SET", "warm", "up"}, true) == "OK") return true;
-    return false;
+    return eventually([&] { return cli({"SET", "warm", "up"}, true) == "OK"; });
   }
 
  private:
@@ -108,7 +107,9 @@ TEST(GatewayRedis, RedisCliWritesReadsIncrementsAndQueriesTheServer) {
   ASSERT_TRUE(served.ready());
   EXPECT_EQ(served.cli({"SET", "greeting", "hello world", "EX", "100"}), "OK");
   EXPECT_EQ(served.cli({"GET", "greeting"}), "hello world");
-  EXPECT_EQ(served.cli({"TTL", "greeting"}), "100");
+  const int seconds_left = std::stoi(served.cli({"TTL", "greeting"}));
+  EXPECT_GT(seconds_left, 50);
+  EXPECT_LE(seconds_left, 100);
   EXPECT_EQ(served.cli({"INCRBY", "n", "5"}), "5");
   EXPECT_EQ(served.cli({"MGET", "n", "none"}), "5");
   EXPECT_EQ(served.cli({"LPUSH", "l", "x"}),

@@ -34,14 +34,23 @@ struct Faults : testing::TestWithParam<Where> {
   std::uint64_t total(core::NodeId node) const {
     return world->node(node) ? tally::total(*world->node(node)) : 0;
   }
-  // Runs until the condition holds, for at most 5 seconds.
+  // Runs until the condition holds, for at most 15 seconds.
   template <class Holds>
   bool comes(const Holds& holds) {
-    for (int i = 0; i < 500 && !holds(); ++i) world->run_for(10ms);
-    return holds();
+    for (int i = 0; i < 1500; ++i) {
+      if (holds()) return true;
+      world->run_for(10ms);
+    }
+    return false;
   }
   std::size_t delivered(core::NodeId node) const {
     return log.count(EventKind::deliver, "Tick", node);
+  }
+  // Runs until every tick that was sent has been answered.
+  bool drains() {
+    return comes([&] {
+      return log.count(EventKind::deliver, "Heard") == log.count(EventKind::send, "Tick");
+    });
   }
   // The transit times of the messages that 1 has sent to a node since an event.
   std::vector<core::Duration> travels(core::NodeId to, std::uint64_t since) const {
@@ -80,9 +89,8 @@ struct Faults : testing::TestWithParam<Where> {
 TEST_P(Faults, JitterDelaysByARandomTimeAndKeepsTheOrder) {
   const auto since = world->event_count();
   world->apply("jitter 1 -> 2 60ms");
-  world->run_for(400ms);
+  ASSERT_TRUE(comes([&] { return travels(2, since).size() >= 30; }));
   const auto late = travels(2, since);
-  ASSERT_GE(late.size(), 10u);
   EXPECT_GE(*std::max_element(late.begin(), late.end()), 15ms);
   EXPECT_EQ(overtaken(2), 0u);
 }
@@ -95,38 +103,39 @@ TEST_P(Faults, ReorderLetsMessagesOvertake) {
 }
 
 TEST_P(Faults, BandwidthLimitsBytesPerSecond) {
-  const auto before = delivered(2), others = delivered(3);
+  const auto since = world->event_count();
+  const core::Time start = world->now();
   world->apply("bandwidth 1 -> 2 50");  // At least two bytes every 10 ms would be 200 per second.
-  world->run_for(500ms);
-  EXPECT_LE(delivered(2), before + 16);
-  EXPECT_GE(delivered(3), others + 25);
+  EXPECT_TRUE(comes([&] { return travels(3, since).size() >= 50; }));
+  EXPECT_LE(std::ssize(travels(2, since)), 4 + (world->now() - start) / 40ms);
   const auto slow = delivered(2);
   world->apply("bandwidth 1 -> 2 off");
   EXPECT_TRUE(comes([&] { return delivered(2) > slow + 20; }));
 }
 
 TEST_P(Faults, AClogHoldsAllMessagesAndUncloggingReleasesThem) {
-  const auto quiet = [&] {
-    world->apply("set active=off");
-    world->run_for(50ms);
-  };
-  quiet();
+  world->apply("set active=off");
+  ASSERT_TRUE(drains());
   const auto before = delivered(2);
   ASSERT_EQ(before, delivered(3));
   world->apply("clog 2");
   world->apply("set active=on");
-  world->run_for(150ms);
+  EXPECT_TRUE(comes([&] { return delivered(3) >= before + 10; }));
   EXPECT_EQ(delivered(2), before);
-  EXPECT_GE(delivered(3), before + 5);
-  quiet();
+  world->apply("set active=off");
   world->apply("clog 2 off");
   EXPECT_TRUE(comes([&] { return delivered(2) == delivered(3); }));
 }
 
 TEST_P(Faults, ASlowNodeTakesItsTimeForEachStep) {
+  // An earlier write that is still under way would be mistaken for the first slow one.
+  world->apply("set active=off");
+  ASSERT_TRUE(drains());
+  world->apply("set active=on");
   world->apply("slow 2 40ms");
   const auto since = world->event_count();
-  world->run_for(300ms);
+  const auto writes = log.count(EventKind::persist, "Count", 2);
+  ASSERT_TRUE(comes([&] { return log.count(EventKind::persist, "Count", 2) >= writes + 3; }));
   // From the arrival of a number to its count on the disk.
   core::Time arrived{}, counted{};
   for (const auto& line : log.lines) {
@@ -157,7 +166,8 @@ TEST_P(Faults, ADriftingClockDivergesAndItsTimersWithIt) {
   EXPECT_LE(rings(400ms), 4u) << "a slow clock's timers ring a tenth as often";
   world->apply("drift 1 off");
   world->run_for(300ms);
-  EXPECT_GE(rings(400ms), 6u);
+  // A late timer only widens a gap, and the slow clock left at least 200 ms between two.
+  EXPECT_TRUE(comes([&] { return rings(100ms) >= 2; }));
 }
 
 TEST_P(Faults, AJumpMovesAClockAndSkewOffResetsIt) {
@@ -172,7 +182,7 @@ TEST_P(Faults, AJumpMovesAClockAndSkewOffResetsIt) {
 
 TEST_P(Faults, AOneWayPartitionCutsOneDirection) {
   world->apply("set active=off");
-  world->run_for(50ms);
+  ASSERT_TRUE(drains());
   const auto before = delivered(2);
   const auto answers = [&] { return log.count(EventKind::drop, "partition", 2); };
   world->apply("partition 2 -> 1");
@@ -189,12 +199,13 @@ TEST_P(Faults, AOneWayPartitionCutsOneDirection) {
 TEST_P(Faults, ASlowDiskDelaysEachWriteUntilItIsHealed) {
   const auto since = world->event_count();
   world->apply("disk 2 slow 40ms");
-  world->run_for(300ms);
-  std::set<core::Time> syncs;
-  for (const auto& line : log.lines)
-    if (line.event.id > since && line.event.kind == EventKind::persist && line.event.node == 2)
-      syncs.insert(line.event.at);
-  EXPECT_GE(syncs.size(), 2u);
+  EXPECT_TRUE(comes([&] {
+    std::set<core::Time> syncs;
+    for (const auto& line : log.lines)
+      if (line.event.id > since && line.event.kind == EventKind::persist && line.event.node == 2)
+        syncs.insert(line.event.at);
+    return syncs.size() >= 4;
+  }));
   const auto sent = log.count(EventKind::send, "Heard", 2),
              counted = log.count(EventKind::persist, "Count", 2);
   EXPECT_LE(sent, counted) << "nothing leaves before it is durable";
@@ -216,7 +227,7 @@ TEST_P(Faults, AFailingDiskStopsItsNodeSoonerOrLater) {
 
 TEST_P(Faults, LoadAndSetChangeRunningNodes) {
   world->apply("load off");
-  world->run_for(50ms);
+  ASSERT_TRUE(drains());
   const auto before = delivered(2);
   world->run_for(100ms);
   EXPECT_EQ(delivered(2), before);
@@ -227,6 +238,7 @@ TEST_P(Faults, LoadAndSetChangeRunningNodes) {
   EXPECT_EQ(world->node(1)->get("period"), "5s");
   EXPECT_EQ(world->node(2)->get("period"), "10ms");
   world->run_for(50ms);
+  ASSERT_TRUE(drains());
   const auto still = delivered(2);
   world->run_for(150ms);
   EXPECT_EQ(delivered(2), still);
@@ -240,8 +252,10 @@ TEST_P(Faults, EveryEventHasAGreaterStampThanAllThatCameBeforeIt) {
       "skew 3 +1s",    "resume 5",          "crash 4", "restart 4"};
   for (const char* command : commands) {
     world->apply(command);
-    world->run_for(40ms);
+    const auto ticks = log.count(EventKind::timer);
+    ASSERT_TRUE(comes([&] { return log.count(EventKind::timer) >= ticks + 4; }));
   }
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::deliver) > 50; }));
   std::vector<std::uint64_t> last(6);  // By node; [0]: the world itself.
   std::uint64_t commanded = 0;
   std::size_t delivered = 0, dropped = 0, followed = 0;

@@ -4,6 +4,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/guide/run_stats.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -29,22 +30,19 @@ double sum_of(const guide::RunStats& facts, std::string_view metric) {
 }
 
 TEST(LoopbackPath, UsersAreServedThroughAProxyEvenWhenAServerIsLost) {
-  using namespace std::chrono_literals;
   world::LoopbackWorld world(path(), 1);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
-  world.run_for(2s);
-  EXPECT_GT(sum_of(facts, "user_answers_total"), 200);
-  EXPECT_EQ(sum_of(facts, "upstream_healthy"), 3);
+  EXPECT_TRUE(eventually_in(world, [&] { return sum_of(facts, "user_answers_total") > 200; }));
+  EXPECT_TRUE(eventually_in(world, [&] { return sum_of(facts, "upstream_healthy") == 3; }));
   ASSERT_NE(facts.latest_values("requests_answered_total"), nullptr);
   // The three, and the proxy.
   EXPECT_EQ(facts.latest_values("requests_answered_total")->size(), 4u);
   world.apply("crash S1");
-  for (int i = 0; i < 500 && sum_of(facts, "upstream_healthy") != 2; ++i) world.run_for(10ms);
-  EXPECT_EQ(sum_of(facts, "upstream_healthy"), 2);
+  EXPECT_TRUE(eventually_in(world, [&] { return sum_of(facts, "upstream_healthy") == 2; }));
   const double answered = sum_of(facts, "user_answers_total");
-  world.run_for(1s);
-  EXPECT_GT(sum_of(facts, "user_answers_total"), answered + 50);
+  EXPECT_TRUE(
+      eventually_in(world, [&] { return sum_of(facts, "user_answers_total") > answered + 50; }));
 }
 
 }  // namespace

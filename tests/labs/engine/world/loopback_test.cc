@@ -18,7 +18,7 @@
 #include "labs/guide/condition.h"
 #include "labs/guide/run_stats.h"
 #include "tests/labs/engine/world/tally_log.h"
-#include "tests/support/wait.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -46,11 +46,9 @@ struct Loopback : testing::Test {
   std::string file(core::NodeId node) const {
     return world.disks_folder() + "/node-" + std::to_string(node) + ".disk";
   }
-  // Runs until the condition holds, for at most 5 seconds.
   template <class Holds>
   bool comes(const Holds& holds) {
-    for (int i = 0; i < 500 && !holds(); ++i) world.run_for(10ms);
-    return holds();
+    return eventually_in(world, holds);
   }
   // Sends whose message was neither delivered nor dropped, and cannot still be in flight.
   std::size_t unaccounted() const {
@@ -61,6 +59,16 @@ struct Loopback : testing::Test {
         open.erase(line.event.ref);
     }
     return open.size();
+  }
+  // Runs until every follower has at least this many writes on its disk, and none is under way.
+  bool syncs_writes(std::uint64_t count) {
+    if (!comes([&] { return total(2) >= count; })) return false;
+    world.apply("set active=off");
+    const bool synced = comes([&] {
+      return log.count(EventKind::deliver, "Heard") == log.count(EventKind::send, "Tick");
+    });
+    world.apply("set active=on");
+    return synced;
   }
 };
 
@@ -88,11 +96,9 @@ TEST(LoopbackSockets, AllFramesForANodeLeaveInOneTurn) {
 }
 
 TEST_F(Loopback, MessagesPassThroughSocketsInOrderAndEachIsAccountedFor) {
-  world.run_for(300ms);
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::deliver, "Tick") >= 80; }));
   world.apply("set active=off");
-  world.run_for(100ms);
-  EXPECT_GE(log.count(EventKind::deliver, "Tick"), 80u);
-  EXPECT_EQ(unaccounted(), 0u);
+  EXPECT_TRUE(comes([&] { return unaccounted() == 0; }));
   std::map<std::pair<core::NodeId, core::NodeId>, std::uint64_t> last;
   for (const auto& line : log.lines)
     if (line.event.kind == EventKind::deliver) {
@@ -113,18 +119,19 @@ TEST_F(Loopback, EventsAreOfTheSameKindsAsInTheSimulation) {
     for (const auto& line : heard.lines) all.emplace(line.event.kind, line.type);
     return all;
   };
-  const auto story = [](world::World& w) {
+  const auto story = [](world::World& w, const Log& heard) {
     w.run_for(100ms);
+    EXPECT_TRUE(eventually_in(w, [&] { return heard.count(EventKind::deliver, "Heard") >= 8; }));
     for (const char* command : {"crash 3", "partition 1 | 4", "pause 5"}) w.apply(command);
-    w.run_for(100ms);
+    EXPECT_TRUE(eventually_in(w, [&] { return heard.count(EventKind::drop, "down") >= 10; }));
     for (const char* command : {"restart 3", "heal", "resume 5"}) w.apply(command);
     w.run_for(100ms);
   };
   Log simulated;
   world::SimulatedWorld other(five(true), 1);
   other.add_listener(&simulated);
-  story(world);
-  story(other);
+  story(world, log);
+  story(other, simulated);
   EXPECT_EQ(kinds(log), kinds(simulated));
 }
 
@@ -152,10 +159,8 @@ TEST_F(Loopback, EveryListeningSocketIsOnLoopbackOnly) {
 
 TEST_F(Loopback, APartitionIsSilenceUntilItIsHealed) {
   world.apply("partition 1 2 | 3 4 5");
-  world.run_for(100ms);
-  EXPECT_GT(total(2), 0u);
+  EXPECT_TRUE(comes([&] { return total(2) > 0 && log.count(EventKind::drop, "partition") >= 15; }));
   EXPECT_EQ(total(3), 0u);
-  EXPECT_GE(log.count(EventKind::drop, "partition"), 15u);
   EXPECT_EQ(log.count(EventKind::drop, "reset"), 0u);
   world.apply("heal");
   EXPECT_TRUE(comes([&] { return total(3) > 0; }));
@@ -165,8 +170,7 @@ TEST_F(Loopback, APartitionWithResetBreaksTheConnectionsToo) {
   world.apply("delay 1 -> 2 30ms");
   world.run_for(100ms);
   world.apply("partition 1 | 2 reset");
-  world.run_for(60ms);
-  EXPECT_GE(log.count(EventKind::drop, "reset"), 1u);
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::drop, "reset") >= 1; }));
   const auto before = total(2);
   world.apply("heal");
   EXPECT_TRUE(comes([&] { return total(2) > before; }));
@@ -177,9 +181,9 @@ TEST_F(Loopback, LinkFaultsMeanWhatTheyMeanInTheSimulation) {
   world.apply("loss 1 -> 3 100%");
   world.apply("corrupt 1 -> 4 100%");
   world.apply("duplicate 1 -> 5 100%");
-  world.run_for(200ms);
-  EXPECT_GE(log.count(EventKind::drop, "loss"), 10u);
-  EXPECT_GE(log.count(EventKind::drop, "corrupt", 4), 10u);
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::drop, "loss") >= 10; }));
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::drop, "corrupt", 4) >= 10; }));
+  EXPECT_TRUE(comes([&] { return total(2) > 0 && total(5) >= 20; }));
   EXPECT_EQ(total(3) + total(4), 0u);
   std::map<std::uint64_t, int> copies;
   core::Duration traveled = 1h;
@@ -198,8 +202,7 @@ TEST_F(Loopback, MessagesToADownNodeAreDroppedAndThoseFromItArrive) {
   world.run_for(50ms);
   const auto port = world.port(3);
   world.apply("crash 3");
-  world.run_for(100ms);
-  EXPECT_GE(log.count(EventKind::drop, "down", 3), 5u);
+  EXPECT_TRUE(comes([&] { return log.count(EventKind::drop, "down", 3) >= 5; }));
   asio::io_context io;
   tcp::socket socket(io);
   asio::error_code refused;
@@ -209,18 +212,17 @@ TEST_F(Loopback, MessagesToADownNodeAreDroppedAndThoseFromItArrive) {
   world.apply("restart 3");
   EXPECT_TRUE(comes([&] { return log.count(EventKind::deliver, "Tick", 3) > before; }));
   world.apply("set active=off");
-  world.run_for(50ms);
-  EXPECT_EQ(unaccounted(), 0u);
+  EXPECT_TRUE(comes([&] { return unaccounted() == 0; }));
 }
 
 TEST_F(Loopback, ACrashedSendersLastMessagesStillArrive) {
-  world.run_for(50ms);
+  ASSERT_TRUE(syncs_writes(3));
   world.apply("set active=off");
-  world.run_for(50ms);
+  const auto before = total(2);
   world.apply("send 1 tick");
   world.run_for(1us);  // Put on the sockets, not yet read.
   world.apply("crash 1");
-  world.run_for(100ms);
+  EXPECT_TRUE(comes([&] { return total(2) > before && unaccounted() == 0; }));
   const auto* crash = log.last(EventKind::crash);
   std::size_t after = 0;
   for (const auto& line : log.lines)
@@ -245,17 +247,16 @@ TEST_F(Loopback, APausedNodeHandlesEverythingOnceItIsResumed) {
 TEST_F(Loopback, TimeStandsStillBetweenCalls) {
   world.run_for(30ms);
   const auto heard = log.lines.size();
-  const auto now = world.now();
   std::this_thread::sleep_for(300ms);
   EXPECT_EQ(log.lines.size(), heard);
-  world.run_for(30ms);
-  EXPECT_LT(world.now() - now, 200ms);
+  // If the sleep counted, this stretch would be over already.
+  EXPECT_TRUE(takes_at_least(100ms, [&] { world.run_for(100ms); }));
 }
 
 // --- Disks.
 
 TEST_F(Loopback, ARestartFindsWhatIsInTheFile) {
-  ASSERT_TRUE(comes([&] { return total(2) >= 5; }));
+  ASSERT_TRUE(syncs_writes(5));
   world.apply("crash 2");
   const auto bytes = std::filesystem::file_size(file(2));
   EXPECT_GT(bytes, 5 * 16u);
@@ -269,7 +270,7 @@ TEST_F(Loopback, ARestartFindsWhatIsInTheFile) {
 }
 
 TEST_F(Loopback, RecoveryStopsAtADamagedRecord) {
-  ASSERT_TRUE(comes([&] { return total(2) >= 6; }));
+  ASSERT_TRUE(syncs_writes(6));
   world.apply("crash 2");
   std::fstream disk(file(2), std::ios::in | std::ios::out | std::ios::binary);
   disk.seekp(2 * 18 + 17);  // In the third record's bytes.
@@ -281,7 +282,7 @@ TEST_F(Loopback, RecoveryStopsAtADamagedRecord) {
 }
 
 TEST_F(Loopback, AWipedDiskIsAnEmptyFile) {
-  ASSERT_TRUE(comes([&] { return total(2) >= 5; }));
+  ASSERT_TRUE(syncs_writes(5));
   world.apply("crash 2");
   world.apply("restart 2 wipe");
   EXPECT_EQ(total(2), 0u);
@@ -293,35 +294,38 @@ TEST_F(Loopback, AWipedDiskIsAnEmptyFile) {
 }
 
 TEST_F(Loopback, FaultsOfADisk) {
-  ASSERT_TRUE(
-      comes([&] { return total(2) >= 3 && total(3) >= 3 && total(4) >= 3 && total(5) >= 3; }));
+  ASSERT_TRUE(syncs_writes(3));
+  const auto since = world.event_count();
+  const auto intact = std::filesystem::file_size(file(3));
   world.apply("disk 2 full");
   world.apply("disk 3 torn");
   world.apply("disk 4 lossy");
   world.apply("disk 5 slow 30ms");
   const auto synced = world.disk(4).synced_count();
-  world.run_for(200ms);
-  EXPECT_EQ(world.node(2), nullptr);
-  EXPECT_EQ(world.node(3), nullptr);
+  ASSERT_TRUE(comes([&] { return world.node(2) == nullptr && world.node(3) == nullptr; }));
+  EXPECT_TRUE(comes([&] { return world.disk(4).writes().size() > synced + 3; }));
   ASSERT_NE(world.node(4), nullptr);
-  EXPECT_GT(world.disk(4).writes().size(), synced + 3);
   world.apply("crash 4");
   world.apply("restart 4");
   EXPECT_EQ(world.disk(4).writes().size(), synced);
   // The torn write left half a record, which is gone after a restart.
+  ASSERT_TRUE(comes([&] { return std::filesystem::file_size(file(3)) > intact; }));
   const auto torn = std::filesystem::file_size(file(3));
   world.apply("restart 3");
   EXPECT_LT(std::filesystem::file_size(file(3)), torn);
   EXPECT_GE(total(3), 3u);
   // Each durable write on node 5 takes 30 ms, and writes that arrive meanwhile share the next one.
   std::vector<core::Time> persisted;
-  for (const auto& line : log.lines)
-    if (line.event.kind == EventKind::persist && line.event.node == 5)
-      persisted.push_back(line.event.at);
-  persisted.erase(
-      std::unique(persisted.begin(), persisted.end(), [](auto a, auto b) { return b - a < 1ms; }),
-      persisted.end());
-  ASSERT_GE(persisted.size(), 3u);
+  ASSERT_TRUE(comes([&] {
+    persisted.clear();
+    for (const auto& line : log.lines)
+      if (line.event.id > since && line.event.kind == EventKind::persist && line.event.node == 5)
+        persisted.push_back(line.event.at);
+    persisted.erase(
+        std::unique(persisted.begin(), persisted.end(), [](auto a, auto b) { return b - a < 1ms; }),
+        persisted.end());
+    return persisted.size() >= 3;
+  }));
   for (std::size_t i = persisted.size() - 2; i < persisted.size(); ++i)
     EXPECT_GE(persisted[i] - persisted[i - 1], 29ms);
 }
@@ -339,7 +343,7 @@ TEST(LoopbackDisks, AreGoneWithTheWorldUnlessAFolderWasNamed) {
   const std::string named = testing::TempDir() + "/disks-kept-" + std::to_string(::getpid());
   {
     world::LoopbackWorld world(five(true), 1, named);
-    world.run_for(50ms);
+    eventually_in(world, [&] { return std::filesystem::exists(named + "/node-2.disk"); });
   }
   EXPECT_TRUE(std::filesystem::exists(named + "/node-2.disk"));
   // A new run does not start from this one's files.
@@ -351,7 +355,7 @@ TEST(LoopbackDisks, MemoryTakesNoFile) {
   world::LoopbackWorld world(five(false), 1);
   world.run_for(50ms);
   EXPECT_EQ(world.disks_folder(), "");
-  EXPECT_GT(tally::total(*world.node(2)), 0u);
+  EXPECT_TRUE(eventually_in(world, [&] { return tally::total(*world.node(2)) > 0; }));
 }
 
 // --- Foreign connections.
@@ -411,6 +415,7 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
   world.add_listener(&log);
   world.add_listener(&facts);
   world.run_for(1s);
+  ASSERT_TRUE(eventually_in(world, [&] { return facts.count_role("leader") == 1; }));
   for (const char* command : {"crash leader", "loss all 20%", "partition 1 2 | 3 4 5 reset", "heal",
                               "restart all", "isolate leader", "skew 2 +100ms", "heal",
                               "crash followers", "restart all", "loss all off"}) {
@@ -422,9 +427,9 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
     world.run_for(400ms);
   }
   world.run_for(1s);
+  EXPECT_TRUE(eventually_in(world, [&] { return log.count(EventKind::complete, "ok") > 200; }));
   EXPECT_FALSE(world.has_violation());
   EXPECT_GE(log.count(EventKind::crash), 3u);
-  EXPECT_GT(log.count(EventKind::complete, "ok"), 200u);
   const auto verdict = check::check_linearizable(facts.history(), check::Model::kv);
   EXPECT_EQ(verdict.answer, check::Verdict::Answer::kept) << verdict.reason;
 }
@@ -482,8 +487,8 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
   EXPECT_TRUE(comes("sum(hints) > 5"));
   world.apply("heal");
   EXPECT_TRUE(comes("sum(hints) == 0"));
+  EXPECT_TRUE(eventually_in(world, [&] { return log.count(EventKind::complete, "ok") > 50; }));
   EXPECT_FALSE(world.has_violation());
-  EXPECT_GT(log.count(EventKind::complete, "ok"), 50u);
 }
 
 TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {

@@ -15,6 +15,7 @@
 #include "labs/gateways/resp/resp.h"
 #include "labs/gateways/resp/resp_codec.h"
 #include "mechanisms/core/text.h"
+#include "tests/support/real_time.h"
 
 namespace resp_test {
 
@@ -61,6 +62,12 @@ inline std::string request(const std::vector<std::string>& words) {
   std::vector<std::string> bulks;
   for (const auto& word : words) bulks.push_back(gateways::resp_bulk(word));
   return gateways::resp_array(bulks);
+}
+
+// Whether this is the reply to TTL for a key that was recently given this many seconds.
+inline bool counts_down_from(const std::string& reply, int seconds) {
+  const int left = std::stoi(reply);
+  return left <= seconds && left > seconds / 2;
 }
 
 class Client {
@@ -151,13 +158,8 @@ struct Cluster {
   std::uint16_t port() const { return gateway->ports().front(); }
   // Runs until the condition holds or the time is up.
   template <class Holds>
-  bool comes(const Holds& holds, std::chrono::milliseconds within = 10s) {
-    const auto end = std::chrono::steady_clock::now() + within;
-    while (!holds()) {
-      if (std::chrono::steady_clock::now() >= end) return false;
-      world.run_for(2ms);
-    }
-    return true;
+  bool comes(const Holds& holds) {
+    return eventually_in(world, holds);
   }
   // Arguments as on a command line: `SET k "a b"`.
   std::string ask(Client& client, const std::string& line) {

@@ -89,7 +89,7 @@ TEST_F(RespCluster, SeveralKeysMustHaveOneSlot) {
   EXPECT_EQ(followed("DEL {t}a {t}b {t}c"), "2");
   EXPECT_EQ(followed("INCR {t}n"), "1");
   EXPECT_EQ(followed("SET {t}x v EX 100 NX"), "OK");
-  EXPECT_EQ(followed("TTL {t}x"), "100");
+  EXPECT_PRED2(resp_test::counts_down_from, followed("TTL {t}x"), 100);
 }
 
 TEST_F(RespCluster, ReportsTheOwnerOfEachSlot) {

@@ -87,13 +87,14 @@ TEST(RespWords, ALongRequestInSmallPiecesIsReadOnce) {
   std::string bytes = "*20000\r\n";
   for (int i = 0; i < 20'000; ++i) bytes += "$8\r\nabcdefgh\r\n";
   RespReader reader;
-  const auto began = std::chrono::steady_clock::now();
   std::size_t taken = 0;
-  for (std::size_t come = 1; come <= bytes.size(); ++come)
+  for (std::size_t come = 1; come <= bytes.size(); ++come) {
+    // A reader that went back would find this damage and throw. The first byte selects the format.
+    if (come > 32) bytes[come - 32] = '!';
     taken = reader.read(std::string_view(bytes).substr(0, come));
+  }
   EXPECT_EQ(taken, bytes.size());
   EXPECT_EQ(reader.arguments().size(), 20'000u);
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(2));
 }
 
 TEST(RespWords, RandomBytesGiveARequestOrAnErrorAndNeverOverread) {

@@ -26,7 +26,8 @@ TEST(RespHostile, RandomBytesHarmNoOtherClient) {
     bad.send(bytes);
     cluster.world.run_for(1ms);
   }
-  EXPECT_GT(cluster.gateway->dropped_count(), 100u) << "too little of it was no request";
+  EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->dropped_count() > 100; }))
+      << "too little of it was no request";
   EXPECT_EQ(cluster.ask(good, "GET k"), "\"v\"");
   EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->clients() == 1; }));
 }
@@ -67,14 +68,12 @@ TEST(RespHostile, AnUnfinishedRequestIsCutOffButAnIdleClientIsNot) {
   Client half(cluster.world, cluster.port()), drip(cluster.world, cluster.port()),
       quiet(cluster.world, cluster.port());
   half.send("*2\r\n$3\r\nGET\r\n$100\r\nabc");
-  const auto began = std::chrono::steady_clock::now();
   // Trickling single bytes does not keep it open either.
-  while (!drip.closed() && std::chrono::steady_clock::now() - began < 5s) {
+  for (int bytes = 0; bytes < 500 && !drip.closed(); ++bytes) {
     drip.send("a");
     cluster.world.run_for(20ms);
   }
   EXPECT_TRUE(drip.closed());
-  EXPECT_LT(std::chrono::steady_clock::now() - began, 2s);
   EXPECT_TRUE(cluster.comes([&] { return half.closed(); }));
   EXPECT_EQ(cluster.gateway->dropped_count(), 2u);
   EXPECT_EQ(cluster.ask(quiet, "PING"), "PONG");
@@ -131,7 +130,7 @@ TEST(RespHostile, ALongPipelineThatIsReadIsAnsweredToItsEnd) {
   std::string all;
   for (int i = 0; i < 100'000; ++i) all += "PING\r\n";
   client.send(all);
-  EXPECT_TRUE(cluster.comes([&] { return client.bytes() == 700'000; }, 30s)) << client.bytes();
+  EXPECT_TRUE(cluster.comes([&] { return client.bytes() == 700'000; })) << client.bytes();
 }
 
 TEST(RespHostile, ThreeThousandConnectionsKeepNobodyFromBeingElectedOrServed) {

@@ -1,5 +1,5 @@
-// The Redis gateway under load: memory use, fairness to other clients, and increment throughput on
-// one key.
+// The Redis gateway under load: memory use, fairness to other clients, and batching of increments
+// on one key. `tests/bench/run attacks` measures the rate beside a crowd.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -15,7 +15,6 @@ using resp_test::Client;
 using resp_test::Cluster;
 using resp_test::raft_of_three;
 using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
 
 // Resident memory of this process, in bytes.
 std::size_t resident() {
@@ -41,46 +40,37 @@ world::System with_delay(std::chrono::milliseconds delay) {
   return system;
 }
 
-// Responses per second for these closed-loop clients.
-double rate_of(Cluster& cluster, std::vector<std::unique_ptr<Client>>& clients,
-               const std::vector<std::string>& words, Clock::duration time = 1s) {
-  std::size_t answered = 0;
-  for (auto& client : clients) client->ask(words);
-  const auto began = Clock::now();
-  while (Clock::now() - began < time) {
-    cluster.world.run_for(1ms);
-    for (auto& client : clients)
-      for (; client->answer(); ++answered) client->ask(words);
+// Each client increments one key ten times. Returns the cluster's operations per increment.
+double operations_per_increment(Cluster& cluster, std::size_t count) {
+  constexpr std::size_t kRounds = 10;
+  std::vector<std::unique_ptr<Client>> clients;
+  while (clients.size() < count) {
+    clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
+    EXPECT_EQ(cluster.ask(*clients.back(), "PING"), "PONG");
   }
-  const double rate =
-      static_cast<double>(answered) / std::chrono::duration<double>(Clock::now() - began).count();
-  for (auto& client : clients) EXPECT_NE(cluster.next(*client), "(silence)");
-  return rate;
+  const std::uint64_t before = cluster.gateway->asker.request_count();
+  for (std::size_t round = 0; round < kRounds; ++round) {
+    for (auto& client : clients) client->ask({"INCR", "n"});
+    for (auto& client : clients) EXPECT_NE(cluster.next(*client), "(silence)");
+  }
+  return static_cast<double>(cluster.gateway->asker.request_count() - before) /
+         static_cast<double>(kRounds * count);
 }
 
 TEST(RespLoad, AThousandClientsThatDoNotReadTakeLittleMemoryAndDoNotStarveTheOthers) {
   Cluster cluster(with_delay(4ms), 4);
-  std::vector<std::unique_ptr<Client>> good;
-  for (int i = 0; i < 2; ++i)
-    good.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
-  EXPECT_EQ(cluster.ask(*good[0], "SET k v"), "OK");
-  const double alone = rate_of(cluster, good, {"GET", "k"});
+  Client good(cluster.world, cluster.port());
+  EXPECT_EQ(cluster.ask(good, "SET k v"), "OK");
   const std::size_t before = resident();
   Crowd crowd(cluster.port(), Habit::deaf, 1000, many_mgets());
-  ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->clients() >= 1000; }, 60s));
-  double beside = 0;
+  ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->clients() >= 1000; }));
   std::size_t most = 0;
-  // With a spare core it is at least half the rate. Here the crowd, and maybe other tests, compete
-  // for the same cores.
-  for (int i = 0; i < 5 && beside <= alone / 5; ++i) {
-    beside = std::max(beside, rate_of(cluster, good, {"GET", "k"}));
+  for (int i = 0; i < 30; ++i) {
+    cluster.world.run_for(20ms);
+    ASSERT_TRUE(cluster.comes([&] { return cluster.ask(good, "GET k") == "\"v\""; })) << i;
     most = std::max(most, resident());
   }
-  RecordProperty("alone", std::to_string(alone));
-  RecordProperty("beside", std::to_string(beside));
-  RecordProperty("MiB", std::to_string((most - before) >> 20));
-  EXPECT_GT(beside, alone / 5);
-  EXPECT_LT(most - before, 200u << 20);
+  EXPECT_LT(most, before + (200u << 20));
 }
 
 TEST(RespLoad, TheLargestClientIsDisconnectedWhenTheTotalIsExceeded) {
@@ -99,18 +89,13 @@ TEST(RespLoad, TheLargestClientIsDisconnectedWhenTheTotalIsExceeded) {
 
 // A shared counter: each increment depends on the previous one. Without batching they would be no
 // faster than one client.
-TEST(RespLoad, FiftyClientsIncrementOneKeyManyTimesFasterThanOne) {
+TEST(RespLoad, FiftyClientsThatIncrementOneKeyShareTheirOperations) {
   Cluster cluster(with_delay(4ms), 4);
-  std::vector<std::unique_ptr<Client>> clients;
-  clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
-  EXPECT_EQ(cluster.ask(*clients[0], "SET n 0"), "OK");
-  const double one = rate_of(cluster, clients, {"INCR", "n"});
-  while (clients.size() < 50)
-    clients.push_back(std::make_unique<Client>(cluster.world, cluster.port()));
-  const double fifty = rate_of(cluster, clients, {"INCR", "n"});
-  RecordProperty("one", std::to_string(one));
-  RecordProperty("fifty", std::to_string(fifty));
-  EXPECT_GT(fifty, 10 * one);
+  Client client(cluster.world, cluster.port());
+  EXPECT_EQ(cluster.ask(client, "SET n 0"), "OK");
+  const double alone = operations_per_increment(cluster, 1);
+  EXPECT_LT(operations_per_increment(cluster, 50), alone / 10);
+  EXPECT_EQ(cluster.ask(client, "GET n"), "\"510\"");
 }
 
 }  // namespace

@@ -49,9 +49,9 @@ TEST_F(Resp, SetObeysItsOptions) {
   EXPECT_EQ(ask("SETNX k 9"), "0");
   EXPECT_EQ(ask("SETNX l 9"), "1");
   EXPECT_EQ(ask("SET k 4 EX 100"), "OK");
-  EXPECT_EQ(ask("TTL k"), "100");
+  EXPECT_PRED2(resp_test::counts_down_from, ask("TTL k"), 100);
   EXPECT_EQ(ask("SET k 5 KEEPTTL"), "OK");
-  EXPECT_EQ(ask("TTL k"), "100");
+  EXPECT_PRED2(resp_test::counts_down_from, ask("TTL k"), 100);
   EXPECT_EQ(ask("SET k 6"), "OK");
   EXPECT_EQ(ask("TTL k"), "-1");
   EXPECT_EQ(ask("SET k 6 EX"), "-ERR syntax error");
@@ -94,30 +94,31 @@ TEST_F(Resp, NumbersAreCountedWithinSixtyFourBits) {
   }
   EXPECT_EQ(ask("SETEX n 100 5"), "OK");
   EXPECT_EQ(ask("INCR n"), "6");
-  EXPECT_EQ(ask("TTL n"), "100");
+  EXPECT_PRED2(resp_test::counts_down_from, ask("TTL n"), 100);
 }
 
 TEST_F(Resp, KeysExpireByTheGatewaysClockAndAreDeleted) {
   EXPECT_EQ(ask("TTL k"), "-2");
   EXPECT_EQ(ask("EXPIRE k 10"), "0");
-  EXPECT_EQ(ask("SET k v PX 300"), "OK");
+  EXPECT_EQ(ask("SET k v PX 300000"), "OK");
   EXPECT_EQ(ask("GET k"), "\"v\"");
   const std::string left = ask("PTTL k");
   EXPECT_GT(std::stol(left), 0);
-  EXPECT_LE(std::stol(left), 300);
+  EXPECT_LE(std::stol(left), 300'000);
+  EXPECT_EQ(ask("SET k v PX 300"), "OK");
   cluster.world.run_for(350ms);
   EXPECT_EQ(ask("GET k"), "(nil)");
   EXPECT_EQ(ask("PTTL k"), "-2");
   EXPECT_EQ(ask("SET k w XX"), "(nil)");
-  cluster.world.run_for(50ms);
-  EXPECT_NE(ask("INFO stats").find("expired_keys:1\r\n"), std::string::npos);
+  EXPECT_TRUE(cluster.comes(
+      [&] { return ask("INFO stats").find("expired_keys:1\r\n") != std::string::npos; }));
   EXPECT_EQ(ask("SET k w"), "OK");
   EXPECT_EQ(ask("EXPIRE k 10 XX"), "0");
   EXPECT_EQ(ask("EXPIRE k 10 GT"), "0");
   EXPECT_EQ(ask("EXPIRE k 100 NX"), "1");
   EXPECT_EQ(ask("PEXPIRE k 50000 GT"), "0");
   EXPECT_EQ(ask("PEXPIRE k 50000 LT"), "1");
-  EXPECT_EQ(ask("TTL k"), "50");
+  EXPECT_PRED2(resp_test::counts_down_from, ask("TTL k"), 50);
   EXPECT_EQ(ask("EXPIRE k 1 NX GT"),
             "-ERR NX and XX, GT or LT options at the same time are not compatible");
   EXPECT_EQ(ask("EXPIRE k 1 WHEN"), "-ERR Unsupported option WHEN");
@@ -197,7 +198,6 @@ TEST_F(Resp, APipelineIsAnsweredInItsOrderAndACommandSeesThoseBeforeIt) {
   EXPECT_EQ(told, expected);
 }
 
-// With a 10 ms round trip to each server, running them sequentially would take two seconds.
 TEST(RespOrder, CommandsForDifferentKeysRunConcurrently) {
   auto system = raft_of_three();
   system.link.delay = 5ms;
@@ -206,10 +206,9 @@ TEST(RespOrder, CommandsForDifferentKeysRunConcurrently) {
   EXPECT_EQ(cluster.ask(client, "SET warm up"), "OK");
   std::string all;
   for (int i = 0; i < 100; ++i) all += "SET k" + std::to_string(i) + " x\r\n";
-  const auto began = std::chrono::steady_clock::now();
   client.send(all);
+  EXPECT_TRUE(cluster.comes([&] { return cluster.gateway->asker.outstanding_count() >= 10; }));
   for (int i = 0; i < 100; ++i) EXPECT_EQ(cluster.next(client), "OK");
-  EXPECT_LT(std::chrono::steady_clock::now() - began, 1s);
 }
 
 TEST_F(Resp, AHalfClosedClientStillGetsItsReplies) {
@@ -335,7 +334,7 @@ TEST(RespFaults, ARequestPendingInAClientNodeCrashHasAnUnknownOutcome) {
   Client client(cluster.world, cluster.port());
   EXPECT_EQ(cluster.ask(client, "SET k v"), "OK");
   client.send("SET k w\r\nINCR n\r\nGET k\r\n");
-  cluster.world.run_for(10ms);
+  ASSERT_TRUE(cluster.comes([&] { return cluster.gateway->asker.outstanding_count() >= 2; }));
   cluster.world.apply("crash C1");
   EXPECT_EQ(cluster.next(client), "-ERR C1 crashed; it may or may not have been applied");
   EXPECT_EQ(cluster.next(client), "-ERR C1 crashed");
@@ -378,18 +377,19 @@ TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
   };
   for (int round = 0; round < 2; ++round) {
     talk(400ms);
+    ASSERT_TRUE(eventually([&] { return facts.count_role("leader") == 1; }, [&] { talk(10ms); }));
     cluster.world.apply("crash leader");
     talk(800ms);
     cluster.world.apply("restart all");
   }
   talk(400ms);
+  EXPECT_TRUE(eventually([&] { return done > 200; }, [&] { talk(10ms); }));
   EXPECT_TRUE(cluster.comes([&] {
     for (std::size_t i = 0; i < clients.size(); ++i)
       while (clients[i]->answer()) ++answered[i];
     return answered == sent;
   })) << "somebody was not answered";
   EXPECT_GE(facts.crashes, 2u);
-  EXPECT_GT(done, 200);
   EXPECT_FALSE(cluster.world.has_violation());
   const auto verdict = check::check_linearizable(facts.history(), check::Model::kv);
   EXPECT_EQ(verdict.answer, check::Verdict::Answer::kept) << verdict.reason;
