@@ -8,6 +8,7 @@
 
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -179,11 +180,12 @@ TEST(Run, WorksOverRealSocketsAndRoundsTimes) {
 }
 
 TEST(Run, KeepsTheRequestedSpeed) {
-  const auto begin = std::chrono::steady_clock::now();
-  EXPECT_EQ(faultline({"run", kElections, "--speed", "8"}).code, 0);
-  const auto took = std::chrono::steady_clock::now() - begin;
-  EXPECT_GE(took, std::chrono::milliseconds(400));  // 3.76 s of the lab's time.
-  EXPECT_LE(took, std::chrono::seconds(5));
+  // The lab takes 3.76 s of simulated time.
+  EXPECT_TRUE(takes_at_least(std::chrono::milliseconds(400), [] {
+    EXPECT_EQ(faultline({"run", kElections, "--speed", "8"}).code, 0);
+  }));
+  // At normal speed, this run would be killed before its end.
+  EXPECT_TRUE(faultline({"run", kElections, "--for", "30s", "--speed", "100"}).in_time);
 }
 
 TEST(Run, CtrlCIsTheNormalEndOfARunWithAGateway) {

@@ -135,6 +135,7 @@ Cost topology_cost(const RunView& view, const Sight& sight, int rounds, const Al
                                     sight.lens.flow, 0, {});
                      also.whole(list);
                    }));
+      cost.whole_vertices = list.VtxBuffer.Size;
       fresh();
       // ImGui's default and fastest way to draw lines.
       list.Flags |= ImDrawListFlags_AntiAliasedLinesUseTex;
@@ -142,6 +143,7 @@ Cost topology_cost(const RunView& view, const Sight& sight, int rounds, const Al
                                 submit(list, drawing, lines, sight.names);
                                 also.bare(list);
                               }));
+      cost.bare_vertices = list.VtxBuffer.Size;
     }
     set_ui_context(loud);
   });

@@ -40,6 +40,7 @@ struct Sight {
 // work folded and drawn in each round, and its equivalent in the bare loop.
 struct Cost {
   std::size_t messages = 0, lines = 0;
+  int whole_vertices = 0, bare_vertices = 0;
   double whole_ms = 1e9, bare_ms = 1e9;
   double times() const { return whole_ms / bare_ms; }
 };

@@ -9,9 +9,10 @@ namespace {
 using program::has;
 
 program::Ran run_cases(const std::string& names,
-                       const std::string& test_program = build_path("tests/sample_cases")) {
+                       const std::string& test_program = build_path("tests/sample_cases"),
+                       const std::string& limit = "15") {
   return program::run(
-      {build_path("tests/test_runner"), "--match", names, "--limit", "1", test_program});
+      {build_path("tests/test_runner"), "--match", names, "--limit", limit, test_program});
 }
 
 std::string last_line(const program::Ran& ran) { return program::lines_of(ran.out).back(); }
@@ -44,7 +45,7 @@ TEST(TestRunner, ACrashFailsItsCaseAndTheOthersStillRun) {
 }
 
 TEST(TestRunner, AHangIsStoppedAndTheOthersStillRun) {
-  const auto ran = run_cases("Hang");
+  const auto ran = run_cases("Hang", build_path("tests/sample_cases"), "1");
   EXPECT_TRUE(has(ran.out, "FAILED Hang.Sleeps\nThe test was stopped after 1 s.")) << ran.out;
   EXPECT_EQ(last_line(ran), "1 passed, 1 failed");
 }

@@ -353,10 +353,16 @@ TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
 TEST_F(Scripts, CtrlCWhilePackagesAreInstalledStopsAfterThem) {
   as_user(0);
   installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
-  tool("apt-get", "touch \"$FAKE/begun\"; sleep 0.5; echo done >>\"$LOG\"");
+  tool("apt-get",
+       "touch \"$FAKE/begun\"; until [ -e \"$FAKE/noticed\" ]; do sleep 0.02; done; "
+       "sleep 0.5; echo done >>\"$LOG\"");
   How how = with_tools();
   how.signal = SIGINT;
-  how.when = [this] { return fs::exists(folder_ / "fake/begun"); };
+  how.when = [this] {
+    if (!fs::exists(folder_ / "fake/begun")) return false;
+    folder_.file("fake/noticed", "");
+    return true;
+  };
   const Ran ran = program::run({folder_ / "app/run", "labs"}, how);
   EXPECT_EQ(ran.code, 130) << ran.err;
   EXPECT_EQ(asked(), "done\n") << "it was ended";

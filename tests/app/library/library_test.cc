@@ -438,15 +438,17 @@ TEST(Library, AThousandRunsAreListedFromTheCache) {
   for (int i = 1; i < 1000; ++i) write_text(made.in_runs(std::to_string(i) + ".run"), one);
   made.list();
   ASSERT_EQ(made.library.runs().size(), 1000u);
-  const auto began = std::chrono::steady_clock::now();
+  // Each file keeps its size and date, so only reading it again would reveal the damage.
+  for (const RunEntry& run : made.library.runs()) {
+    const auto modified = fs::last_write_time(run.path);
+    write_text(run.path, std::string(one.size(), 'x'));
+    fs::last_write_time(run.path, modified);
+  }
   Library again(made.folders());
   MadeLibrary::list(again);
   EXPECT_EQ(again.runs().size(), 1000u);
-  EXPECT_LT(std::chrono::steady_clock::now() - began, 1s);
-  const auto first = std::chrono::steady_clock::now();
-  again.poll();
-  for (int i = 0; i < 100; ++i) again.find(made.in_runs("0.run"));
-  EXPECT_LT(std::chrono::steady_clock::now() - first, 50ms) << "a frame does not wait for it";
+  for (const RunEntry& run : again.runs()) ASSERT_EQ(run.trouble, "") << run.path;
+  EXPECT_FALSE(again.poll()) << "later frames have nothing to do";
   // A file that changed is read again.
   fs::remove(made.in_runs("7.run"));
   write_run(made.in_runs("7.run"), 9s, 1, 77);
@@ -503,8 +505,9 @@ TEST(Library, SettingsLoadAfterAKillAtAnyMoment) {
   MadeLibrary made;
   made.library.save_preferences(with_theme("before"));
   std::uint32_t seed = 12345;
-  int changed = 0;
   for (int kill = 0; kill < 100; ++kill) {
+    int saving[2];  // The child closes this pipe after its first save.
+    ASSERT_EQ(::pipe(saving), 0);
     const pid_t child = ::fork();
     if (child == 0) {
       Library theirs(made.folders());
@@ -514,20 +517,23 @@ TEST(Library, SettingsLoadAfterAKillAtAnyMoment) {
         preferences.width = 1000 + i % 1000;
         theirs.save_preferences(preferences);
         theirs.save_progress("lab", with_steps(static_cast<std::size_t>(i)));
+        if (i == 0) ::close(saving[1]);
       }
     }
+    ::close(saving[1]);
+    char byte = 0;
+    EXPECT_EQ(::read(saving[0], &byte, 1), 0);
+    ::close(saving[0]);
     seed = seed * 1664525u + 1013904223u;
-    ::usleep(2000 + seed % 15'000);
+    ::usleep(seed % 15'000);
     ::kill(child, SIGKILL);
     ::waitpid(child, nullptr, 0);
     Library after(made.folders());
     const Preferences loaded = after.load_preferences();
-    EXPECT_TRUE(loaded.theme == "before" || loaded.theme.starts_with("theme-")) << loaded.theme;
-    changed += loaded.theme.starts_with("theme-") ? 1 : 0;
+    EXPECT_TRUE(loaded.theme.starts_with("theme-")) << loaded.theme;
     EXPECT_TRUE(after.take_notices().empty());
     EXPECT_EQ(after.storage_error(), "");
   }
-  EXPECT_GT(changed, 10) << "the kills came too early to try anything";
 }
 
 }  // namespace

@@ -68,7 +68,8 @@ TEST(DamagedRun, IsClosedWithAMessageWhenAFrameCannotReadIt) {
   Shell shell({[] {}, {}, {}, "test", {}});
   const auto frame = [&] { stage.frame([&] { shell.draw(1.0 / 60); }); };
   shell.open(std::make_unique<session::Session>(run_of(is_torn)));
-  for (int i = 0; i < 2000 && (shell.player()->view().indexed < 1 || shell.busy()); ++i) frame();
+  ASSERT_TRUE(eventually([&] { return shell.player()->view().indexed >= 1; }, frame));
+  for (int i = 0; i < 2000 && shell.busy(); ++i) frame();
   ASSERT_NE(shell.player(), nullptr);
   is_torn = true;
   shell.enqueue(ShowPanel{"events"});

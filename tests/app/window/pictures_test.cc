@@ -131,10 +131,12 @@ struct Shown {
   }
   // Waits until background work, such as the library or a comparison, is idle.
   void rest() {
-    const auto patience = std::chrono::steady_clock::now() + kWaitLimit;
-    for (settle(); screen.shell().busy() && std::chrono::steady_clock::now() < patience;
-         screen.draw_until_stable())
-      std::this_thread::sleep_for(2ms);
+    settle();
+    eventually([&] { return !screen.shell().busy(); },
+               [&] {
+                 std::this_thread::sleep_for(2ms);
+                 screen.draw_until_stable();
+               });
     settle();
   }
   void picture(const std::string& name) {

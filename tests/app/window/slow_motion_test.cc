@@ -27,7 +27,7 @@ TEST(SlowMotion, ShowsAnElectionAtATwentiethOfTheSpeedAndThenResumes) {
   const core::Time began = play.view().at;
   for (int i = 0; i < 50; ++i) {
     play.frame(0.02);
-    std::this_thread::sleep_for(1ms);
+    ASSERT_TRUE(eventually([&] { return !play.player.session().status().working; }));
   }
   EXPECT_NEAR(seconds(play.view().at - began), 0.05, 0.02);
   ASSERT_TRUE(play.until([&] { return !slow(play); }, 0.016));

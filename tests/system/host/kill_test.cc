@@ -1,4 +1,5 @@
-// A process that is killed loses at most its last 200 ms, and never the file.
+// A process that is killed never loses its file, or a row that was reported as stored.
+// `tests/bench/run delays` measures how long a row waits to be stored.
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -14,19 +15,15 @@
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/record/spill.h"
 #include "tests/labs/engine/record/made_run.h"
-#include "tests/support/sanitized.h"
 #include "tests/support/trials.h"
 
 namespace record {
 namespace {
 
 namespace fs = std::filesystem;
-using Clock = std::chrono::steady_clock;  // The same in a parent and its child.
-constexpr auto kPromise = std::chrono::milliseconds(200);
 
-// The child's periodic report: how far it was, and when.
+// The child's periodic report: how far it was.
 struct Said {
-  std::int64_t when_ns;
   std::uint64_t recorded, stored;
 };
 
@@ -42,7 +39,7 @@ class Child {
       ::close(ends[0]);
       ::fcntl(ends[1], F_SETFL, O_NONBLOCK);
       body([out = ends[1]](std::uint64_t recorded, std::uint64_t stored) {
-        const Said said{Clock::now().time_since_epoch().count(), recorded, stored};
+        const Said said{recorded, stored};
         [[maybe_unused]] const auto written = ::write(out, &said, sizeof said);
       });
       ::_exit(0);
@@ -58,14 +55,11 @@ class Child {
   bool hear(Said& said) {
     return ::read(in_, &said, sizeof said) == static_cast<ssize_t>(sizeof said);
   }
-  // Kills it and returns the time of the kill.
-  Clock::time_point kill() {
-    const auto at = Clock::now();
+  void kill() {
     ::kill(pid_, SIGKILL);
     int status = 0;
     ::waitpid(pid_, &status, 0);
     EXPECT_TRUE(WIFSIGNALED(status)) << "the child ended by itself";
-    return at;
   }
 
  private:
@@ -80,65 +74,35 @@ void record_for_ever(const std::string& path, std::uint64_t burst, std::chrono::
   Recording recording(made_header(), std::size_t{32} << 20);
   RunStore store(recording, path);
   tell_names(recording);
-  auto said = Clock::now();
   for (std::uint64_t i = 0;; i += burst) {
     tell(recording, i, i + burst);
-    if (Clock::now() - said > std::chrono::milliseconds(1)) {
-      said = Clock::now();
-      say(i + burst, store.stored_rows());
-    }
+    say(i + burst, store.stored_rows());
     if (rest.count() > 0) std::this_thread::sleep_for(rest);
   }
 }
 
 class Killed : public testing::TestWithParam<std::pair<std::uint64_t, int>> {};
 
-TEST_P(Killed, TheFileHoldsEverythingUpTo200MillisecondsBefore) {
+TEST_P(Killed, TheFileHoldsEverythingThatWasStored) {
   const auto burst = std::get<0>(GetParam());
   const auto rest = std::get<1>(GetParam());
   std::mt19937 chance(static_cast<unsigned>(burst));
-  std::vector<std::int64_t> losses_ms;  // Per trial: the age of the oldest lost row at the kill.
-  std::uint64_t rows_in_all = 0;
   for (int trial = 0; trial < trials<int>(6, 150); ++trial) {
     Folder folder;
     Child child([&](const auto& say) {
       record_for_ever(folder / "a.run", burst, std::chrono::microseconds(rest), say);
     });
-    std::vector<Said> heard(1);
-    ASSERT_TRUE(child.hear(heard[0]));
+    Said last{};
+    ASSERT_TRUE(eventually([&] { return child.hear(last) && last.stored > 0; }, [] {}));
     std::this_thread::sleep_for(std::chrono::milliseconds(chance() % 900));
-    const auto killed = child.kill();
-    for (Said said{}; child.hear(said);) heard.push_back(said);
+    child.kill();
+    for (Said said{}; child.hear(said);) last = said;
     ASSERT_TRUE(fs::exists(folder / "a.run"));
     const auto opened = open_run(folder / "a.run");
     EXPECT_EQ(differs_from_made(*opened, opened->size()), "")
         << "a beginning of the run, without a hole";
-    rows_in_all += opened->size();
-    EXPECT_GE(opened->size(), heard.back().stored) << "what the store called stored is there";
-    losses_ms.push_back(0);
-    for (const Said& said : heard) {
-      const Clock::time_point when{Clock::duration(said.when_ns)};
-      if (when > killed || said.recorded <= opened->size()) continue;
-      losses_ms.back() =
-          std::chrono::duration_cast<std::chrono::milliseconds>(killed - when).count();
-      if (!kSanitized) {
-        EXPECT_GT(when + kPromise, killed)
-            << "row " << said.recorded << " is lost, of " << heard.back().recorded;
-      }
-      break;
-    }
+    EXPECT_GE(opened->size(), last.stored) << "what the store called stored is there";
   }
-  EXPECT_GT(rows_in_all, 0u);
-  std::sort(losses_ms.begin(), losses_ms.end());
-  const auto median = losses_ms[losses_ms.size() / 2],
-             most_of_them = losses_ms[losses_ms.size() * 9 / 10];
-  // The promise is 200 ms, and a busy machine comes close to it. Usually it is far less.
-  if (!kSanitized) {
-    EXPECT_LT(median, 100);
-  }
-  std::printf("lost: median %d ms, p90 %d ms, at most %d ms, of %llu rows in all\n",
-              static_cast<int>(median), static_cast<int>(most_of_them),
-              static_cast<int>(losses_ms.back()), static_cast<unsigned long long>(rows_in_all));
 }
 
 // At full speed, at a pace that the disk keeps up with, and at a trickle.

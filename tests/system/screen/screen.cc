@@ -24,7 +24,6 @@ namespace window {
 namespace {
 
 using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
 
 bool on_path(const char* program) {
   std::istringstream folders(::getenv("PATH") != nullptr ? ::getenv("PATH") : "");
@@ -144,15 +143,17 @@ Seen Screen::seen() const {
 }
 
 bool Screen::wait(const std::function<bool(const Seen&)>& is_so) {
-  const auto patience = Clock::now() + kWaitLimit;
-  while (Clock::now() < patience) {
+  bool ended = false;
+  const auto is_over = [&] {
     if (is_so(seen())) return true;
-    if (::waitpid(program_, nullptr, WNOHANG) == program_) {
-      program_ = -1;
-      ADD_FAILURE() << "the program has ended: " << program::text_of(folder_ / "program.log");
-      return false;
-    }
-    std::this_thread::sleep_for(10ms);
+    ended = ::waitpid(program_, nullptr, WNOHANG) == program_;
+    return ended;
+  };
+  if (eventually(is_over, [] { std::this_thread::sleep_for(10ms); })) {
+    if (!ended) return true;
+    program_ = -1;
+    ADD_FAILURE() << "the program has ended: " << program::text_of(folder_ / "program.log");
+    return false;
   }
   std::string all;
   const Seen s = seen();
@@ -269,15 +270,20 @@ std::string Screen::property(const std::string& name) const {
   return program::run({"xprop", "-id", window_, name}, on(display_)).out;
 }
 
-double Screen::cpu_seconds() const {
-  std::ifstream in("/proc/" + std::to_string(program_) + "/stat");
-  std::string text{std::istreambuf_iterator<char>(in), {}};
-  std::istringstream words(text.substr(text.rfind(')') + 2));
-  std::string word;
-  double ticks = 0;
-  for (int i = 3; i <= 15 && words >> word; ++i)
-    if (i >= 14) ticks += std::strtod(word.c_str(), nullptr);
-  return ticks / static_cast<double>(::sysconf(_SC_CLK_TCK));
+long Screen::context_switches() const {
+  std::ifstream status("/proc/" + std::to_string(program_) + "/status");
+  long switches = 0;
+  for (std::string line; std::getline(status, line);)
+    if (program::has(line, "ctxt_switches:"))
+      switches += std::stol(line.substr(line.find(':') + 1));
+  return switches;
+}
+
+bool Screen::has_running_thread() const {
+  const std::string threads = "/proc/" + std::to_string(program_) + "/task";
+  for (const auto& thread : std::filesystem::directory_iterator(threads))
+    if (program::has(program::text_of(thread.path() / "status"), "State:\tR")) return true;
+  return false;
 }
 
 }  // namespace window

@@ -54,7 +54,9 @@ class Screen {
   bool picture(const std::string& path) const;
   std::string property(const std::string& name) const;  // A window property, as xprop prints it.
   const std::string& home() const { return home_; }
-  double cpu_seconds() const;  // CPU time of the window's process so far.
+  // How often the thread that draws has left the CPU. The count stands still while it sleeps.
+  long context_switches() const;
+  bool has_running_thread() const;
 
  private:
   int xdotool(const std::vector<std::string>& words) const;

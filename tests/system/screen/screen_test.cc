@@ -87,21 +87,19 @@ TEST_F(OnScreen, KeysFollowTheKeyboardLayout) {
   EXPECT_TRUE(screen.wait_for("text:Keys and mouse"));
 }
 
-TEST_F(OnScreen, APausedWindowUsesAlmostNoCpu) {
+TEST_F(OnScreen, APausedWindowGoesToSleep) {
   Screen screen({"open", "raft-losing-the-leader"});
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9; }));
   screen.key("space");
   ASSERT_TRUE(
       screen.wait([](const Seen& s) { return s.number("playing") == 0 && !s.has("said:"); }));
-  const auto cpu_share = [&](std::chrono::seconds time) {
-    const double before = screen.cpu_seconds();
-    std::this_thread::sleep_for(time);
-    return (screen.cpu_seconds() - before) / static_cast<double>(time.count());
-  };
-  // Without a GPU, the last frames after the pause can take seconds on a busy machine.
-  constexpr double kGoal = 0.02;
-  for (int waited = 0; waited < 10 && cpu_share(std::chrono::seconds(1)) >= kGoal;) ++waited;
-  EXPECT_LT(cpu_share(std::chrono::seconds(3)), kGoal);
+  ASSERT_GT(screen.context_switches(), 0);
+  // After its last frames, nothing wakes the window, and no other thread spins.
+  EXPECT_TRUE(screen.wait([&](const Seen&) {
+    const long before = screen.context_switches();
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+    return screen.context_switches() == before && !screen.has_running_thread();
+  }));
 }
 
 }  // namespace

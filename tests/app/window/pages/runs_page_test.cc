@@ -5,7 +5,6 @@
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
 #include "tests/labs/engine/record/made_run.h"
-#include "tests/support/sanitized.h"
 
 namespace window {
 namespace {
@@ -276,7 +275,7 @@ TEST(RunsPanel, OnlyVisibleRowsOfAThousandAreDrawnAndKeysReachTheLast) {
   EXPECT_TRUE(placed.tester.sees("text:19 of 1,000 runs \u00b7 12.2 MB")) << placed.tester.all();
 }
 
-TEST(RunsPanel, AFrameOfAThousandTakesNoLongerThanAScreenDoes) {
+TEST(RunsPanel, OnlyVisibleRowsAreDrawnAfterSortingAndSearching) {
   std::vector<RunEntry> runs;
   for (int i = 0; i < 1000; ++i)
     runs.push_back(
@@ -285,14 +284,10 @@ TEST(RunsPanel, AFrameOfAThousandTakesNoLongerThanAScreenDoes) {
   placed.tester.click("title:Name");
   placed.tester.click("field:search runs");
   placed.tester.type("run");
-  auto least = std::chrono::nanoseconds::max();
-  for (int i = 0; i < 5; ++i) {
-    const auto began = std::chrono::steady_clock::now();
-    placed.stage.frame([&] { placed.draw(); });
-    least = std::min<std::chrono::nanoseconds>(least, std::chrono::steady_clock::now() - began);
-  }
-  EXPECT_LT(least, kSanitized ? 200ms : 16ms);
-  RecordProperty("frame_us", static_cast<int>(least.count() / 1000));
+  const auto drawn = std::ranges::count_if(
+      placed.stage.probes(), [](const TestProbe& probe) { return probe.name.starts_with("run:"); });
+  EXPECT_GT(drawn, 5);
+  EXPECT_LT(drawn, 40);
 }
 
 TEST(RunsPanel, PicturesToLookAt) {

@@ -74,12 +74,11 @@ struct Looking {
         }) {}
   // Waits until the checker thread has a result.
   bool wait_for(const std::string& name) {
-    const auto until = std::chrono::steady_clock::now() + kWaitLimit;
-    while (!tester.sees(name) && std::chrono::steady_clock::now() < until) {
-      tester.frame();
-      std::this_thread::yield();
-    }
-    return tester.sees(name);
+    return eventually([&] { return tester.sees(name); },
+                      [&] {
+                        tester.frame();
+                        std::this_thread::yield();
+                      });
   }
   Scene scene{kChecked};
   ChecksPanel checks;
@@ -229,9 +228,22 @@ TEST(ChecksPanel, AnAbandonedSearchStops) {
   for (int i = 0; i < 30; ++i) clients.get("k", std::string(static_cast<std::size_t>(i + 1), 'a'));
   OperationLog log;
   log.read_recording(scene.run, scene.run.size(), scene.run.size());
-  const auto began = std::chrono::steady_clock::now();
-  start_checks(log.take_snapshot(), 0, {check::Promise::linearizable}).reset();
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20));
+  const auto task = start_checks(log.take_snapshot(), 0, {check::Promise::linearizable});
+  task->cancel();
+  EXPECT_TRUE(eventually([&] { return task->done(); }));
+}
+
+TEST(ChecksPanel, ALongHistoryIsReadInPortionsAndItsCheckCanBeCancelled) {
+  Scene scene(kChecked);
+  Clients clients(scene);
+  for (int i = 0; i < 30000; ++i) clients.put("k" + std::to_string(i % 10), std::to_string(i));
+  OperationLog log;
+  EXPECT_FALSE(log.read_recording(scene.run, scene.run.size(), 1000));
+  EXPECT_EQ(log.rows_read(), 1000u);
+  EXPECT_TRUE(log.read_recording(scene.run, scene.run.size(), scene.run.size()));
+  const std::atomic<bool> stop{true};
+  EXPECT_EQ(check_guarantee(log.take_snapshot(), 0, check::Promise::linearizable, stop).answer,
+            Verdict::Answer::unknown);
 }
 
 TEST(ChecksPanel, PromisesHoldUntilTheMomentAtWhichOneBreaks) {
@@ -421,27 +433,14 @@ TEST(ChecksPanel, AnAnomalyOfTransactionsIsDrawnAsAGraph) {
   save_picture(l.stage, "checks-write-skew");
 }
 
-TEST(ChecksPanel, AFrameIsShortWhileMuchIsJudged) {
+TEST(ChecksPanel, ALongHistoryGetsItsVerdict) {
   Looking l;
   Clients clients(l.scene);
   for (int i = 0; i < 30000; ++i) clients.put("k" + std::to_string(i % 10), std::to_string(i));
   l.tester.frame();
   l.tester.click("choice:all");
   l.tester.click("button:Check now");
-  double most = 0;
-  const auto until = std::chrono::steady_clock::now() + kWaitLimit;
-  while (!l.tester.sees("verdict:linearizable") && std::chrono::steady_clock::now() < until) {
-    const std::clock_t began = std::clock();
-    l.stage.frame([&] {
-      ImGui::Begin("other");
-      l.checks.draw(l.scene.view(), l.scene.selection, l.scene.commands);
-      ImGui::End();
-    });
-    most = std::max(most, static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC);
-  }
-  // CPU time of all threads, including the search, so this only catches stalls of seconds.
-  EXPECT_LT(most, 0.5);
-  EXPECT_TRUE(l.tester.sees("verdict:linearizable"));
+  EXPECT_TRUE(l.wait_for("verdict:linearizable"));
 }
 
 }  // namespace

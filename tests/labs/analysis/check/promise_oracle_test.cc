@@ -521,16 +521,13 @@ TEST_P(OfStore, AnInjectedViolationIsFoundWithAFewOperations) {
   EXPECT_GT(changed, 80u);
 }
 
-TEST_P(OfStore, ALongHistoryIsJudgedInSeconds) {
+TEST_P(OfStore, ALongHistoryIsJudgedWithinTheSearchLimits) {
   core::Rng rng(1);
   const History history = check::generate_history(GetParam(), {10, 3000, 20, 0}, rng);
   for (const Promise promise : check::promises_kept_by("all")) {
-    const auto began = std::chrono::steady_clock::now();
     const auto verdict = check::check_promise(history, promise, Model::kv);
     EXPECT_NE(verdict.answer, Answer::unknown) << core::text(promise) << ": " << verdict.reason;
     EXPECT_LE(verdict.relevant.size(), 12u) << core::text(promise) << ": " << verdict.reason;
-    EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20))
-        << core::text(promise);
     // The witness is minimal even for thousands of operations.
     if (verdict.answer == Answer::broken) expect_smallest(history, promise, verdict);
   }

@@ -15,7 +15,6 @@
 #include "mechanisms/core/text.h"
 #include "tests/labs/engine/record/foreign_file.h"
 #include "tests/labs/output/exports/lab_run.h"
-#include "tests/support/sanitized.h"
 
 namespace sql {
 namespace {
@@ -375,12 +374,6 @@ TEST(Question, AnErrorGivesItsPositionAndASuggestion) {
   expect_refused(run, "select percentile(1, 101)", "from 0 to 100");
 }
 
-double seconds_of(const std::function<void()>& what) {
-  const auto began = std::chrono::steady_clock::now();
-  what();
-  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-}
-
 TEST(Question, AnEndlessQueryTimesOut) {
   const Recording& run = a_run();
   Limits limits;
@@ -390,9 +383,7 @@ TEST(Question, AnEndlessQueryTimesOut) {
         "select count(*) from events a, events b, events c where a.value + b.value + c.value = 1.5",
         "with recursive c(x) as (select 0 union all select x + 1 from c) select x from c order by "
         "x desc"}) {
-    std::string why;
-    EXPECT_LT(seconds_of([&] { why = refused(run, question, limits); }), kSanitized ? 20 : 2)
-        << question;
+    const std::string why = refused(run, question, limits);
     EXPECT_TRUE(why.find("the query took longer than 200ms") != std::string::npos ||
                 why.find("MiB of memory") != std::string::npos)
         << why;

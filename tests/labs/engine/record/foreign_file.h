@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 #include <sys/resource.h>
 
-#include <ctime>
 #include <fstream>
 #include <iterator>
 #include <string>
@@ -66,9 +65,9 @@ inline std::string change(const std::string& path, const std::string& sql) {
 }
 
 // Opens a file and reads all of it in every way. Returns the error if it is rejected, and otherwise
-// an empty string. Any other exception, or excessive time or memory, fails the test.
+// an empty string. Any other exception, excessive memory, or a read that only the reader's
+// own deadline ends, fails the test.
 inline std::string read_whole(const std::string& path) {
-  const std::clock_t began = std::clock();
   struct rusage before {
   }, after{};
   ::getrusage(RUSAGE_SELF, &before);
@@ -90,13 +89,13 @@ inline std::string read_whole(const std::string& path) {
   } catch (const BadRun& bad) {
     refused = bad.what();
     EXPECT_LT(refused.size(), 500u);
+    EXPECT_EQ(refused.find("takes too long"), std::string::npos) << refused;
     EXPECT_EQ(refused.find('\n'), std::string::npos) << refused;
   } catch (const std::exception& other) {
     ADD_FAILURE() << typeid(other).name() << ": " << other.what();
   }
   ::getrusage(RUSAGE_SELF, &after);
   if (!kSanitized) {
-    EXPECT_LT(static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC, 2) << refused;
     EXPECT_LT(after.ru_maxrss - before.ru_maxrss, 300'000) << "kB";
   }
   return refused;

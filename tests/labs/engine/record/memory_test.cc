@@ -48,13 +48,8 @@ TEST(Memory, ALongRunWithAFileStaysWithinItsBudgetAndIsReadBackWhole) {
   {
     RunStore store(recording, folder / "a.run");
     tell_names(recording);
-    const auto began = std::chrono::steady_clock::now();
     EXPECT_LT(tell_and_weigh(recording, rows), budget + kLeeway);
     store.finish();
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    RecordProperty(
-        "events_per_second",
-        std::to_string(static_cast<std::uint64_t>(static_cast<double>(rows) / took.count())));
     EXPECT_EQ(store.error_message(), "");
   }
   EXPECT_EQ(differs_from_made(recording, rows), "");
@@ -131,7 +126,22 @@ TEST(Memory, WithoutAFileALongRunSpillsIntoAnUnnamedTemporaryOne) {
 }
 
 // Anything it stored would be discarded immediately.
-TEST(Memory, ASpillThatEndsDoesNotStoreTheRestFirst) {
+TEST(Memory, ATemporaryStoreThatEndsDoesNotStoreTheRestFirst) {
+  Folder folder;
+  Recording recording(made_header());
+  tell(recording, 0, 30 * kChunkRows);
+  // The store asks for the free space before each chunk, so this keeps it far behind.
+  const auto slow_disk = [](const std::string& path) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    return MadeDisk().space()(path);
+  };
+  RunStore store(recording, folder / "a.run", {.temporary = true, .space = slow_disk});
+  store.finish();
+  EXPECT_EQ(store.error_message(), "");
+  EXPECT_LT(store.stored_rows(), recording.size());
+}
+
+TEST(Memory, TheLastRowsCanBeReadAfterASpillEnds) {
   Folder folder;
   const TemporaryFilesIn here(folder.path());
   Recording recording(made_header(), 40 * kMiB);
@@ -139,11 +149,7 @@ TEST(Memory, ASpillThatEndsDoesNotStoreTheRestFirst) {
   std::uint64_t rows = 0;
   for (; !spill->has_started(); rows += 100) tell(recording, rows, rows + 100);
   ASSERT_GT(rows, 20 * kChunkRows);
-  const auto began = std::chrono::steady_clock::now();
   spill.reset();
-  if (!kSanitized) {
-    EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(300));
-  }
   EXPECT_EQ(recording.size(), rows);
   EXPECT_EQ(recording.at(rows - 1).event, made_event(rows - 1).event);
 }

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "labs/engine/record/run_file.h"
+#include "tests/support/wait.h"
 
 namespace record {
 namespace {
@@ -30,7 +31,7 @@ struct Counted : ChunkSource {
 struct ReadAheadOf : testing::Test {
   std::vector<int> loads() const { return {counted.begin(), counted.end()}; }
   bool comes_to(std::size_t index, int times) const {
-    for (int i = 0; i < 2000 && counted[index] < times; ++i) std::this_thread::sleep_for(1ms);
+    eventually([&] { return counted[index] >= times; });
     return counted[index] == times;
   }
   std::array<std::atomic<int>, 8> counted{};

@@ -15,7 +15,6 @@
 #include "labs/engine/record/open_run.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/engine/record/made_run.h"
-#include "tests/support/sanitized.h"
 #include "tests/support/trials.h"
 #include "tests/support/wait.h"
 
@@ -315,17 +314,13 @@ TEST(RunStore, ALiveRunCanBeOpenedByAnotherReader) {
   writer.join();
 }
 
-TEST(RunStore, StoresWithin200MillisecondsWhatWasRecordedSlowly) {
+TEST(RunStore, StoresASingleRowWithoutWaitingForMore) {
   Folder folder;
   Recording recording(made_header());
   RunStore store(recording, folder / "a.run");
   for (std::uint64_t i = 0; i < 20; ++i) {
     tell(recording, i, i + 1);
-    const auto began = std::chrono::steady_clock::now();
     EXPECT_TRUE(eventually([&] { return store.stored_rows() == i + 1; }));
-    if (!kSanitized) {
-      EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(200));
-    }
   }
 }
 

@@ -11,6 +11,7 @@
 #include "labs/engine/record/run_file.h"
 #include "tests/bench/flood_node.h"
 #include "tests/labs/engine/session/sessions.h"
+#include "tests/support/real_time.h"
 #include "tests/support/sanitized.h"
 
 namespace session {
@@ -125,9 +126,10 @@ TEST(Session, PausesPromptlyOnRequest) {
   while (session.status().now < at(1s)) std::this_thread::sleep_for(1ms);
   EXPECT_TRUE(session.status().working);
   session.pause();
-  const auto began = std::chrono::steady_clock::now();
+  const core::Time requested = session.recording().end();
   const core::Time stood = settled(session).now;
-  EXPECT_LT(std::chrono::steady_clock::now() - began, kSanitized ? 1000ms : 100ms);
+  EXPECT_LT(stood - requested, 200ms)
+      << "of simulated time: a quiet stretch, and the current slice";
   std::this_thread::sleep_for(20ms);
   EXPECT_EQ(session.status().now, stood);
 }
@@ -174,7 +176,7 @@ TEST(Session, PausingEndsAStepThatWaitsForAMessageThatNeverComes) {
   session.run_until(at(2s));
   settled(session);
   session.step(Session::StepUnit::message);
-  std::this_thread::sleep_for(20ms);
+  EXPECT_TRUE(eventually([&] { return session.status().now > at(3s); }));
   EXPECT_TRUE(session.status().working) << "time passes, and nobody hears anything";
   session.pause();
   EXPECT_GT(settled(session).now, at(2s));
@@ -193,17 +195,20 @@ TEST(Session, PausesAtTheEventThatBreaksAPromise) {
 }
 
 TEST(Session, DoesNotRunPastAnUnseenViolation) {
+  std::atomic<bool> stopped = false;
   Session session(broken_origin());
-  std::atomic<int> stood = 0;
-  session.on_change([&] { ++stood; });
+  session.on_change([&stopped, recording = session.shared_recording()] {
+    recording->visit(0, recording->size(), [&](const record::Event& event, core::BytesView) {
+      if (event.kind == record::EventKind::violation) stopped = true;
+    });
+  });
   session.run_at_max_speed();
   // No status() here: that would count as seeing it.
-  std::this_thread::sleep_for(kSanitized ? 3000ms : 500ms);
+  ASSERT_TRUE(eventually([&] { return stopped.load(); }));
   session.run_at_max_speed();
   const Status status = settled(session);
   ASSERT_TRUE(status.violated.has_value());
   EXPECT_EQ(status.now, *status.violated);
-  EXPECT_GT(stood, 0);
 }
 
 TEST(Session, RunsPastAViolationOnRequest) {
@@ -244,7 +249,7 @@ TEST(Session, ItsVersionRisesWithEachChangeAndOnlyThen) {
   EXPECT_EQ(calls, 0);
   session.run_until(at(1s));
   EXPECT_GT(settled(session).version, version);
-  EXPECT_GT(calls, 0);
+  EXPECT_TRUE(eventually([&] { return calls > 0; }));
   version = quiet(session).version;
   session.submit(world::MarkCommand{"here"});
   EXPECT_GT(settled(session).version, version);
@@ -253,10 +258,11 @@ TEST(Session, ItsVersionRisesWithEachChangeAndOnlyThen) {
 TEST(Session, ReportsItsSpeedAndWhetherItIsPaused) {
   Session session(origin());
   session.run_at_max_speed();
-  std::this_thread::sleep_for(500ms);
-  const Status going = session.status();
-  EXPECT_GT(going.speed, 1);
-  EXPECT_GT(going.events_per_second, 1000);
+  // The lab has more than a hundred events in a simulated second.
+  EXPECT_TRUE(eventually([&] {
+    const Status running = session.status();
+    return running.speed > 0 && running.events_per_second > 100 * running.speed;
+  }));
   session.pause();
   EXPECT_EQ(quiet(session).speed, 0);
 }
@@ -277,8 +283,7 @@ TEST(Session, AWorldWhoseTimeIsStuckFailsAndStopsForGood) {
   EXPECT_EQ(status.now, core::kStart);
 }
 
-TEST(Session, ManyCanBeCreatedAndDestroyedQuicklyAtAnyPoint) {
-  const auto began = std::chrono::steady_clock::now();
+TEST(Session, ManyCanBeCreatedAndDestroyedAtAnyPoint) {
   for (int i = 0; i < 60; ++i) {
     Session session(i % 3 == 0 ? broken_origin() : origin());
     if (i % 2 == 0) session.run_at_max_speed();
@@ -287,8 +292,8 @@ TEST(Session, ManyCanBeCreatedAndDestroyedQuicklyAtAnyPoint) {
     if (i % 4 == 0) std::this_thread::sleep_for(2ms);
     std::unique_ptr<Session> fork;
     if (i % 4 == 0 && session.status().now > at(100ms)) fork = session.fork(at(100ms));
+    EXPECT_EQ(session.status().trouble, "");
   }
-  EXPECT_LT(std::chrono::steady_clock::now() - began, kSanitized ? 60s : 6s);
 }
 
 TEST(Session, KeepsItsRunInAFileThatIsCompleteAfterwards) {
@@ -302,8 +307,9 @@ TEST(Session, KeepsItsRunInAFileThatIsCompleteAfterwards) {
     settled(session);
     session.submit(world::parse_command("crash leader"));
     session.run_until(at(30s));
-    const Status status = quiet(session);
-    EXPECT_EQ(status.stored, status.events) << "what is stored is told also while it stands";
+    const Status status = settled(session);
+    EXPECT_TRUE(eventually([&] { return session.status().stored == status.events; }))
+        << "what is stored is told also while it stands";
     digest = session.recording().digest();
     EXPECT_THROW(Session{from}, record::StoreError) << "the file is there already";
   }
@@ -328,13 +334,17 @@ TEST(Session, RunsOverSocketsInRealTimeAndHasNoForks) {
   SessionConfig from = origin();
   from.loopback = true;
   Session session(from);
-  const auto began = std::chrono::steady_clock::now();
-  session.run_until(at(700ms));
-  const Status status = settled(session);
+  const core::Time start = settled(session).now;
+  EXPECT_TRUE(takes_at_least(650ms, [&] {
+    session.run_until(start + 700ms);
+    settled(session);
+  }));
+  const Status status = session.status();
   ASSERT_EQ(status.trouble, "");
   EXPECT_GE(status.now, at(700ms));
-  EXPECT_GE(std::chrono::steady_clock::now() - began, 650ms);
-  EXPECT_GT(status.events, 100u);
+  session.run_at_max_speed();
+  EXPECT_TRUE(eventually([&] { return session.status().events > 100; }));
+  session.pause();
   session.submit(world::parse_command("crash 1"));
   session.step(Session::StepUnit::message);
   EXPECT_EQ(settled(session).own_commands, 1u);

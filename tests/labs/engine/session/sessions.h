@@ -38,9 +38,7 @@ inline SessionConfig broken_origin() {
 // Its status once it has handled all requests.
 inline Status settled(Session& session) {
   // Long labs on a busy machine take more than a minute.
-  const auto patience = std::chrono::steady_clock::now() + 300s;
-  while (session.status().working && std::chrono::steady_clock::now() < patience)
-    std::this_thread::sleep_for(1ms);
+  for (int i = 0; i < 300'000 && session.status().working; ++i) std::this_thread::sleep_for(1ms);
   const Status status = session.status();
   EXPECT_FALSE(status.working) << "it does not come to a stand";
   return status;
@@ -52,7 +50,7 @@ inline Status quiet(Session& session) {
   for (int i = 0; i < 50; ++i) {
     std::this_thread::sleep_for(250ms);
     const Status later = session.status();
-    if (later.version == status.version) return later;
+    if (later.version == status.version && later.speed == 0) return later;
     status = later;
   }
   ADD_FAILURE() << "it never comes to rest";

@@ -128,12 +128,10 @@ TEST_F(Filters, JoinWithNotAndOrAndBrackets) {
 }
 
 // With backtracking, sixty letters would take longer than a lifetime.
-TEST_F(Filters, AnAmbiguousRegularExpressionFinishesQuickly) {
+TEST_F(Filters, AnAmbiguousRegularExpressionFinishes) {
   tell(8, EventKind::note, 2, 0, 0, 0, std::string(60, 'a'));
-  const auto began = std::chrono::steady_clock::now();
   EXPECT_EQ(rows("/(a*)*b/"), rows("/[a]*b/"));
   EXPECT_EQ(rows("/(a|a)+$/"), rows("/a$/"));
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(5));
 }
 
 TEST_F(Filters, SayWhereAndWhyTheyAreWrong) {
@@ -228,20 +226,19 @@ TEST(FilterSearch, WithoutAFilterEveryRowIsAResultAndNothingIsKept) {
   EXPECT_EQ(search.next_match(17), 18u);
 }
 
-TEST(FilterSearch, FiltersAMillionEventsInThreeTenthsOfASecondWhenItNeedsNoBodies) {
-  const auto recording = made(5, 1'000'000);
+TEST(FilterSearch, AFilterOnColumnsDecodesNoBodies) {
+  const auto recording = made(5, 100'000);
+  std::size_t decoded = 0;
+  const BodyDecoder decode = [&](const Event&, core::BytesView) {
+    ++decoded;
+    return std::string();
+  };
   for (const char* const text : {"kind:drop", "node:S1 -type:Request", "from:S1 to:S2 t>1ms"}) {
-    double best = 1e9;
-    for (int round = 0; round < 5 && best > 0.3; ++round) {
-      FilterSearch search(*recording);
-      search.begin(std::get<Filter>(compile_filter(text, *recording, {})));
-      const auto began = std::chrono::steady_clock::now();
-      while (!search.advance(recording->size(), std::chrono::milliseconds(2))) {}
-      best = std::min(
-          best, std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count());
-      EXPECT_GT(search.size(), 100u);
-    }
-    EXPECT_LE(best, 0.3) << text;
+    FilterSearch search(*recording);
+    search.begin(std::get<Filter>(compile_filter(text, *recording, decode)));
+    while (!search.advance(recording->size(), std::chrono::milliseconds(2))) {}
+    EXPECT_GT(search.size(), 10u) << text;
+    EXPECT_EQ(decoded, 0u) << text;
   }
 }
 

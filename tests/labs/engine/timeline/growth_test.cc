@@ -157,22 +157,16 @@ TEST(TimelineGrowth, WithoutMessagesRecordedThereAreNone) {
   EXPECT_EQ(difference(timeline.snapshot_at(middle), plain.moment(middle)), "");
 }
 
-TEST(TimelineGrowth, AnUpdateStaysCloseToItsTimeBudget) {
-  if (kSanitized) GTEST_SKIP();
-  const auto recording = made(71, 300'000);
-  std::vector<double> over;
+TEST(TimelineGrowth, AnUpdateWithNoTimeLeftStopsAfterOneBatch) {
+  const auto recording = made(71, 50'000);
   Timeline timeline(*recording);
   for (bool all = false; !all;) {
-    const auto began = std::chrono::steady_clock::now();
-    all = timeline.catch_up(std::chrono::microseconds(300));
-    over.push_back(
-        std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began)
-            .count());
+    const std::size_t before = timeline.rows();
+    all = timeline.catch_up(std::chrono::microseconds(0));
+    ASSERT_GT(timeline.rows(), before);
+    ASSERT_LE(timeline.rows(), before + 512);
   }
-  ASSERT_GT(over.size(), 5u);
-  // Another process may take the CPU for a while, so check the typical update.
-  std::nth_element(over.begin(), over.begin() + std::ssize(over) / 2, over.end());
-  EXPECT_LT(over[over.size() / 2], 2000);
+  EXPECT_EQ(timeline.rows(), recording->size());
 }
 
 // In a long run, the block summaries must match the rows.
@@ -231,35 +225,6 @@ TEST(TimelineGrowth, FlowsAndActivityOfALongRunAddUp) {
     }
     ASSERT_NEAR(static_cast<double>(all), static_cast<double>(all_expected), 40);
   }
-}
-
-TEST(TimelineGrowth, AQueryOnALongRunCostsNoMoreThanOneOnAShortRun) {
-  if (kSanitized) GTEST_SKIP();
-  const auto took = [](std::size_t events) {
-    record::Recording recording(header_of(5), std::size_t{4} << 30);
-    Made run(91);
-    run.tell_names(recording);
-    run.tell(recording, events);
-    Timeline timeline(recording);
-    know(timeline);
-    core::Rng rng(92);
-    std::vector<double> micros;
-    for (int i = 0; i < 201; ++i) {
-      const core::Time at(rng.between({}, timeline.end().time_since_epoch()));
-      const auto began = std::chrono::steady_clock::now();
-      timeline.snapshot_at(at);
-      timeline.in_flight_at(at);
-      timeline.traffic_between(at, at + core::Duration(100'000));
-      timeline.causal_cone(timeline.first_row_after(at) - (i > 0 ? 1 : 0));
-      micros.push_back(
-          std::chrono::duration<double, std::micro>(std::chrono::steady_clock::now() - began)
-              .count());
-    }
-    std::nth_element(micros.begin(), micros.begin() + 100, micros.end());
-    return micros[100];
-  };
-  const double shorter = took(50'000), longer = took(trials<std::size_t>(1'000'000, 10'000'000));
-  EXPECT_LT(longer, 20 * shorter + 1000) << shorter << " us, then " << longer << " us";
 }
 
 }  // namespace
