@@ -91,6 +91,7 @@ target_link_libraries(bench PRIVATE app gateways mechanisms)
 add_dependencies(bench faultline libraries)
 unite(bench)
 add_dependencies(system_builds_test bench)
+target_sources(bench PRIVATE support/program.cc)
 
 # Built by two compilers, for Determinism.SameBytesUnderTwoCompilers.
 add_executable(digests EXCLUDE_FROM_ALL determinism/digests.cc)

@@ -41,7 +41,9 @@ const std::vector<Bench>& all() {
                                           {"storage", storage_bench},
                                           {"streams", streams_bench},
                                           {"window", window_bench},
-                                          {"traffic", traffic_bench}};
+                                          {"traffic", traffic_bench},
+                                          {"attacks", attacks_bench},
+                                          {"delays", delays_bench}};
   return list;
 }
 

@@ -55,6 +55,8 @@ void streams_bench(Report& report);
 void sweep_bench(Report& report);
 void exports_bench(Report& report);
 void traffic_bench(Report& report);
+void attacks_bench(Report& report);
+void delays_bench(Report& report);
 // UI benchmarks.
 void topology_bench(Report& report);
 void plots_bench(Report& report);
