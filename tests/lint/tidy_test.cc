@@ -260,6 +260,24 @@ TEST(Tidy, EveryLineOfTheTiersNamesATest) {
   }
 }
 
+// A limit on elapsed time fails on a slow or busy machine. The date (system_clock) may be read.
+TEST(Tidy, TestsDoNotMeasureTime) {
+  const std::string_view allowed[] = {
+      "tests/bench/",
+      "tests/runner/",
+      "tests/support/",
+      "tests/app/maelstrom_workbench.",  // It delays messages between real processes.
+      "tests/system/proxies/",  // What nginx and HAProxy let through depends on the elapsed time.
+  };
+  std::istringstream found(matches(
+      "tests",
+      R"re(steady_clock|high_resolution_clock|Clock::now|system_clock::now\(\) -|std::clock\b|CLOCKS_PER_SEC|clock_gettime|gettimeofday|ru_[us]time|_SC_CLK_TCK)re",
+      "tidy_test.cc"));
+  for (std::string line; std::getline(found, line);)
+    EXPECT_TRUE(std::ranges::any_of(allowed, [&](auto path) { return line.starts_with(path); }))
+        << line << "\nCount the work, wait for a condition, or measure it in tests/bench.";
+}
+
 TEST(Tidy, NothingIsLeftForLater) {
   for (const char* folder : {"mechanisms", "labs", "app", "tests"})
     EXPECT_EQ(matches(folder, R"re(\b(TODO|FIXME|XXX|HACK)\b)re", "tidy_test.cc"), "");
