@@ -23,8 +23,11 @@ const SessionToken::Counters& SessionToken::position_in(core::NodeId store) cons
 const SessionToken::Counters* SessionToken::context_of(const std::string& key,
                                                        core::NodeId store) const {
   const auto stores = contexts.find(key);
-  if (stores == contexts.end() || !stores->second.contains(store)) return nullptr;
-  return &stores->second.at(store);
+  if (stores == contexts.end()) return nullptr;
+  // The entry of kNobody stands for a read that has reached no store.
+  for (const core::NodeId source : {store, core::NodeId(core::kNobody)})
+    if (stores->second.contains(source)) return &stores->second.at(source);
+  return nullptr;
 }
 
 SessionToken SessionToken::for_key(const std::string& key) const {

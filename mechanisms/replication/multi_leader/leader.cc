@@ -125,8 +125,8 @@ Result Leader::perform(Step& step, const Command& command, std::vector<Update>& 
       prepare(command, map().at(command.key), settings_.merge, disk_.id, next_stamp(step));
   const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
   for (const crdt::Operation& operation : operations)
-    updates.push_back(
-        originate(step, command.key, operation, keeps_unread ? &*command.context : nullptr));
+    updates.push_back(originate(step, command.key, operation, keeps_unread ? &command : nullptr));
+  if (keeps_unread && !updates.empty()) result.dot = updates.back().dot;
   push(step, updates);
   report_gauges(step);
   if (!result.siblings.empty()) step.count(kSiblingReads);
@@ -144,15 +144,22 @@ std::uint64_t Leader::next_stamp(const Step& step) const {
 }
 
 Update Leader::originate(Step& step, const std::string& key, const crdt::Operation& operation,
-                         const VersionVector* context) {
+                         const Command* with_context) {
   Update update{.dot = applied().next(disk_.id), .stamp = next_stamp(step), .key = key};
   // A collection that overtook its causes could uncover a version that one of them replaces.
   const bool as_operation =
       settings_.ship == Shipping::operations || std::holds_alternative<crdt::Collect>(operation);
   // An operation replaces all of its causes, so one that must replace less travels as a delta.
-  if (context != nullptr) update.change = map().delta_of(key, operation, update.dot, *context);
-  else if (as_operation) update.change = operation;
-  else update.change = map().delta_of(key, operation, update.dot, applied());
+  if (with_context != nullptr) {
+    crdt::Delta delta = map().delta_of(key, operation, update.dot, *with_context->context);
+    for (const crdt::Dot dot : with_context->own_writes)
+      if (map().at(key).versions.contains(dot)) delta.context.insert(dot);
+    update.change = std::move(delta);
+  } else if (as_operation) {
+    update.change = operation;
+  } else {
+    update.change = map().delta_of(key, operation, update.dot, applied());
+  }
   if (as_operation || settings_.causal) update.causes = applied();
   apply(step, update);
   return update;

@@ -77,7 +77,7 @@ class Leader {
   std::uint64_t next_stamp(const Step& step) const;
   // These two leave it to their callers to persist the update.
   Update originate(Step& step, const std::string& key, const crdt::Operation& operation,
-                   const VersionVector* context = nullptr);
+                   const Command* with_context = nullptr);
   void apply(Step& step, const Update& update);
   void on_key_changed(Step& step, const std::string& key, std::size_t versions_before);
   void report_gauges(Step& step) const;

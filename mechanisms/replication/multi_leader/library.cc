@@ -4,7 +4,7 @@ namespace multi_leader {
 namespace {
 
 using Counters = interfaces::SessionToken::Counters;
-enum Meaning : std::uint8_t { kReadVector, kWriteVector };
+enum Meaning : std::uint8_t { kReadVector, kWriteVector, kOwnWrite };
 
 VersionVector to_vector(const Counters& counters, Meaning meaning) {
   VersionVector vector;
@@ -58,8 +58,11 @@ Request LibraryProtocol::request(const Session& session) const {
   Command command{.function = wants.function, .key = wants.key, .value = wants.value};
   const Counters* const context = session.call.session.context_of(wants.key, nodes_.front());
   if (context != nullptr &&
-      (wants.function == core::Function::put || wants.function == core::Function::del))
+      (wants.function == core::Function::put || wants.function == core::Function::del)) {
     command.context = to_vector(*context, kReadVector);
+    for (const auto& [replica, number] : to_vector(*context, kOwnWrite).counts)
+      command.own_writes.push_back({.replica = replica, .number = number});
+  }
   return {.session = session.process,
           .serial = session.own.serial,
           .command = std::move(command),
@@ -80,6 +83,9 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step&, Session& sess
   result.session.positions[nodes_.front()] =
       to_counters(m.applied, may_write(session) ? kWriteVector : kReadVector);
   if (!may_write(session)) result.session.contexts[session.call.key] = result.session.positions;
+  if (const auto& dot = m.result.dot)
+    result.session.contexts[session.call.key][nodes_.front()] =
+        to_counters({.counts = {{dot->replica, dot->number}}}, kOwnWrite);
   return result;
 }
 

@@ -30,7 +30,8 @@ struct Command {
   std::string key{}, value{};
   // What its client had read. Where siblings are kept, a put or a delete replaces only that.
   std::optional<crdt::VersionVector> context{};
-  FIELDS(Command, function, key, value, context)
+  std::vector<crdt::Dot> own_writes{};  // It also replaces these, which its request has made since.
+  FIELDS(Command, function, key, value, context, own_writes)
 };
 
 enum class Status : std::uint8_t { ok, absent, mismatch, expired };
@@ -42,7 +43,8 @@ struct Result {
   std::optional<std::string> value{};
   std::vector<std::string> siblings{};
   std::string position{};  // Of the version that was read or written, if versions are ordered.
-  FIELDS(Result, status, value, siblings, position)
+  std::optional<crdt::Dot> dot{};  // Of a write that had a context.
+  FIELDS(Result, status, value, siblings, position, dot)
 };
 
 // Nothing if the key is absent; several, the newest first, if it has siblings.

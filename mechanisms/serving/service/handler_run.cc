@@ -121,6 +121,8 @@ Request HandlerRun::request_for(const PlannedCall& call, const std::string& item
   // An endpoint may write any key. In a fan-out, that would copy each context for each item.
   const bool has_one_key = call.function != Function::call || !item.empty();
   request.session = has_one_key ? request_.session.for_key(request.key) : request_.session;
+  // If that value came from a cache or a fallback, the put must replace no version at all.
+  if (call.modifies_read) request.session.contexts[request.key].try_emplace(core::kNobody);
   if (call.function == Function::acquire) {
     request.value = holder_;
   } else if (call.function == Function::txn || call.function == Function::statements) {
@@ -202,9 +204,7 @@ void HandlerRun::end_step() {
     if (reply.status == Status::mismatch) unmet = reply;
     if (action.call.forwards) forwarded_ = reply;
     if (action.source.is_work()) continue;
-    if (!reply.siblings.empty())
-      reply.value =
-          action.source.merge.value_or(handlers::Merge{}).apply(reply.value, reply.siblings);
+    if (!reply.siblings.empty()) reply.value = action.merge.apply(reply.value, reply.siblings);
     has_read_ = has_read_ || action.call.function == Function::get;
     if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
     else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;

@@ -60,8 +60,28 @@ class Planner {
       if (error.empty()) error = check_options(action);
       if (!error.empty()) return error;
     }
+    if (source.merge) action.merge = *source.merge;
+    for (std::size_t i = 0; i + 1 < plan_.steps.size(); ++i)
+      for (PlannedAction& earlier : plan_.steps[i])
+        if (!earlier.source.is_work() && earlier.call.function == Function::get)
+          note_use_of_read(earlier, action, i + 2 == plan_.steps.size());
     plan_.steps.back().push_back(std::move(action));
     return "";
+  }
+
+  // A result that is compared with a number is a number, and `{result}+{value}` extends a list.
+  static void note_use_of_read(PlannedAction& read, PlannedAction& use, bool is_next_step) {
+    constexpr std::string_view kResult = "{result}", kSeparators = "+,;|/: ";
+    if (!read.source.merge && is_next_step && use.source.is_conditional())
+      read.merge.rule = handlers::Merge::Rule::max;
+    const std::size_t at = use.call.value.find(kResult);
+    if (use.call.function != Function::put || at == std::string::npos ||
+        use.call.connection != read.call.connection || use.call.key != read.call.key)
+      return;
+    use.call.modifies_read = true;
+    const char next = use.call.value[at + kResult.size()];
+    if (!read.source.merge && kSeparators.find(next) != kSeparators.npos)
+      read.merge = {.separator = next};
   }
 
   std::string plan_call(const handlers::Invocation& source, PlannedCall& call) const {

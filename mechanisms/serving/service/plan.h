@@ -22,6 +22,7 @@ struct PlannedCall {
   core::Function function{};
   std::string endpoint{};  // Or the topic.
   std::string key = "{key}", value = "{value}";
+  bool modifies_read = false;  // It puts what the handler has made of an earlier get of this key.
 };
 
 struct PlannedAction {
@@ -29,6 +30,8 @@ struct PlannedAction {
   PlannedCall call{};  // Unless it is work.
   std::optional<std::size_t> cache{};
   std::optional<PlannedCall> undo{};
+  handlers::Merge
+      merge{};  // For a get. Unless the handler says, it follows from how the result is used.
   bool uses_outbox() const { return source.via == handlers::kOutbox; }
 };
 

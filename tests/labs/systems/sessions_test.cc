@@ -116,5 +116,45 @@ TEST(Siblings, AHandlerSaysHowToMergeThem) {
   }
 }
 
+TEST(Siblings, ARequestReplacesItsOwnEarlierWrite) {
+  for (const std::string& store :
+       {group("db", "dynamo", 3),
+        group("db", "multi-leader", 3, "settings = { merge = 'siblings' }")}) {
+    SystemRun run(cart_system(
+        group("app", "service", 1,
+              "on.go = ['db.get', 'db.put {key} pending', 'db.put {key} done', 'db.get']"),
+        store));
+    run.run_for(1s);
+    EXPECT_EQ(last_result(run, "call go k"), "done") << store;
+  }
+}
+
+TEST(Siblings, AValueFromACacheReplacesNothingAndTheListHasEachItemOnce) {
+  const std::string handlers =
+      "on.add = ['db.get via hot', 'work 20ms', 'db.put {key} {result}+{value} via hot']\non.view "
+      "= ['db.get via hot']";
+  SystemRun run(cart_system(group("app", "service", 2, handlers) + group("hot", "cache", 1),
+                            group("db", "dynamo", 3)));
+  run.run_for(1s);
+  for (const char* request : {"call add k a", "call view k"}) last_result(run, request);
+  run.apply("send users call add k b");
+  run.run_for(15ms);
+  for (const char* request : {"call add k c", "call add k d"}) last_result(run, request);
+  std::string cart = last_result(run, "call view k");
+  std::ranges::sort(cart);
+  EXPECT_EQ(cart, "+++abcd");
+}
+
+TEST(Siblings, ThatAreComparedWithANumberMergeToTheGreatest) {
+  const std::string handlers =
+      "on.set = ['db.get', 'work 100ms', 'db.put']\non.view = ['db.get', 'memory.add hits above "
+      "15']";
+  SystemRun run(cart_system(group("app", "service", 2, handlers), group("db", "dynamo", 3)));
+  run.apply("send users call set k 20");
+  run.run_for(50ms);
+  last_result(run, "call set k 10");
+  EXPECT_EQ(last_result(run, "call view k"), "1");
+}
+
 }  // namespace
 }  // namespace systems::sessions
