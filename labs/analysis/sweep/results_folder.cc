@@ -12,6 +12,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/output/exports/atomic_output.h"
 
@@ -40,8 +41,17 @@ std::string read_file(const std::string& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
+bool is_run_of(const Grid& grid, std::uint64_t seed, const std::string& path) {
+  try {
+    const record::RunHeader header = record::read_run_summary(path).header;
+    return header.lab_text == grid.lab_text && header.seed == seed;
+  } catch (const record::BadRun&) {
+    return false;
+  }
+}
+
 // Deletes the files, and their logs, that have exactly the name of one of the shard's runs followed
-// by `ending`.
+// by `ending`. A finished run must also be what its name says.
 void remove_run_files(const std::string& folder, const Grid& grid, const Shard& shard,
                       const char* ending) {
   exports::remove_own_files(folder + kRunFiles, [&](const std::string& name) {
@@ -52,7 +62,8 @@ void remove_run_files(const std::string& folder, const Grid& grid, const Shard& 
     const std::uint64_t run = cell * grid.seed_count() + (seed - grid.first_seed);
     if (run >= grid.run_count() || !shard.has(run)) return false;
     const auto paths = record::run_file_paths(run_file(folder, grid, run) + ending);
-    return std::ranges::count(paths, folder + kRunFiles + "/" + name) > 0;
+    if (std::ranges::count(paths, folder + kRunFiles + "/" + name) == 0) return false;
+    return !name.ends_with(".run") || is_run_of(grid, seed, paths.front());
   });
 }
 

@@ -175,6 +175,9 @@ void AtomicOutput::finish() {
 void AtomicOutput::finish_file() {
   File& file = *files_.front();
   if (file.link_as(target_)) return;
+  // A file that its owner has made private stays so.
+  if (struct stat old{}; !options_.is_private && ::lstat(target_.c_str(), &old) == 0)
+    ::fchmod(::fileno(file.stream), old.st_mode & 0777);
   if (!options_.replace || !file.replace(target_)) refuse_output(target_);
 }
 

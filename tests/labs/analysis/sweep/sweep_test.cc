@@ -298,10 +298,12 @@ TEST_F(SweepFolder, ResumingAcceptsItsOwnRunFileAndKeepsAForeignOne) {
 TEST_F(SweepFolder, ReplacingASweepKeepsOtherFiles) {
   ASSERT_TRUE(sweep_into("a", one_election(1), with(1, KeepPolicy::all)));
   write("a/runs/best.run", "mine");
+  write("a/runs/2-3.run", "mine too");
   const ResultsFolder replaced(*this / "a", one_election(2).grid, {}, /*replace=*/true);
   EXPECT_EQ(replaced.finished_run_count(), 0u);
   EXPECT_FALSE(fs::exists(*this / "a/runs/1-3.run"));
   EXPECT_EQ(content("a/runs/best.run"), "mine");
+  EXPECT_EQ(content("a/runs/2-3.run"), "mine too");
 }
 
 TEST_F(SweepFolder, AForeignLineIsReported) {

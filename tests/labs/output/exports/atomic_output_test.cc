@@ -71,5 +71,14 @@ TEST(AtomicOutput, NothingIsRemovedThroughALink) {
   EXPECT_EQ(content(folder / "thesis"), "mine");
 }
 
+TEST(AtomicOutput, AReplacedFileKeepsItsPermissions) {
+  const record::Folder folder;
+  write_file(folder / "out", "old", {.is_private = true});
+  write_file(folder / "out", "new", {.replace = true});
+  using std::filesystem::perms;
+  EXPECT_EQ(std::filesystem::status(folder / "out").permissions(),
+            perms::owner_read | perms::owner_write);
+}
+
 }  // namespace
 }  // namespace exports
