@@ -125,6 +125,8 @@ TEST(GuideChallenge, AnAttemptIsLostThenWonAndTheBestScoreIsKept) {
   const auto state = [&] { return whole.view().status.attempt->state; };
   const auto click = [&](const std::string& button) {
     ASSERT_TRUE(whole.until([&] { return whole.sees(button); })) << button << whole.all();
+    // A command that is still on its way would move the button under the mouse.
+    ASSERT_TRUE(whole.until([&] { return !whole.shell().player()->session().status().working; }));
     whole.window().draw_until_stable();  // Let the panel's layout settle.
     whole.click(button);
   };
