@@ -4,6 +4,7 @@
 
 #include "mechanisms/caching/policies/cache.h"
 #include "tests/labs/systems/system_run.h"
+#include "tests/support/real_time.h"
 
 namespace systems {
 namespace {
@@ -90,7 +91,11 @@ TEST_IN_BOTH_WORLDS(CachedService, AdmitsItsBurstAndThenItsRate) {
   SystemRun run(design("cached-service", {"users.mix.reads=0", "users.rate=3000"}));
   run.apply("crash db");
   run.run_for(2s);
-  EXPECT_NEAR(run.metric("app", "requests_total"), 2000 + 2 * 1000, 200);
+  const auto admitted = [&] { return run.metric("app", "requests_total"); };
+  // In real time, a busy machine sends these requests later.
+  if (OnLoopback::is_on) eventually_in(run.world, [&] { return admitted() >= 3800; });
+  EXPECT_GE(admitted(), 3800);
+  EXPECT_LE(admitted(), 2200 + core::to_ms(run.world.now() - core::kStart));
 }
 
 // --- Patterns.
