@@ -152,6 +152,7 @@ class SessionAgain : public testing::TestWithParam<std::string> {};
 
 TEST_P(SessionAgain, ResumesAtAnyStepAndCompletes) {
   const std::size_t steps = origin(GetParam()).lab.steps.size();
+  if (steps == 0) return;  // An incident has no step to resume at.
   for (const std::size_t first : {std::size_t{1}, steps - 1}) {
     SessionConfig from = origin(GetParam());
     from.first_step = first;
