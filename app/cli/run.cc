@@ -219,6 +219,14 @@ void print_request_health(const requests::RequestHealth& health, bool is_undistu
     std::cout << "\nWith no fault injected, " << escape_line(diagnosis) << ".\n";
 }
 
+void print_stalls(const world::World& world) {
+  constexpr auto kWorthSaying = std::chrono::milliseconds(200);
+  const auto* const loopback = dynamic_cast<const world::LoopbackWorld*>(&world);
+  if (loopback == nullptr || loopback->stalled() < kWorthSaying) return;
+  std::cout << "\nThis machine stalled for " << strings::format_seconds(loopback->stalled())
+            << ". The times above leave that out.\n";
+}
+
 void print_gateway_stats(const gateways::Gateways& gateways) {
   for (const auto& status : gateways.status())
     std::cout << "gateway " << status.protocol << ": " << strings::format_integer(status.asked)
@@ -375,6 +383,7 @@ int execute_lab(const RunArguments& given) {
   std::cout << "\n" << format_summary(facts, world.event_count());
   print_request_health(health, facts.commands == 0);
   if (gateways) print_gateway_stats(*gateways);
+  print_stalls(world);
   print_verdict(a, result, recording.header());
   if (store)
     if (const int code = close_run_file(*store, recording); code != kValid) return code;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/challenge_attempt.h"
 
@@ -98,8 +99,11 @@ class ScriptPlayer {
 
  private:
   void run_slice(core::Time end) {
+    if (!options_.interrupted) return world_.run_until(end);
+    if (auto* const loopback = dynamic_cast<world::LoopbackWorld*>(&world_))
+      return loopback->run_until(end, options_.interrupted);
     auto* const simulated = dynamic_cast<world::SimulatedWorld*>(&world_);
-    if (simulated == nullptr || !options_.interrupted) return world_.run_until(end);
+    if (simulated == nullptr) return world_.run_until(end);
     constexpr unsigned kEventsPerLook = 32;
     simulated->run_until(end, [this, events = 0u]() mutable {
       return ++events % kEventsPerLook == 0 && options_.interrupted();

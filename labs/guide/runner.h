@@ -63,7 +63,7 @@ struct RunOptions {
   std::optional<core::Duration> until;
   core::Duration slice = std::chrono::milliseconds(10);
   std::function<bool(const RunStats&)> watch;  // Called after each slice; false stops.
-  // Asked often within a simulated slice, which may take long. If true, `watch` is called early.
+  // Asked often within a slice, which may take long. If true, `watch` is called early.
   std::function<bool()> interrupted;
   // Why a command is not allowed; empty if it is.
   std::function<std::string(const world::Command&)> refuse;

@@ -179,6 +179,17 @@ TEST(Run, WorksOverRealSocketsAndRoundsTimes) {
   })) << ran.out;
 }
 
+TEST(Run, ALabOverRealSocketsPassesAlthoughTheProcessIsStoppedAgainAndAgain) {
+  // Each stop is longer than any election timeout, and one step of the lab allows no election.
+  const std::string script = R"(
+    "$0" run raft-elections --world loopback & run=$!
+    while sleep 0.7 && kill -STOP $run; do sleep 0.4; kill -CONT $run; done >&- 2>&- &
+    wait $run; code=$?; kill $!; exit $code)";
+  const Ran ran = program::run({"sh", "-c", script, faultline_path()});
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  EXPECT_TRUE(has(ran.out, "This machine stalled for ")) << ran.out;
+}
+
 TEST(Run, KeepsTheRequestedSpeed) {
   // The lab takes 3.76 s of simulated time.
   EXPECT_TRUE(takes_at_least(std::chrono::milliseconds(400), [] {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/engine/world/loopback/real_time_clock.h"
 #include "tests/bench/report.h"
 
 namespace bench {
@@ -21,6 +22,11 @@ template <class Amount>
 Amount scaled(Amount full) {
   return is_brief() ? std::max<Amount>(full / 50, Amount(1)) : full;
 }
+
+// For a loopback world whose own time is measured. A rate would look better than it is if the clock
+// left out the machine's stalls.
+inline constexpr world::StallLimits kStallsCount{.work = std::chrono::hours(1),
+                                                 .sync = std::chrono::hours(1)};
 
 double median(std::vector<double> of);
 // Of all threads of this process.

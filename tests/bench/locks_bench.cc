@@ -40,7 +40,7 @@ world::System taking_locks(const char* locks) {
 
 // The counter's rate per second.
 double rate_of(const char* metric, const world::System& system) {
-  world::LoopbackWorld world(system, 1);
+  world::LoopbackWorld world(system, 1, "", kStallsCount);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
   world.run_for(1s);

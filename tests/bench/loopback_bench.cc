@@ -62,7 +62,7 @@ Served serve(const char* kind, world::SettingValues settings, std::uint32_t clie
                             {"keys.count", "1000"}}});
   system.disk.files = files;
   system.judge = false;  // Measure the mechanism, not its invariants.
-  world::LoopbackWorld world(system, 1);
+  world::LoopbackWorld world(system, 1, "", kStallsCount);
   world.run_for(std::chrono::seconds(1));  // Elect a leader and warm all caches.
   Meter meter("user_latency_ms");
   world.add_listener(&meter);

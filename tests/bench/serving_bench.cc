@@ -90,7 +90,7 @@ Trip trip(Groups behind, const char* first, bool files = false) {
                                  {world::connection_prefix(first) + "timeout", "5s"}}));
   system.disk.files = files;
   system.judge = false;
-  world::LoopbackWorld world(system, 1);
+  world::LoopbackWorld world(system, 1, "", kStallsCount);
   world.run_for(std::chrono::seconds(2));  // Distribute the tables and warm the caches.
   Meter meter("user_latency_ms");
   world.add_listener(&meter);

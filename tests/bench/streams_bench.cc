@@ -31,7 +31,7 @@ StreamRates run_stream_job(const char* checkpoint_every) {
                                  {"buffer", "10000"},
                                  {"verify", "off"}};
   system.groups.push_back({"job", catalog::find_kind("stream-job"), 1, {"workers"}, job});
-  world::LoopbackWorld world(system, 1);
+  world::LoopbackWorld world(system, 1, "", kStallsCount);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
   const auto totals = [&] {

@@ -34,7 +34,8 @@ world::System store_of(const char* kind, std::size_t nodes, world::SettingValues
 // A loopback store with its leaders already elected.
 class LoadedStore {
  public:
-  explicit LoadedStore(const world::System& system) : world_(system, 1), cluster_(world_, 4) {
+  explicit LoadedStore(const world::System& system)
+      : world_(system, 1, "", kStallsCount), cluster_(world_, 4) {
     world_.run_for(1500ms);
   }
 

@@ -381,7 +381,8 @@ void Session::Worker::evaluate_goals() {
 }
 
 void Session::Worker::advance_to(core::Time end) {
-  if (!simulated_) return world_->run_until(end);
+  if (auto* const loopback = dynamic_cast<world::LoopbackWorld*>(world_.get()))
+    return loopback->run_until(end, [this] { return should_yield(); });
   simulated_->run_until(end, [&, n = 0u, late = WallClock::now() + kWallSlice]() mutable {
     if (witness_.violated && !noticed_violation_) return true;
     return ++n % kSeldom == 0 && (should_yield() || WallClock::now() >= late);
@@ -395,7 +396,7 @@ bool Session::Worker::single_step(StepUnit unit) {
   };
   if (!std::exchange(step_begun_, true)) step_from_ = count();
   if (!simulated_) {
-    world_->run_until(world_->now() + std::chrono::milliseconds(1));
+    advance_to(world_->now() + std::chrono::milliseconds(1));
     return count() > step_from_;
   }
   const auto late = WallClock::now() + kWallSlice;

@@ -178,14 +178,18 @@ auto& get_or_create_node(Nodes& nodes, Pool& pool, core::NodeId id, const std::s
 
 }  // namespace
 
-void DiskFiles::append(core::NodeId id, const std::vector<core::Bytes>& writes, bool synced,
-                       std::function<void(std::string)> done) {
+std::future<void> DiskFiles::append(core::NodeId id, const std::vector<core::Bytes>& writes,
+                                    bool synced, std::function<void(std::string)> done) {
   auto& node = get_or_create_node(impl_->nodes, impl_->pool, id, path(id));
+  std::promise<void> finished;
+  std::future<void> future = finished.get_future();
   asio::post(node.strand, [&node, &home = impl_->home, bytes = encode_records(writes), synced,
-                           done = std::move(done)]() mutable {
+                           done = std::move(done), finished = std::move(finished)]() mutable {
     std::string failed = node.file.append(bytes, synced);
     asio::post(home, [done = std::move(done), failed = std::move(failed)] { done(failed); });
+    finished.set_value();
   });
+  return future;
 }
 
 void DiskFiles::replace(core::NodeId id, const std::vector<core::Bytes>& writes) {

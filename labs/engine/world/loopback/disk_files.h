@@ -4,6 +4,7 @@
 #pragma once
 #include <asio/io_context.hpp>
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,14 +17,14 @@ namespace world {
 class DiskFiles {
  public:
   // `folder`: where the files go; if empty, a temporary folder that is removed at the end.
-  // Completions run on `home`. Throws Trouble.
+  // Completions run on `home`. Throws OsError.
   DiskFiles(asio::io_context& home, std::string folder);
   ~DiskFiles();
 
   // Appends, and syncs if `synced`. Calls `done` on `home` with an error message, or an empty
-  // string.
-  void append(core::NodeId node, const std::vector<core::Bytes>& writes, bool synced,
-              std::function<void(std::string)> done);
+  // string. The future is ready as soon as the disk has finished, however busy `home` is.
+  std::future<void> append(core::NodeId node, const std::vector<core::Bytes>& writes, bool synced,
+                           std::function<void(std::string)> done);
   // Durably replaces the file's contents with these writes. A failure is reported by the next
   // append.
   void replace(core::NodeId node, const std::vector<core::Bytes>& writes);

@@ -2,6 +2,7 @@
 
 #include <asio/steady_timer.hpp>
 #include <chrono>
+#include <deque>
 
 #include "labs/engine/world/loopback/disk_files.h"
 #include "labs/engine/world/loopback/sockets.h"
@@ -15,7 +16,13 @@ using WallClock = std::chrono::steady_clock;
 constexpr std::size_t kMaxQueued = 8u << 20;
 
 struct LoopbackWorld::HostIo : Sockets::Receiver {
-  HostIo(LoopbackWorld& world, std::size_t nodes) : owner(world), sockets(io, *this, nodes) {}
+  struct PendingSync {
+    core::Time began;
+    std::future<void> finished;
+  };
+
+  HostIo(LoopbackWorld& world, std::size_t nodes, StallLimits limits)
+      : owner(world), clock(limits.work), longest_sync(limits.sync), sockets(io, *this, nodes) {}
 
   void on_frame(core::NodeId from, core::NodeId to, const Sockets::Frame& frame) override {
     owner.advance_to_wall_clock();
@@ -49,14 +56,42 @@ struct LoopbackWorld::HostIo : Sockets::Receiver {
     std::size_t done = 0;
     while (io.poll_one() > 0) {
       ++done;
-      if (WallClock::now() >= over) break;
+      if (advance_clock() >= over) break;
     }
     return done;
   }
 
+  // Sleeps until the world's time is `wake`, or until one handler has run.
+  void sleep_until(core::Time wake) {
+    constexpr auto kNapWhileStalled = std::chrono::microseconds(500);
+    const core::Time latest = sync_deadline();
+    if (clock.now() >= latest) alarm.expires_after(kNapWhileStalled);
+    else alarm.expires_at(clock.plan_sleep(std::min(wake, latest)));
+    alarm.async_wait([](const asio::error_code&) {});
+    io.run_one();
+    alarm.cancel();
+  }
+
+  // Returns the wall time that it read.
+  WallClock::time_point advance_clock() {
+    const auto wall = WallClock::now();
+    clock.advance(wall, sync_deadline());
+    return wall;
+  }
+
+  // The time at which the clock has to wait for the oldest sync that the disk has not finished.
+  core::Time sync_deadline() {
+    for (; !syncs.empty(); syncs.pop_front())
+      if (syncs.front().finished.wait_for(core::Duration{}) != std::future_status::ready)
+        return syncs.front().began + longest_sync;
+    return core::Time::max();
+  }
+
   LoopbackWorld& owner;
-  bool running = false;           // In run_until().
-  WallClock::time_point began{};  // The wall time of world time 0, as of this run_until().
+  bool running = false;  // In run_until().
+  RealTimeClock clock;
+  core::Duration longest_sync;
+  std::deque<PendingSync> syncs;  // The oldest first.
   asio::io_context io{1};
   // For the next due event. More precise than the loop's own waiting.
   asio::steady_timer alarm{io};
@@ -64,8 +99,9 @@ struct LoopbackWorld::HostIo : Sockets::Receiver {
   std::unique_ptr<DiskFiles> disks;  // Null: the disks are in memory.
 };
 
-LoopbackWorld::LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder)
-    : World(system, seed), machine_(std::make_unique<HostIo>(*this, nodes().size())) {
+LoopbackWorld::LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder,
+                             StallLimits limits)
+    : World(system, seed), machine_(std::make_unique<HostIo>(*this, nodes().size(), limits)) {
   links().queues() = LinkQueues(nodes().size(), kMaxQueued);
   if (system.disk.files) machine_->disks = std::make_unique<DiskFiles>(machine_->io, folder);
 }
@@ -77,15 +113,19 @@ LoopbackWorld::~LoopbackWorld() {
 
 void LoopbackWorld::advance_to_wall_clock() {
   if (!machine_->running) return;
-  const core::Time is(
-      std::chrono::duration_cast<core::Duration>(WallClock::now() - machine_->began));
-  if (is > now_) now_ = is;
+  machine_->advance_clock();
+  now_ = std::max(now_, machine_->clock.now());
 }
 
+core::Duration LoopbackWorld::stalled() const { return machine_->clock.stalled(); }
+
 void LoopbackWorld::run_until(core::Time end) {
+  run_until(end, [] { return false; });
+}
+
+void LoopbackWorld::run_until(core::Time end, const std::function<bool()>& give_up) {
   HostIo& m = *machine_;
-  m.began =
-      WallClock::now() - std::chrono::duration_cast<WallClock::duration>(now_.time_since_epoch());
+  m.clock.resume(now_, WallClock::now());
   // Also resets on an exception, so that later file completions are ignored.
   struct Running {
     bool& is;
@@ -96,22 +136,22 @@ void LoopbackWorld::run_until(core::Time end) {
   const auto dispatch_due = [&] {
     advance_to_wall_clock();
     const core::Time due = std::min(now_, end);
-    while (!queue().empty() && queue().top().at <= due) dispatch_next();
+    while (!queue().empty() && queue().top().at <= due) {
+      dispatch_next();
+      m.advance_clock();
+    }
   };
   for (;;) {
     dispatch_due();
-    if (now_ >= end) return m.sockets.flush();
+    const bool waits_for_disk = now_ >= m.sync_deadline();
+    if (now_ >= end || (waits_for_disk && give_up())) return m.sockets.flush();
     bool has_delivered = false;
     for (; m.sockets.deliver_to_next_node(); has_delivered = true) dispatch_due();
     m.io.restart();
     if (m.poll() > 0 || has_delivered) continue;
     core::Time wake = end;
     if (!queue().empty()) wake = std::min(wake, queue().top().at);
-    m.alarm.expires_at(m.began +
-                       std::chrono::duration_cast<WallClock::duration>(wake.time_since_epoch()));
-    m.alarm.async_wait([](const asio::error_code&) {});
-    m.io.run_one();
-    m.alarm.cancel();
+    m.sleep_until(wake);
   }
 }
 
@@ -133,7 +173,7 @@ void LoopbackWorld::sync(core::NodeId node, core::Duration takes) {
   std::vector<core::Bytes> writes;
   for_each_syncing_write(
       node, [&](core::BytesView write) { writes.emplace_back(write.begin(), write.end()); });
-  machine_->disks->append(
+  std::future<void> finished = machine_->disks->append(
       node, writes, !slot(node).disk.faults.lossy,
       [this, node, takes, life = slot(node).life, m = machine_.get()](const std::string& failed) {
         // The node has crashed (a restart will find whatever is in the file),
@@ -143,6 +183,7 @@ void LoopbackWorld::sync(core::NodeId node, core::Duration takes) {
         if (!failed.empty() || takes == core::Duration{}) return finish_batch(node, failed);
         World::sync(node, takes);
       });
+  machine_->syncs.push_back({.began = machine_->clock.now(), .finished = std::move(finished)});
 }
 
 void LoopbackWorld::before_start(core::NodeId node) {

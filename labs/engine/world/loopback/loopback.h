@@ -3,12 +3,15 @@
 // receive paths, so nothing outside this process is touched.
 //
 // One thread runs all nodes, as in the simulation; other threads only write files. Time advances
-// only during run_until(), so a debugger or a paused window causes no elections.
+// only during run_until(), so a paused window causes no elections. Neither does a stall of
+// the machine: see real_time_clock.h.
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 
 #include "labs/engine/world/loopback/os_error.h"
+#include "labs/engine/world/loopback/real_time_clock.h"
 #include "labs/engine/world/world.h"
 
 namespace asio {
@@ -20,11 +23,16 @@ namespace world {
 class LoopbackWorld final : public World {
  public:
   // `folder`: for the disk files; if empty, a temporary folder that is removed at the end. Throws
-  // Trouble.
-  LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder = "");
+  // OsError.
+  LoopbackWorld(const System& system, std::uint64_t seed, const std::string& folder = "",
+                StallLimits limits = {});
   ~LoopbackWorld() override;
 
   void run_until(core::Time end) override;
+  // The same, but while the clock waits for a stalled disk, it returns early once `give_up` is true.
+  void run_until(core::Time end, const std::function<bool()>& give_up);
+  // The wall time during which the clock stood still because the machine had stalled.
+  core::Duration stalled() const;
 
   // External code that talks to the nodes (labs/gateways) shares this loop. Handlers run only
   // inside run_until().
