@@ -3,7 +3,13 @@
 #pragma once
 #include <chrono>
 
+#include "labs/engine/world/loopback/real_time_clock.h"
 #include "tests/support/wait.h"
+
+// For a loopback world whose times a test judges, such as a lab's goal for a latency. Its sockets and
+// files are real, but on any machine they cost the nodes no more time than on a fast one.
+inline constexpr world::StallLimits kAsOnAFastMachine{.work = std::chrono::microseconds(10),
+                                                      .sync = std::chrono::microseconds(500)};
 
 // Runs the world until `done` holds. Returns false if that takes longer than kWaitLimit.
 template <class World, class Condition>

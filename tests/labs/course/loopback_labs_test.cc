@@ -5,6 +5,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/guide/runner.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -26,7 +27,7 @@ std::string what_is_left(const guide::LabResult& result) {
 }
 
 guide::LabResult walk(const guide::Lab& lab, bool do_commands) {
-  world::LoopbackWorld world(lab.system, lab.seed);
+  world::LoopbackWorld world(lab.system, lab.seed, "", kAsOnAFastMachine);
   guide::RunStats facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;

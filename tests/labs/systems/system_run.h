@@ -12,6 +12,7 @@
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/run_stats.h"
 #include "labs/guide/system_toml.h"
+#include "tests/support/real_time.h"
 
 namespace systems {
 
@@ -142,7 +143,7 @@ class SystemRun : record::Listener {
   static std::unique_ptr<world::World> make_world(world::System system, std::uint64_t seed) {
     if (!OnLoopback::is_on) return std::make_unique<world::SimulatedWorld>(system, seed);
     system.disk.files = false;
-    return std::make_unique<world::LoopbackWorld>(system, seed);
+    return std::make_unique<world::LoopbackWorld>(system, seed, "", kAsOnAFastMachine);
   }
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView body) override {
