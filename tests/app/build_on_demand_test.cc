@@ -20,7 +20,6 @@ class BuildOnDemand : public testing::Test {
       if (name != "consensus.so" && name != "streams.so")
         fs::create_symlink(entry.path(), folder_ / ("lib/families/" + name));
     }
-    how_.time = std::chrono::minutes(2);
     how_.environment = {"LD_LIBRARY_PATH=" + folder_ / "lib"};
   }
 

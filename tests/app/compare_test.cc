@@ -252,11 +252,8 @@ TEST(AmongCommand, ReportsAndPlotsTheRank) {
 TEST(RunsOverSockets, CannotBeReproducedAndSayWhy) {
   const Folder folder;
   const std::string run = folder / "real.run";
-  program::How patient;
-  patient.time = std::chrono::seconds(60);
   const Ran ran = faultline({"run", "raft-elections", "--world", "loopback", "--watch-only",
-                             "--for", "300ms", "--record", run},
-                            patient);
+                             "--for", "300ms", "--record", run});
   ASSERT_TRUE(std::filesystem::exists(run)) << ran.out << ran.err;
   const std::string why = "real time, which cannot be reproduced";
   expect_refused({"whatif", run, "--at", "100ms", "--do", "heal"}, 2, why);

@@ -17,13 +17,10 @@ TEST(LongRun, FitsInLittleMemoryRecordedOrNot) {
   if (kSanitized) GTEST_SKIP() << "sanitizers reserve much memory";
   const program::Folder folder;
   const std::string run = "; exec \"$0\" run autoscaled-service --set users.rate=30 --for ";
-  program::How how;
-  how.time = std::chrono::minutes(2);
   for (const std::string& line :
        {"ulimit -d 16000" + run + "1h",
         "ulimit -s 8192; ulimit -d 64000" + run + "15m --record \"$1\""}) {
-    const program::Ran ran =
-        program::run({"sh", "-c", line, faultline_path(), folder / "a.run"}, how);
+    const program::Ran ran = program::run({"sh", "-c", line, faultline_path(), folder / "a.run"});
     EXPECT_EQ(ran.code, 0) << line << ran.err;
   }
 }

@@ -196,7 +196,7 @@ TEST(Run, KeepsTheRequestedSpeed) {
     EXPECT_EQ(faultline({"run", kElections, "--speed", "8"}).code, 0);
   }));
   // At normal speed, this run would be killed before its end.
-  EXPECT_TRUE(faultline({"run", kElections, "--for", "30s", "--speed", "100"}).in_time);
+  EXPECT_TRUE(faultline({"run", kElections, "--for", "150s", "--speed", "500"}).in_time);
 }
 
 TEST(Run, CtrlCIsTheNormalEndOfARunWithAGateway) {

@@ -12,20 +12,13 @@ using program::Folder;
 using program::Ran;
 using program::Words;
 
-// A run and a picture take a second, or longer while the machine is building.
-program::How patient() {
-  program::How how;
-  how.time = std::chrono::minutes(2);
-  return how;
-}
-
 // The bytes of a picture. Fails the test and returns nothing if there is none.
 std::string drawn(const Folder& folder, Words words) {
   const std::string path = folder / "a.png";
   Words all{"shot", "raft-elections", "--at", "500ms", "--size", "640x400", "--out", path};
   all.push_back("--force");
   all.insert(all.end(), words.begin(), words.end());
-  const Ran ran = faultline(all, patient());
+  const Ran ran = faultline(all);
   EXPECT_EQ(ran.code, 0) << ran.err;
   const std::string bytes = program::text_of(path);
   EXPECT_TRUE(bytes.starts_with("\x89PNG")) << ran.out;
@@ -56,14 +49,12 @@ TEST(Shot, DialogsAreDrawnOverTheirRun) {
 TEST(Shot, ComparesTheRunsOfTwoFiles) {
   const Folder folder;
   for (const std::string seed : {"1", "2"})
-    ASSERT_EQ(
-        faultline({"run", "raft-elections", "--seed", seed, "--record", folder / seed}, patient())
-            .code,
-        0);
-  const Ran ran = faultline(
-      {"shot", "--compare", folder / "1", folder / "2", "--out", folder / "c.png"}, patient());
+    ASSERT_EQ(faultline({"run", "raft-elections", "--seed", seed, "--record", folder / seed}).code,
+              0);
+  const Ran ran =
+      faultline({"shot", "--compare", folder / "1", folder / "2", "--out", folder / "c.png"});
   EXPECT_EQ(ran.code, 0) << ran.err;
-  const Ran gallery = faultline({"shot", "--out", folder / "g.png"}, patient());
+  const Ran gallery = faultline({"shot", "--out", folder / "g.png"});
   EXPECT_EQ(gallery.code, 0) << gallery.err;
   EXPECT_NE(program::text_of(folder / "c.png"), program::text_of(folder / "g.png"));
 }
@@ -86,9 +77,9 @@ TEST(Shot, SaysWhatIsWrongWithTimesAndFiles) {
 TEST(Shot, AStretchOfARunExportsToGif) {
   const Folder folder;
   const std::string run = folder / "a.run", gif = folder / "a.gif";
-  faultline({"run", "raft-elections", "--watch-only", "--for", "1s", "--record", run}, patient());
+  faultline({"run", "raft-elections", "--watch-only", "--for", "1s", "--record", run});
   const auto exported = [&](const std::string& from) {
-    return faultline({"export", run, "--format", "gif", "--from", from, "--out", gif}, patient());
+    return faultline({"export", run, "--format", "gif", "--from", from, "--out", gif});
   };
   EXPECT_EQ(exported("5s").code, 65) << "the run has ended by then";
   EXPECT_TRUE(exported("100ms").out.starts_with("81 frames"));
@@ -101,14 +92,13 @@ TEST(Shot, AStretchOfARunExportsToGif) {
 TEST(Shot, ARunFileExportsToPng) {
   const Folder folder;
   ASSERT_EQ(faultline({"run", "raft-elections", "--watch-only", "--for", "2s", "--record",
-                       folder / "a.run"},
-                      patient())
+                       folder / "a.run"})
                 .code,
             1);
   const auto exported = [&](const std::string& name, Words more) {
     Words words{"export", folder / "a.run", "--format", "png", "--out", folder / name};
     words.insert(words.end(), more.begin(), more.end());
-    return faultline(words, patient());
+    return faultline(words);
   };
   ASSERT_EQ(exported("all.png", {}).code, 0);
   ASSERT_EQ(exported("part.png", {"--from", "500ms", "--to", "600ms"}).code, 0);

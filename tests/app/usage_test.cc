@@ -97,7 +97,6 @@ TEST(Usage, EveryHelpExampleWorksAsWritten) {
       if (word == "1..1000") word = program::failing_seed();
     }
     program::How how;
-    how.time = std::chrono::seconds(60);
     how.folder = folder.path();
     const Ran ran = faultline(words, how);
     if (name == "open") {  // A window needs a display: tests/system/screen opens it.

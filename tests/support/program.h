@@ -16,7 +16,9 @@ struct Ran {
 };
 
 struct How {
-  std::chrono::milliseconds time{20'000};
+  // It only ends a program that hangs. It is longer than the limit of a lab's step, so that a lab
+  // that fails can say why.
+  std::chrono::milliseconds time = std::chrono::minutes(2);
   std::string folder;  // Working directory; empty for the current one.
   // NAME=VALUE, besides PATH, HOME and TMPDIR. Never DISPLAY.
   std::vector<std::string> environment;

@@ -1,12 +1,12 @@
-// Waiting for another thread or process. What a test waits for normally takes well under a second,
-// so a wait that does not end is reported after seconds, not minutes.
+// Waiting for another thread or process. What a test waits for normally takes well under a second.
+// The limit only ends a wait that would never end, and outlasts a disk that is writing back a build.
 #pragma once
 #include <chrono>
 #include <thread>
 
 #include "tests/support/sanitized.h"
 
-inline constexpr std::chrono::seconds kWaitLimit{kSanitized ? 45 : 15};
+inline constexpr std::chrono::seconds kWaitLimit{kSanitized ? 120 : 60};
 
 // Calls `step` until `done` holds. Returns false if that takes longer than kWaitLimit.
 template <class Condition, class Step>

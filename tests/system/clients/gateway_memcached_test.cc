@@ -11,9 +11,7 @@ void passes_all(const std::string& lab) {
   OpenGateways gateways(lab, {"memcached"});
   const std::string address = gateways.address("memcached"),
                     port = address.substr(address.find(':') + 1);
-  program::How how;
-  how.time = std::chrono::seconds(60);
-  const auto ran = program::run({"memccapable", "-a", "-v", "-h", "127.0.0.1", "-p", port}, how);
+  const auto ran = program::run({"memccapable", "-a", "-v", "-h", "127.0.0.1", "-p", port});
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   std::size_t passed = 0;
   for (auto at = ran.out.find("[pass]"); at != std::string::npos;

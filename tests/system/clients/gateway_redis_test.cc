@@ -88,12 +88,6 @@ Words cluster() {
           "shards.time=100us",    "--set", "disk.files=off"};
 }
 
-program::How a_minute() {
-  program::How how;
-  how.time = 60s;
-  return how;
-}
-
 // `"SET","5263.16","9.2",..`: requests per second.
 double rate_of(const std::string& csv, const std::string& test) {
   std::smatch match;
@@ -134,8 +128,7 @@ TEST(GatewayRedis, RedisBenchmarkMeasuresTheCluster) {
   ASSERT_TRUE(served.ready());
   const Ran ran =
       program::run({"redis-benchmark", "-p", served.ports()[0], "-t", "ping,set,get,incr", "-n",
-                    "1000", "-c", "50", "-P", "4", "-r", "100", "--csv"},
-                   a_minute());
+                    "1000", "-c", "50", "-P", "4", "-r", "100", "--csv"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   for (const char* test : {"PING_INLINE", "PING_MBULK", "SET", "GET", "INCR"})
     EXPECT_GT(rate_of(ran.out, test), 0) << ran.out << ran.err;
@@ -166,15 +159,12 @@ TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
     int rounds = 0;
     for (; rounds < 200 && (term() < first + 2 || rounds < 3); ++rounds) {
       const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "-t",
-                                    "set,get,incr", "-n", "600", "-c", "20", "-r", "40", "--csv"},
-                                   a_minute());
+                                    "set,get,incr", "-n", "600", "-c", "20", "-r", "40", "--csv"});
       EXPECT_EQ(ran.code, 0) << ran.err;
     }
     EXPECT_GE(term(), first + 2) << "nobody else ever led";
   }
-  program::How how;
-  how.time = 100s;
-  const Ran checked = program::faultline({"check", folder / "a.run"}, how);
+  const Ran checked = program::faultline({"check", folder / "a.run"});
   EXPECT_EQ(checked.code, 0) << checked.out << checked.err;
   EXPECT_TRUE(has(checked.out, "linearizable")) << checked.out;
   EXPECT_TRUE(has(program::faultline({"show", folder / "a.run"}).out, " s  crash leader\n"));
@@ -201,8 +191,7 @@ TEST(GatewayRedis, RedisBenchmarkDiscoversTheClusterNodes) {
   const Served served(cluster());
   ASSERT_TRUE(served.ready());
   const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "--cluster", "-t",
-                                "set,get", "-n", "500", "-c", "10", "--csv"},
-                               a_minute());
+                                "set,get", "-n", "500", "-c", "10", "--csv"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_TRUE(has(ran.out, "Cluster has 3 master nodes")) << ran.out;
   EXPECT_GT(rate_of(ran.out, "SET"), 0) << ran.out << ran.err;

@@ -17,7 +17,6 @@ class Beside {
  public:
   Beside(Words words, How how) : folder_(std::make_unique<Folder>()), output_(*folder_ / "output") {
     how.output_file = output_;
-    how.time = std::chrono::seconds(120);
     how.signal = SIGINT;
     how.when = [this] { return over_.load(); };
     thread_ = std::thread([this, words = std::move(words), how] { ran_ = run(words, how); });

@@ -32,7 +32,6 @@ class Install : public ::testing::Test {
   // Runs a program as a user who has Faultline installed but no settings.
   Ran run(const Words& words) {
     program::How how;
-    how.time = std::chrono::minutes(2);  // Two shells are started, and the machine may be busy.
     how.folder = home.path();
     how.environment = {"PATH=" + prefix / "bin" + ":" + ::getenv("PATH"),
                        "XDG_DATA_DIRS=" + prefix / "share" + ":/usr/share", "HOME=" + home.path(),
@@ -118,10 +117,8 @@ TEST_F(Install, TabCompletesCommandsOptionsLabsSettingsAndFiles) {
 
 TEST(DebianPackage, DependsOnTheLibrariesOfTheProgramAndOnNoCompiler) {
   const program::Folder out;
-  program::How how;
-  how.time = std::chrono::minutes(2);  // It compresses every library.
-  const Ran ran = program::run(
-      {"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()}, how);
+  const Ran ran =
+      program::run({"cpack", "--config", build_folder() + "/CPackConfig.cmake", "-B", out.path()});
   ASSERT_EQ(ran.code, 0) << ran.out << ran.err;
   std::string package;
   for (const auto& entry : fs::directory_iterator(out.path()))

@@ -18,9 +18,7 @@ using program::Ran;
 Ran shell(const Folder& folder, const std::string& script) {
   const std::string prepare =
       "faultline() { '" + faultline_path() + "' \"$@\"; }; F='" + folder.path() + "'\n";
-  program::How how;
-  how.time = std::chrono::seconds(60);  // It takes a second or two, except on a busy machine.
-  return program::run({"sh", "-c", prepare + script}, how);
+  return program::run({"sh", "-c", prepare + script});
 }
 
 TEST(RecordOnAFullDisk, PausesBeforeItIsFullWarnsAndRecordsTheGap) {

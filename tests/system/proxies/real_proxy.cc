@@ -94,7 +94,6 @@ RealProxy::RealProxy(Program which, const std::string& config, Backend::Failures
                                      ? program::Words{"/usr/sbin/nginx", "-e", "stderr", "-c", file}
                                      : program::Words{"/usr/sbin/haproxy", "-db", "-f", file};
   program::How how;
-  how.time = std::chrono::minutes(2);
   how.signal = SIGKILL;
   how.when = [this] { return stop_.load(); };
   process_ = std::async(std::launch::async, program::run, command, how);
