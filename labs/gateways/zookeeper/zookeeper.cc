@@ -330,12 +330,8 @@ class ZookeeperGateway final : public Gateway {
 
  private:
   std::unique_ptr<ProtocolHandler> make_handler(std::shared_ptr<ReplyChannel> line) {
-    using namespace std::chrono;
-    const std::int64_t epoch_ms =
-        duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count() -
-        house.world.now().time_since_epoch().count() / 1'000'000;
     auto visit = std::make_shared<ZkSession>(
-        book_, asker, *house.sizes, line, epoch_ms, [this](ZkSession* by, std::uint64_t session) {
+        book_, asker, *house.sizes, line, epoch_ms_, [this](ZkSession* by, std::uint64_t session) {
           for (ZkSession* other : std::vector<ZkSession*>(here_))
             if (other != by && other->session_id() == session) {
               other->detach();
@@ -349,6 +345,11 @@ class ZookeeperGateway final : public Gateway {
     });
   }
 
+  // The Unix time of the world's time 0. It is read once, so that all clients see the same times
+  // although the world's clock may stand still between their connections.
+  const std::int64_t epoch_ms_ =
+      (std::chrono::system_clock::now().time_since_epoch() - house.world.now().time_since_epoch()) /
+      std::chrono::milliseconds(1);
   ZkSessionTable book_;
   std::vector<ZkSession*> here_;
   ConnectionServer connections_;

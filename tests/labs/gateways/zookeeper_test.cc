@@ -1,6 +1,8 @@
 // ZooKeeper's protocol over a loopback cluster: raw messages and hostile clients.
 #include <gtest/gtest.h>
 
+#include <thread>
+
 #include "labs/gateways/zookeeper/zookeeper_codec.h"
 #include "mechanisms/core/rng.h"
 #include "visitor.h"
@@ -78,6 +80,17 @@ TEST_F(Zookeeper, ASessionIsOpenedAndNodesAreCreated) {
   EXPECT_EQ(read.size(), 16u + 7 + 68);
   EXPECT_EQ(error(ask(visitor, text(big(11, 4) + big(999, 4)))), -6) << "not known";
   EXPECT_EQ(number_at(ask(visitor, text(big(-2, 4) + big(11, 4))), 0, 4), -2) << "a ping";
+}
+
+TEST_F(Zookeeper, ClientsFromBeforeAndAfterAPauseSeeTheSameTimes) {
+  Visitor early = town.visitor(port);
+  ask(early, hello());
+  ask(early, create(1, "/a", "one"));
+  std::this_thread::sleep_for(50ms);
+  Visitor late = town.visitor(port);
+  ask(late, hello());
+  ask(late, create(1, "/b", ""));  // Its server then has /a too.
+  EXPECT_EQ(ask(late, asks(2, 4, "/a")).substr(16), ask(early, asks(2, 4, "/a")).substr(16));
 }
 
 // Another client's change is notified before it is visible, though both use the same connection.
