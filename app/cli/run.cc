@@ -206,6 +206,13 @@ void open_gateways(const RunArguments& a, gateways::Gateways& gateways) {
   }
 }
 
+// Throws what opening the gateways would throw, such as for a port that is in use.
+void try_gateways(const RunArguments& a, const world::System& system, std::uint64_t seed) {
+  world::LoopbackWorld trial(system, seed);
+  gateways::Gateways gateways(trial, system.gateway);
+  for (const auto& request : a.gateways) gateways.open(gateways::parse_open_request(request));
+}
+
 void print_request_health(const requests::RequestHealth& health, bool is_undisturbed) {
   std::vector<std::vector<std::string>> rows{{"endpoint", "served", "failed", "why"}};
   for (const auto& [name, endpoint] : health.endpoints())
@@ -334,6 +341,8 @@ int execute_lab(const RunArguments& given) {
     return report_error(kUsage,
                         "--speed applies only to simulated runs: loopback runs in real time");
   if (!a.gateways.empty()) serve_until_stopped(a, lab, options);
+  // A run that cannot start must not cost the earlier recording, or leave an empty one.
+  if (!a.gateways.empty() && !a.record.empty()) try_gateways(a, lab.system, seed);
   make_room_for_recording(a);
   const auto hosting = make_world(a, lab.system, seed);
   world::World& world = *hosting;

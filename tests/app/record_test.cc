@@ -227,6 +227,20 @@ TEST(Record, AnExportOverwritesAFileOnlyWhenForced) {
   EXPECT_TRUE(program::text_of(folder / "out").starts_with("{\"program\""));
 }
 
+TEST(Record, ARunThatCannotStartKeepsTheEarlierRecording) {
+  const Folder folder;
+  const std::string path = folder / "a.run";
+  ASSERT_EQ(faultline({"run", kLab, "--record", path}).code, 0);
+  const std::string earlier = program::text_of(path);
+  for (const char* mistake : {"--gateway=redsi", "--gateway=kafka", "--set=servers.nothing=1",
+                              "--script=/nonexistent", "--challenge=99"}) {
+    const Ran ran = faultline(
+        {"run", "raft-elections", "--world", "loopback", "--record", path, "--force", mistake});
+    EXPECT_EQ(ran.code, 64) << mistake << ran.err;
+    EXPECT_TRUE(program::text_of(path) == earlier) << mistake;
+  }
+}
+
 TEST(Record, AnUnwritablePathGivesAOneLineError) {
   const Folder folder;
   folder.file("there", "mine");
