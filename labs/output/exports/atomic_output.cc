@@ -77,6 +77,23 @@ bool rename_without_replacing(const std::string& from, const std::string& to) {
          ::unlink(from.c_str()) == 0;
 }
 
+// Swaps the two folders, in one step where the file system can. On others, such as NFS, the old
+// folder is moved aside first, so the target is missing for a moment but never incomplete.
+bool replace_folder(const std::string& target, const std::string& replacement) {
+  if (struct stat old{}; ::lstat(target.c_str(), &old) == 0)
+    ::chmod(replacement.c_str(), old.st_mode & 07777);
+  if (::renameat2(AT_FDCWD, replacement.c_str(), AT_FDCWD, target.c_str(), RENAME_EXCHANGE) == 0)
+    return true;
+  const std::string aside = hidden_path_beside(target);
+  if ((errno != EINVAL && errno != ENOSYS) || ::rename(target.c_str(), aside.c_str()) != 0)
+    return false;
+  const bool is_replaced = ::rename(replacement.c_str(), target.c_str()) == 0;
+  const int error = errno;
+  ::rename(aside.c_str(), (is_replaced ? replacement : target).c_str());
+  errno = error;
+  return is_replaced;
+}
+
 void sync_folder(const std::string& path) {
   const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (folder < 0) return;
@@ -182,32 +199,38 @@ void AtomicOutput::finish_file() {
 }
 
 void AtomicOutput::finish_folder() {
+  if (options_.replace) check_target_folder();
   const std::string hidden = hidden_path_beside(target_);
+  const auto remove_hidden = [&] {
+    remove_own_files(hidden, [&](const std::string& name) { return has_file(name); });
+  };
   if (::mkdir(hidden.c_str(), options_.is_private ? 0700 : 0777) != 0) refuse_output(target_);
   try {
     for (const auto& file : files_)
       if (!file->link_as(hidden + "/" + file->name)) refuse_output(target_);
-    if (options_.replace) empty_target_folder();
-    // A folder can only replace an empty folder, so no file is lost here.
-    if (::rename(hidden.c_str(), target_.c_str()) != 0) refuse_output(target_);
+    if (options_.is_durable) sync_folder(hidden);
+    // rename() replaces only an empty folder, so no file is lost by it.
+    if (::rename(hidden.c_str(), target_.c_str()) == 0) return;
+    if (!options_.replace || !replace_folder(target_, hidden)) refuse_output(target_);
   } catch (...) {
-    remove_own_files(hidden, [](const std::string&) { return true; });
+    remove_hidden();
     throw;
   }
+  remove_hidden();  // It is the old folder now.
+}
+
+bool AtomicOutput::has_file(const std::string& name) const {
+  return std::ranges::any_of(files_, [&](const auto& file) { return file->name == name; });
 }
 
 // A folder with anything but the files of this output belongs to the person.
-void AtomicOutput::empty_target_folder() const {
-  const auto is_ours = [&](const std::string& name) {
-    return std::ranges::any_of(files_, [&](const auto& file) { return file->name == name; });
-  };
+void AtomicOutput::check_target_folder() const {
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(target_, ignored)) {
     const std::string name = entry.path().filename();
-    if (!is_ours(name) || !fs::is_regular_file(entry.symlink_status(ignored)))
+    if (!has_file(name) || !fs::is_regular_file(entry.symlink_status(ignored)))
       throw StoreError("cannot overwrite " + target_ + ": it also has " + name + " in it");
   }
-  remove_own_files(target_, is_ours);
 }
 
 void write_file(const std::string& target, std::string_view content, const OutputOptions& options) {

@@ -37,7 +37,8 @@ class AtomicOutput {
   struct File;
   void finish_file();
   void finish_folder();
-  void empty_target_folder() const;
+  bool has_file(const std::string& name) const;
+  void check_target_folder() const;
 
   std::string target_;
   OutputOptions options_;

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/inotify.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -78,6 +79,32 @@ TEST(AtomicOutput, AReplacedFileKeepsItsPermissions) {
   using std::filesystem::perms;
   EXPECT_EQ(std::filesystem::status(folder / "out").permissions(),
             perms::owner_read | perms::owner_write);
+}
+
+void write_folder(const std::string& path, std::string_view text) {
+  AtomicOutput output(path, {.replace = true, .is_folder = true});
+  for (const char* name : {"a.csv", "b.csv"}) output.write(text, output.begin_file(name));
+  output.finish();
+}
+
+// The kernel reports the changes to the old folder in order. A file that is deleted before the
+// folder has lost its name would be missing after a kill at that moment.
+TEST(AtomicOutput, AReplacedFolderIsWholeAtEveryMoment) {
+  const record::Folder folder;
+  const std::string target = folder / "out";
+  write_folder(target, "old");
+  std::filesystem::permissions(target, std::filesystem::perms::owner_all);
+  const int changes = ::inotify_init1(IN_NONBLOCK);
+  ASSERT_GE(::inotify_add_watch(changes, target.c_str(), IN_DELETE | IN_MOVE_SELF), 0);
+  write_folder(target, "new");
+
+  alignas(inotify_event) char events[4096];
+  ASSERT_GT(::read(changes, events, sizeof events), 0);
+  ::close(changes);
+  EXPECT_EQ(reinterpret_cast<const inotify_event*>(events)->mask, std::uint32_t{IN_MOVE_SELF});
+  EXPECT_EQ(content(target + "/a.csv") + content(target + "/b.csv"), "newnew");
+  EXPECT_EQ(std::filesystem::status(target).permissions(), std::filesystem::perms::owner_all);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder.path()), {}), 1);
 }
 
 }  // namespace
