@@ -40,6 +40,10 @@ struct LibrarySettings {
   SessionSettings session_settings() const {
     return {session_timeout, library.attempt_timeout, library.only_server};
   }
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return library.ignored_on(connection);
+  }
 };
 
 struct ClientSession {

@@ -21,7 +21,10 @@ struct GroupContext {
   std::vector<std::string> identity_providers{};  // Their lines are not among `connections`.
 };
 
-// Settings of a connection that cannot act there. A system that changes one is refused.
+// Settings of a connection that cannot act there. A system that changes one is refused. The settings
+// of a client library list theirs in
+//
+//   std::vector<core::IgnoredSettings> Settings::ignored_on(const core::Connection&) const;
 struct IgnoredSettings {
   std::vector<std::string_view> names;  // `hedge` includes `hedge.on`. None: all of them.
   std::string reason;

@@ -79,7 +79,8 @@ struct Descriptor {
   Properties properties{};  // With default settings, in a group of the usual size.
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};
-  // Likewise for its own connections to stores that have a client library.
+  bool has_routing_table = false;  // As in core::Offer.
+  // Settings of its own connections to stores that have a client library.
   std::string_view library_defaults{};
   std::string_view direct_defaults{};  // And for its other connections.
   Companion companion{};

@@ -73,6 +73,7 @@ struct Offer {
   bool has_one_topic = false;         // All its messages are in one queue.
   bool is_side_cache = false;         // It holds only what its callers put there.
   bool is_registry = false;           // It only tells its callers which nodes to ask.
+  bool has_routing_table = false;     // Its callers can fetch a table of which node has which keys.
   std::uint64_t preloaded = 0;        // Keys: see interfaces/store/preloaded.h.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};

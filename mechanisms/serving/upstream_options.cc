@@ -1,9 +1,5 @@
 #include "mechanisms/serving/upstream_options.h"
 
-#include <algorithm>
-
-#include "mechanisms/core/text.h"
-
 namespace serving {
 
 ConnectionSettings ConnectionSettings::of(const core::Connection& connection) {
@@ -25,8 +21,7 @@ std::vector<core::IgnoredSettings> ConnectionSettings::ignored_on(
   if (!offer.is_store() && !offer.is_topic())
     ignored.push_back({{"audit"}, callee + " is not a store or a topic"});
   if (!offer.is_registry) ignored.push_back({{"min_ttl"}, callee + " is not a registry"});
-  // A callee that has a routing table declares it by asking its callers to use it.
-  if (std::ranges::count(core::split_words(offer.connection_defaults), "route=table") == 0)
+  if (!offer.has_routing_table)
     ignored.push_back(
         {{"route", "read_from", "scatter", "salt"}, callee + " has no routing table"});
   else if (of(connection).route == RoutingMode::table)

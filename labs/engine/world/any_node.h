@@ -183,7 +183,8 @@ class Kind {
   virtual core::Contract contract(const SettingValues&, const core::GroupContext&) const = 0;
   // Why these cannot be the settings of one of its connections, or an empty string.
   virtual std::string connection_conflict(const SettingValues&) const = 0;
-  // Those that cannot act on this connection, given its settings.
+  // Those that cannot act on this connection, given its settings. For a client library, these are
+  // the library's own.
   virtual std::vector<core::IgnoredSettings> ignored_connection_settings(
       const core::Connection&) const = 0;
   // A value of a connection's setting in its one spelling: `on` and `true` give the same text.

@@ -248,10 +248,25 @@ std::string ConnectedKind::connection_error(std::size_t index, const SettingValu
 std::vector<ConnectedKind::Conflict> ConnectedKind::find_ignored_settings(
     std::size_t index, const SettingValues& values, const core::Contract& own) const {
   core::Connection connection = wiring_.connections[index];
-  connection.settings = values_of(index, values).of_caller;
-  std::vector<core::IgnoredSettings> ignored = ignored_connection_settings(connection);
+  const ConnectionValues split = values_of(index, values);
+  connection.settings = split.of_caller;
+  std::vector<core::IgnoredSettings> of_caller;
   for (const auto& [callee, entry] : own.ignored_settings)
-    if (callee == connection.group) ignored.push_back(entry);
+    if (callee == connection.group) of_caller.push_back(entry);
+  std::vector<Conflict> conflicts = find_changed(*this, connection, std::move(of_caller));
+  if (const Kind* const library_kind = wiring_.libraries[index]) {
+    connection.settings = split.of_library;
+    for (Conflict& conflict : find_changed(*library_kind, connection, {}))
+      conflicts.push_back(std::move(conflict));
+  }
+  return conflicts;
+}
+
+std::vector<ConnectedKind::Conflict> ConnectedKind::find_changed(
+    const Kind& reader, const core::Connection& connection,
+    std::vector<core::IgnoredSettings> also_ignored) const {
+  std::vector<core::IgnoredSettings> ignored = reader.ignored_connection_settings(connection);
+  std::ranges::move(also_ignored, std::back_inserter(ignored));
   // The last value of a setting counts.
   const std::map<std::string, std::string> chosen(connection.settings.rbegin(),
                                                   connection.settings.rend());
@@ -262,8 +277,8 @@ std::vector<ConnectedKind::Conflict> ConnectedKind::find_ignored_settings(
     const auto info = std::ranges::find(settings, connection_prefix(connection.group) + setting,
                                         &core::SettingInfo::name);
     if (info == settings.end() || value == info->wide_area ||
-        normalize_connection_setting(setting, value) ==
-            normalize_connection_setting(setting, info->initial))
+        reader.normalize_connection_setting(setting, value) ==
+            reader.normalize_connection_setting(setting, info->initial))
       continue;
     conflicts.push_back({.message = "`" + setting + "` would do nothing, because " + entry->reason,
                          .setting = info->name});

@@ -15,9 +15,10 @@ class ConnectedKind final : public Kind {
     const Kind* kind = nullptr;
     std::string group;
     core::Offer declared;
-    std::vector<core::Connection> connections;  // Without their nodes and settings.
-    std::vector<const Kind*> libraries;         // For each connection; null if it has none.
-    SettingValues entries;                      // Of its tables, with their defaults.
+    // Without their settings. Only those with a library have nodes, which its settings may name.
+    std::vector<core::Connection> connections;
+    std::vector<const Kind*> libraries;  // For each connection; null if it has none.
+    SettingValues entries;               // Of its tables, with their defaults.
     friend bool operator==(const Wiring&, const Wiring&) = default;
   };
   // The same object for the same wiring. Like every kind, it lives as long as the program.
@@ -73,6 +74,10 @@ class ConnectedKind final : public Kind {
   std::string connection_error(std::size_t connection, const SettingValues& values) const;
   std::vector<Conflict> find_ignored_settings(std::size_t connection, const SettingValues& values,
                                               const core::Contract& own) const;
+  // Those of the connection's settings that differ from their defaults although they cannot act.
+  // `reader` is the kind that reads them: the caller, or the connection's library.
+  std::vector<Conflict> find_changed(const Kind& reader, const core::Connection& connection,
+                                     std::vector<core::IgnoredSettings> also_ignored) const;
   std::string setting_error(std::string_view setting, std::string_view value) const override;
   std::string connection_setting_error(std::string_view setting,
                                        std::string_view value) const override {

@@ -161,17 +161,15 @@ class KindOf final : public Kind {
   std::vector<core::IgnoredSettings> ignored_connection_settings(
       [[maybe_unused]] const core::Connection& connection) const override {
     if constexpr (CallsInterfaces<Node>) return Node::ConnectionSettings::ignored_on(connection);
+    else if constexpr (requires { &Settings::ignored_on; })
+      return settings_of(connection.settings).ignored_on(connection);
     else return {};
   }
-  std::string normalize_connection_setting([[maybe_unused]] std::string_view setting,
+  std::string normalize_connection_setting(std::string_view setting,
                                            std::string_view value) const override {
-    if constexpr (CallsInterfaces<Node>) {
-      typename Node::ConnectionSettings trial;
-      core::set_setting(trial, setting, value);
-      return core::get_setting(trial, setting);
-    } else {
-      return std::string(value);
-    }
+    if constexpr (CallsInterfaces<Node>)
+      return normalize<typename Node::ConnectionSettings>(setting, value);
+    else return normalize<Settings>(setting, value);
   }
   core::LoadModel load_model([[maybe_unused]] const SettingValues& values,
                              [[maybe_unused]] std::size_t nodes) const override {
@@ -224,6 +222,12 @@ class KindOf final : public Kind {
     } else {
       return "";
     }
+  }
+  template <class S>
+  static std::string normalize(std::string_view setting, std::string_view value) {
+    S trial;
+    core::set_setting(trial, setting, value);
+    return core::get_setting(trial, setting);
   }
   static Settings settings_of(const SettingValues& values) {
     Settings chosen;

@@ -33,6 +33,7 @@ core::Guarantee declared_guarantee(const Group& group, Property property) {
 core::Offer declared_offer(const Group& group) {
   const core::Descriptor& descriptor = group.kind->descriptor;
   core::Offer offer{.operations = descriptor.operations,
+                    .has_routing_table = descriptor.has_routing_table,
                     .connection_defaults = std::string(descriptor.connection_defaults)};
   if (offer.operations.empty()) return offer;
   if (group.shards > 1) offer.operations = offer.operations - core::kQueryOperations;
@@ -172,8 +173,9 @@ const Kind* connected_kind(const System& system, const Group& group) {
                                .libraries = {},
                                .entries = group.contract.default_entries};
   for (core::Connection& connection : wiring.connections) {
-    connection.nodes.clear();
-    wiring.libraries.push_back(system.find(connection.group)->kind->library);
+    const Kind* const library = system.find(connection.group)->kind->library;
+    wiring.libraries.push_back(library);
+    if (library == nullptr) connection.nodes.clear();
   }
   for (const auto& [setting, value] : group.settings)
     for (const core::SettingInfo& table : group.kind->setting_tables)

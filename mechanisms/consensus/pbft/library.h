@@ -20,6 +20,10 @@ struct LibrarySettings {
   LibraryFlaws flaws;
   FIELDS(LibrarySettings, library, flaws)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return library.ignored_on(connection);
+  }
 };
 
 struct ClientSession {

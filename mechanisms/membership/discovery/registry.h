@@ -59,6 +59,7 @@ struct Settings {
     core::Contract result{.offer = group.connections[0].offer};
     result.offer.is_registry = true;
     result.offer.connection_defaults.clear();  // It checks their health itself.
+    result.offer.has_routing_table = false;
     return result;
   }
 };

@@ -3,6 +3,7 @@
 #pragma once
 #include <set>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/messaging/clients/batch_producer.h"
@@ -11,6 +12,16 @@ namespace messaging {
 
 inline constexpr core::Setting kLingerSetting{
     "linger", "0", "1h", "", "How long a message waits for others to fill its batch."};
+
+// The settings of the half of a topic's library that this connection does not use.
+inline std::vector<core::IgnoredSettings> ignored_by_direction(
+    const core::Connection& connection, std::vector<std::string_view> for_publishing,
+    std::vector<std::string_view> for_subscribing) {
+  const std::string topic = "`" + connection.group + "`";
+  if (!connection.calls) return {{std::move(for_publishing), "it does not publish to " + topic}};
+  if (connection.subscribes) return {};
+  return {{std::move(for_subscribing), "it does not subscribe to " + topic}};
+}
 
 enum class PublishTimer : std::uint8_t {
   expire,  // Per call: its caller is about to stop waiting.

@@ -46,6 +46,10 @@ class LogLibrary {
             "When a message is acknowledged: immediately, when the leader has it, or when "
             "all in-sync replicas have it."},
         kLingerSetting, kConcurrencySetting};
+
+    std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+      return ignored_by_direction(connection, {"acks", "linger"}, {"concurrency"});
+    }
   };
   struct Insides {
     std::map<Partition, std::uint32_t> unacknowledged;

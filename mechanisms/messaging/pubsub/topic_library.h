@@ -48,6 +48,11 @@ class TopicLibrary {
             "durable", "", "", "",
             "The broker keeps a subscriber's messages while it is away, and across restarts."},
         messaging::kHistorySetting};
+
+    std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+      return messaging::ignored_by_direction(connection, {"linger"},
+                                             {"concurrency", "shared", "durable"});
+    }
   };
   struct Insides {
     std::map<messaging::Partition, std::uint32_t> unacknowledged;

@@ -24,6 +24,10 @@ class QueueLibrary {
         core::Setting{"retry_pause", "0", "1h", "",
                       "How long a job that has failed is held back. It doubles with each attempt."},
         kHistorySetting};
+
+    std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+      return ignored_by_direction(connection, {"linger"}, {"concurrency", "retry_pause"});
+    }
   };
   struct Insides {
     std::map<Partition, std::uint32_t> unacknowledged;

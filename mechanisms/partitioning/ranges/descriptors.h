@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kRanges{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .connection_defaults = "route=table retry.attempts=5",
+    .has_routing_table = true,
     .copies_setting = "copies",
 };
 

@@ -20,6 +20,7 @@ inline constexpr core::Descriptor kShard{
     .operations = core::kStoreOperations,
     .properties = {core::Property::linearizable, core::Property::durable},
     .connection_defaults = "route=table retry.attempts=5",
+    .has_routing_table = true,
     .companion = {.kind = "placement"},
 };
 

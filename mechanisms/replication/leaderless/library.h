@@ -57,6 +57,11 @@ struct LibrarySettings {
              " nodes";
     return "";
   }
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    auto ignored = library.ignored_on(connection);
+    return ignored.empty() ? clients::ignored_unless_server("read_server", read_server, connection)
+                           : ignored;
+  }
 };
 
 struct ClientSession {

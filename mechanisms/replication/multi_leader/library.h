@@ -31,6 +31,10 @@ struct LibrarySettings {
       core::Setting{"session", "", "", "",
                     "What a user is guaranteed after moving to another node."},
       core::Setting{"roam", "", "", "", "Each request goes to a random node, not to the nearest."}};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return library.ignored_on(connection);
+  }
 };
 
 struct ClientSession {

@@ -40,6 +40,10 @@ struct LibrarySettings {
           "How a session ensures that it reads its own writes and never goes back in time."},
       core::Setting{"pin", "0", "1h", "",
                     "With sticky sessions: reads go to the primary for this long after a write."}};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return library.ignored_on(connection);
+  }
 };
 
 // What a user has seen.

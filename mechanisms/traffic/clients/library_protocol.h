@@ -28,6 +28,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/traffic/clients/clients.h"
@@ -38,6 +39,12 @@ namespace clients {
 
 using interfaces::CallResult;
 using interfaces::CallStatus;
+
+// For a setting that names a server by its number, or is 0: the setting, if the callee has no such
+// server.
+std::vector<core::IgnoredSettings> ignored_unless_server(std::string_view setting,
+                                                         std::uint32_t number,
+                                                         const core::Connection& connection);
 
 struct LibrarySettings {
   static constexpr bool kFlattenSettings = true;
@@ -55,6 +62,10 @@ struct LibrarySettings {
       core::Setting{
           "only_server", "0", "65535", "",
           "Ask only the node with this number, even if it cannot serve; 0: find the right one."}};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return ignored_unless_server("only_server", only_server, connection);
+  }
 };
 
 // For a library with no settings of its own.
@@ -62,6 +73,10 @@ struct PlainLibrarySettings {
   LibrarySettings library;
   FIELDS(PlainLibrarySettings, library)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    return library.ignored_on(connection);
+  }
 };
 
 inline CallResult expired_session_result() {

@@ -30,6 +30,13 @@ struct LibrarySettings {
       core::Setting{"range_cache", "", "", "",
                     "Fetch Spanner's table of ranges, and send each transaction to the leader of "
                     "its first key."}};
+
+  std::vector<core::IgnoredSettings> ignored_on(const core::Connection& connection) const {
+    auto ignored = library.ignored_on(connection);
+    if (!connection.offer.has_routing_table)
+      ignored.push_back({{"range_cache"}, "`" + connection.group + "` has no table of ranges"});
+    return ignored;
+  }
 };
 
 struct ClientSession {

@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kSpanner{
     .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
+    .has_routing_table = true,
     .companion = {.kind = "ntp", .is_called = true},
     .copies_setting = "copies",
 };

@@ -48,14 +48,17 @@ struct Callee {
   std::string name, groups;
   std::string handler{};  // Of the caller, unless it has the default ones.
   std::string mix{};
-  std::string command{};  // It prepares the callee.
+  std::vector<std::string> commands{};  // They prepare the callee.
 };
 void PrintTo(const Callee& callee, std::ostream* out) { *out << callee.name; }
 
 const Callee kCallees[] = {
     {"store_with_library", group("callee", "raft", 3)},
-    {"store_with_table", group("callee", "shard", 3), "", ", mix.scans = 0.1",
-     "send callee-placement copy 1 4,5"},
+    {"store_with_table",
+     group("callee", "shard", 3),
+     "",
+     ", mix.scans = 0.1",
+     {"send callee-placement copy 1 4,5"}},
     {"store_with_pool", group("callee", "cache", 3)},
     {"reading_endpoint", group("callee", "service", 3, "on.query = ['memory.get']")},
     {"writing_endpoint", group("callee", "service", 3, "on.save = ['memory.put']")},
@@ -96,13 +99,13 @@ struct TrafficDigest : record::Listener {
 };
 
 // The callee is well, then slow, then silent, and then well again.
-std::uint64_t digest_of(const Callee& callee, const std::string& settings) {
+std::uint64_t digest_of(const std::string& system, const std::vector<std::string>& commands) {
   TrafficDigest digest;
-  SystemRun run(system_with(callee, settings));
+  SystemRun run(system);
   const std::string servers = run.system.find("back") != nullptr ? "callee back" : "callee";
   run.world.add_listener(&digest);
   run.run_for(1s);
-  if (!callee.command.empty()) run.apply(callee.command);
+  for (const std::string& command : commands) run.apply(command);
   run.run_for(2s);
   run.apply("pause " + servers);
   run.run_for(1500ms);
@@ -112,6 +115,10 @@ std::uint64_t digest_of(const Callee& callee, const std::string& settings) {
   } catch (const world::RefusedByNode&) {}  // It needs an audit.
   run.run_for(500ms);
   return digest.value;
+}
+
+std::uint64_t digest_of(const Callee& callee, const std::string& settings) {
+  return digest_of(system_with(callee, settings), callee.commands);
 }
 
 bool is_default(const Callee& callee, std::string assignment) {
@@ -154,6 +161,178 @@ TEST(ConnectionFeatureList, HasEveryFeatureInAFormThatSomeCalleeAccepts) {
   }
   for (const core::SettingInfo& info : catalog::require_kind("service")->connection_settings)
     EXPECT_TRUE(info.flaw || listed.contains(feature_of(info.name))) << info.name;
+}
+
+// The settings of client libraries, each in a situation in which it matters.
+struct LibraryUse {
+  std::string name;
+  std::vector<std::string> kinds;
+  std::vector<Feature> features;
+  std::string app{};                    // Further lines of the caller's group.
+  std::string users = "rate = 150";     // Their settings.
+  std::vector<std::string> commands{};  // After the first second.
+};
+void PrintTo(const LibraryUse& use, std::ostream* out) { *out << use.name; }
+
+constexpr const char* kLocking = "on.go = ['callee.acquire {key}', 'work 20ms']";
+constexpr const char* kTwoLocks =
+    "on.go = ['callee.acquire a', 'work 5ms', 'callee.acquire b']\n"
+    "on.back = ['callee.acquire b', 'work 5ms', 'callee.acquire a']";
+constexpr const char* kOwnSubscriber =
+    "on.go = ['callee.publish t']\non.'callee.t' = ['work 30ms']";
+
+// The users are node 1, the callers 2 and 3, and the callee's nodes follow.
+const LibraryUse kLibraryUses[] = {
+    {.name = "any_store",
+     .kinds = {"raft", "paxos", "pbft", "replica", "dynamo", "multi-leader", "coordination",
+               "database", "spanner", "table"},
+     .features = {{"attempt_timeout = '30ms'"}, {"max_sessions = 1"}, {"only_server = 5"}}},
+    {.name = "transactions",
+     .kinds = {"saga", "spanner"},
+     .features = {{"attempt_timeout = '30ms'"},
+                  {"max_sessions = 1"},
+                  {"only_server = 5"},
+                  {"range_cache = true"}},
+     .app = "on.go = ['callee.txn add a1 1 add a2 1']"},
+    {.name = "replicas",
+     .kinds = {"replica"},
+     .features = {{"read_from = 'replicas'"},
+                  {"session = 'token'", "read_from = 'replicas'"},
+                  {"pin = '0ms'", "read_from = 'replicas', session = 'sticky'"}}},
+    {.name = "quorums",
+     .kinds = {"dynamo"},
+     .features = {{"n = 2"},
+                  {"r = 1"},
+                  {"w = 1"},
+                  {"merge = 'newest'", "read_first = false"},
+                  {"read_first = false"},
+                  {"read_server = 5"}}},
+    {.name = "leaders",
+     .kinds = {"multi-leader"},
+     .features = {{"session = 'all'"}, {"roam = true"}}},
+    {.name = "ranges", .kinds = {"spanner", "database"}, .features = {{"range_cache = true"}}},
+    {.name = "sessions",
+     .kinds = {"coordination"},
+     .features = {{"session_timeout = '500ms'"}, {"sync = false"}, {"watches = 1"}}},
+    {.name = "locks",
+     .kinds = {"coordination"},
+     .features = {{"recipe = 'semaphore'"},
+                  {"permits = 5", "recipe = 'semaphore'"},
+                  {"watch_all = true"}},
+     .app = kLocking},
+    {.name = "long_locks",
+     .kinds = {"coordination"},
+     .features = {{"check_lease = true", "session_timeout = '300ms'"},
+                  {"max_drift = 0.4", "session_timeout = '300ms', check_lease = true"}},
+     .app = "on.go = ['callee.acquire {key}', 'work 900ms']",
+     .users = "rate = 10, deadline = '5s'"},
+    {.name = "deadlocks",
+     .kinds = {"coordination"},
+     .features = {{"detect_deadlocks = true"}},
+     .app = kTwoLocks,
+     .users = "rate = 50"},
+    {.name = "leases",
+     .kinds = {"lease-elector"},
+     .features = {{"answer_timeout = '30ms'"}, {"max_drift = 0.4"}},
+     .app = "on.go = ['callee.acquire {key}', 'work 900ms']",
+     .users = "rate = 5, deadline = '5s'"},
+    {.name = "any_topic",
+     .kinds = {"broker", "queue", "topic-broker"},
+     .features = {{"linger = '20ms'"}, {"concurrency = 1"}},
+     .app = kOwnSubscriber},
+    {.name = "log", .kinds = {"broker"}, .features = {{"acks = 'leader'"}}, .app = kOwnSubscriber},
+    {.name = "jobs",
+     .kinds = {"queue"},
+     .features = {{"retry_pause = '10ms'"}, {"history = true"}},
+     .app = "on.go = ['callee.publish t']\non.'callee.t' = ['memory.add n limit 10']"},
+    {.name = "subscriptions",
+     .kinds = {"topic-broker"},
+     .features = {{"shared = false"}, {"durable = false"}, {"history = true"}},
+     .app = kOwnSubscriber},
+    {.name = "tokens",
+     .kinds = {"auth-server"},
+     .features = {{"audience = 'other'"},
+                  {"leeway = '5m'"},
+                  {"fetch_every = '100ms'"},
+                  {"attempt_timeout = '30ms'"}},
+     .app = "on.go = []",
+     .commands = {"skew app -1m"}},
+    {.name = "logs", .kinds = {"collector"}, .features = {{"log_buffer = 1"}}, .app = "on.go = []"},
+};
+
+std::string system_with(const LibraryUse& use, const std::string& kind,
+                        const std::string& settings) {
+  const core::Descriptor& callee = catalog::require_kind(kind)->descriptor;
+  const bool signs_in = callee.provides.contains(core::Interface::identity);
+  return group("users", "users", 1,
+               std::string(signs_in ? "to = ['app', 'callee']" : "to = ['app']") +
+                   "\nsettings = { keys.count = 5, " + use.users + " }") +
+         group("app", "service", 2,
+               use.app + "\nto = ['callee']\nsettings = { to.callee = { " + settings + " } }") +
+         group("callee", kind, callee.nodes);
+}
+
+struct LibrarySettings : testing::TestWithParam<LibraryUse> {};
+INSTANTIATE_TEST_SUITE_P(, LibrarySettings, testing::ValuesIn(kLibraryUses),
+                         testing::PrintToStringParamName());
+
+TEST_P(LibrarySettings, EachActsOrIsRefused) {
+  const LibraryUse& use = GetParam();
+  for (const auto& [setting, needs] : use.features) {
+    const std::string settings = setting + (needs.empty() ? "" : ", " + needs);
+    std::size_t accepted = 0;
+    for (const std::string& kind : use.kinds) {
+      const std::string why = refusal(system_with(use, kind, settings));
+      if (why.find("would do nothing") != std::string::npos) continue;
+      ASSERT_EQ(why, "") << kind;
+      ++accepted;
+      EXPECT_NE(digest_of(system_with(use, kind, settings), use.commands),
+                digest_of(system_with(use, kind, needs), use.commands))
+          << setting << " does nothing with " << kind;
+    }
+    EXPECT_GT(accepted, 0u) << setting;
+  }
+}
+
+TEST(LibrarySettingList, HasEverySettingOfEveryLibrary) {
+  for (const world::Kind* kind : catalog::kinds()) {
+    if (kind->library == nullptr) continue;
+    std::set<std::string> listed;
+    for (const LibraryUse& use : kLibraryUses)
+      if (std::ranges::count(use.kinds, kind->name) > 0)
+        for (const Feature& feature : use.features)
+          listed.insert(feature.setting.substr(0, feature.setting.find(' ')));
+    for (const core::SettingInfo& info : kind->library->settings)
+      EXPECT_TRUE(info.flaw || listed.contains(info.name)) << kind->name << ": " << info.name;
+  }
+}
+
+TEST(LibrarySettingList, ANodeOutsideTheCalleeIsRefused) {
+  const LibraryUse& use = kLibraryUses[0];
+  for (const std::string& kind : use.kinds) {
+    EXPECT_NE(refusal(system_with(use, kind, "only_server = 2")).find("node 2 is not in `callee`"),
+              std::string::npos)
+        << kind;
+    SystemRun run(system_with(use, kind, ""));
+    EXPECT_ANY_THROW(run.apply("set app to.callee.only_server=99")) << kind;
+  }
+  EXPECT_NE(refusal(system_with(use, "dynamo", "read_server = 1")), "");
+}
+
+TEST(LibrarySettingList, TheUnusedHalfOfATopicsLibraryIsRefused) {
+  for (const char* kind : {"broker", "queue", "topic-broker"}) {
+    const auto refusal_of = [&](const std::string& writer, const std::string& reader) {
+      return refusal(group("users", "users", 1, "to = ['writer']") +
+                     group("writer", "service", 1, "on.go = ['events.publish t']\n" + writer) +
+                     group("reader", "service", 1, "on.'events.t' = []\n" + reader) +
+                     group("events", kind, catalog::require_kind(kind)->descriptor.nodes));
+    };
+    const std::string linger = "settings = { to.events.linger = '5ms' }";
+    const std::string concurrency = "settings = { to.events.concurrency = 1 }";
+    EXPECT_EQ(refusal_of(linger, concurrency), "");
+    EXPECT_NE(refusal_of(concurrency, "").find("does not subscribe"), std::string::npos) << kind;
+    EXPECT_NE(refusal_of("", linger).find("does not publish"), std::string::npos) << kind;
+  }
 }
 
 TEST(HedgedEndpoint, HidesAStall) {
