@@ -75,7 +75,9 @@ void Library::record_write_completions(Step& step, std::uint64_t guest) {
   const core::Outcome outcome = shown.session == 0                  ? core::Outcome::unknown
                                 : shown.answer.status == Status::ok ? core::Outcome::ok
                                                                     : core::Outcome::failed;
-  for (const std::uint64_t operation : open.mapped()) step.complete({operation, outcome, {}});
+  for (const std::uint64_t operation : open.mapped())
+    step.complete(
+        {.id = operation, .outcome = outcome, .declined = outcome == core::Outcome::failed});
 }
 
 }  // namespace coordination

@@ -12,6 +12,7 @@
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/core/topic_fact.h"
 #include "mechanisms/core/types.h"
 
 namespace core {
@@ -64,6 +65,7 @@ struct Effects {
     std::uint32_t part = 0;
     const Metric* metric = nullptr;
     double value = 0;
+    NodeId peer = kNobody;  // If it is about a connection: a node at its other end.
   };
   struct Operation {
     bool completed = false;
@@ -79,6 +81,11 @@ struct Effects {
   struct ChildOperation {
     std::uint64_t parent = 0, child = 0;
   };
+  struct TopicRecord {
+    NodeId broker = kNobody;
+    std::string topic;
+    TopicFact fact;
+  };
   struct Secret {
     std::string what, value;
     enum class Fate : std::uint8_t { kept, stolen, served, rejected } fate{};
@@ -92,6 +99,7 @@ struct Effects {
   std::vector<Sample> samples;
   std::vector<KeyFactRecord> facts;
   std::vector<ChildOperation> children;
+  std::vector<TopicRecord> topics;  // Added by the host, which joins a node and its libraries.
   std::vector<Secret> secrets;
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
@@ -126,7 +134,7 @@ struct Effects {
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
            operations.empty() && facts.empty() && children.empty() && parts.empty() &&
-           secrets.empty() && busy_for == Duration{};
+           topics.empty() && secrets.empty() && busy_for == Duration{};
   }
   // Keeps the allocated memory.
   void clear() {
@@ -138,6 +146,7 @@ struct Effects {
     samples.clear();
     facts.clear();
     children.clear();
+    topics.clear();
     secrets.clear();
     operations.clear();
     parts.clear();

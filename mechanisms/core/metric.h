@@ -14,6 +14,18 @@ enum class BetterDirection : std::uint8_t { neither, lower, higher };
 
 struct Metric {
   enum class Kind { counter, gauge, timing };
+  // What a metric says about any node or connection, whatever its mechanism. The account of a run
+  // (labs/engine/outcome) reads these.
+  enum class Meaning : std::uint8_t {
+    none,
+    utilization,    // Of the node's workers, in percent.
+    response_time,  // Of one request that the node has answered.
+    // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
+    answered_call,
+    failed_call,
+    retry,
+    breaker_state,  // 0 closed, 1 half open, 2 open.
+  };
 
   std::string_view name;  // Prometheus style: `consensus_leader_elections_total`.
   Kind kind = Kind::gauge;
@@ -31,7 +43,13 @@ struct Metric {
   std::string_view flag{};
   // If set, exports have a series for each part that samples it, with the part's name as this label.
   std::string_view part_label{};
+  Meaning meaning = Meaning::none;
 };
+
+constexpr Metric with_meaning(Metric::Meaning meaning, Metric metric) {
+  metric.meaning = meaning;
+  return metric;
+}
 
 // Joins the metrics of a node and its parts into one list.
 template <std::size_t... N>

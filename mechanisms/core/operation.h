@@ -90,7 +90,9 @@ struct Completion {
   std::string version{};
   // If the request was not served: where and why, such as "`payment` does not answer in time".
   std::string reason{};
-  FIELDS(Completion, id, outcome, value, siblings, version, reason)
+  // The application has answered "no", as to a withdrawal without funds. That is not an error.
+  bool declined{};
+  FIELDS(Completion, id, outcome, value, siblings, version, reason, declined)
 };
 
 // Identifies a message's operation and the call between two nodes that it begins or ends. Messages

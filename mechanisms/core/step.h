@@ -152,6 +152,10 @@ struct Step : Effects {
   void count(const Metric& metric, double more = 1) { samples.push_back({part_, &metric, more}); }
   void gauge(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
   void timing(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
+  // Any of the three, about the connection that leads to `peer`.
+  void sample_connection(const Metric& metric, NodeId peer, double value) {
+    samples.push_back({part_, &metric, value, peer});
+  }
   // This node's copy of the key now has this value; empty: it has none. With an index: its log is
   // committed up to that entry.
   void report_stored(std::string_view key, std::string_view value, std::uint64_t index = 0) {

@@ -89,7 +89,8 @@ struct Delivery {
   std::uint64_t id{};     // Echoed in the acknowledgement.
   std::uint64_t trace{};  // That of the call that published it.
   std::string topic, key, value;
-  FIELDS(Delivery, id, trace, topic, key, value)
+  bool to_all_members{};  // Unlike the usual message, it goes to each member of the group.
+  FIELDS(Delivery, id, trace, topic, key, value, to_all_members)
 };
 // Exactly one for each delivery, unless the node crashes.
 struct Acknowledge {

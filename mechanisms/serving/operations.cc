@@ -79,7 +79,8 @@ core::Completion to_completion(Function function, const Reply& reply) {
   if (is_answered(reply.status)) {
     const bool refused =
         conditional || (reply.status == Status::mismatch && function != Function::call);
-    return {.outcome = refused ? Outcome::failed : Outcome::ok};
+    return {.outcome = refused ? Outcome::failed : Outcome::ok,
+            .declined = conditional || reply.status == Status::mismatch};
   }
   core::Completion failure{.outcome = Outcome::failed, .reason = reply.reason};
   if (is_denied(reply.status)) failure.value = core::name_of(reply.status);

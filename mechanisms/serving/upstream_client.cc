@@ -481,6 +481,7 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
     sample(step, metrics_->answered);
     sample(step, metrics_->latency, core::to_ms(step.now - call.began));
   } else {
+    sample(step, metrics_->failed);
     reply.reason = reason_for(reply);
   }
   const auto entry = calls_.remove(it->first);

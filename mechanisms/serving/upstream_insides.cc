@@ -48,11 +48,10 @@ void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerVie
 }
 
 void UpstreamClient::sample(Step& step, const core::Metric& metric, double value) const {
-  step.as(callee_.metrics_part, [&] {
-    if (metric.kind == core::Metric::Kind::counter) step.count(metric, value);
-    else if (metric.kind == core::Metric::Kind::gauge) step.gauge(metric, value);
-    else step.timing(metric, value);
-  });
+  // A pool of several groups has no one connection that its samples would be about.
+  const bool is_one_group = callee_.caller != core::kNobody && !callee_.nodes.empty();
+  const core::NodeId peer = is_one_group ? callee_.nodes.front() : core::kNobody;
+  step.as(callee_.metrics_part, [&] { step.sample_connection(metric, peer, value); });
 }
 
 void UpstreamClient::report_metrics(Step& step) const {

@@ -9,61 +9,73 @@ namespace serving {
 
 // A node with two upstreams reports each under its own metric names.
 struct UpstreamMetrics {
-  core::Metric calls, answered, retries, timeouts, kept_back, hedges, breaker, healthy, latency;
+  core::Metric calls, answered, failed, retries, timeouts, kept_back, hedges, breaker, healthy,
+      latency;
 };
-inline constexpr UpstreamMetrics kUpstream{
-    {"upstream_calls_total", core::Metric::Kind::counter, "calls",
-     "Upstream calls, not counting retries."},
-    {"upstream_answered_total", core::Metric::Kind::counter, "calls",
-     "Calls answered successfully.", core::BetterDirection::higher},
-    {"upstream_retries_total", core::Metric::Kind::counter, "calls", "Attempts after the first.",
-     core::BetterDirection::lower},
-    {"upstream_timeouts_total",
-     core::Metric::Kind::counter,
-     "calls",
-     "Attempts that timed out.",
-     core::BetterDirection::lower,
-     {},
-     "%/s timeouts"},
-    {"upstream_kept_back_total", core::Metric::Kind::counter, "calls",
-     "Attempts blocked by a breaker, bulkhead or budget."},
-    {"upstream_hedges_total", core::Metric::Kind::counter, "calls",
-     "Hedged attempts sent because the first was slow."},
-    {"breaker_state", core::Metric::Kind::gauge, "",
-     "Worst state among its circuit breakers: 0 closed, 1 half open, 2 open.",
-     core::BetterDirection::lower, "closed|half open|open"},
-    {"upstream_healthy", core::Metric::Kind::gauge, "nodes", "Healthy targets.",
-     core::BetterDirection::higher},
-    {"upstream_latency_ms", core::Metric::Kind::timing, "ms",
-     "Call latency, including retries and backoff.", core::BetterDirection::lower}};
-inline constexpr UpstreamMetrics kCacheUpstream{
-    {"cache_calls_total", core::Metric::Kind::counter, "calls",
-     "Cache calls, not counting retries."},
-    {"cache_answered_total", core::Metric::Kind::counter, "calls",
-     "Cache calls that were answered.", core::BetterDirection::higher},
-    {"cache_retries_total", core::Metric::Kind::counter, "calls", "Cache attempts after the first.",
-     core::BetterDirection::lower},
-    {"cache_timeouts_total",
-     core::Metric::Kind::counter,
-     "calls",
-     "Cache attempts that timed out.",
-     core::BetterDirection::lower,
-     {},
-     "%/s cache timeouts"},
-    {"cache_kept_back_total", core::Metric::Kind::counter, "calls",
-     "Cache attempts blocked by a breaker, bulkhead or budget."},
-    {"cache_hedges_total", core::Metric::Kind::counter, "calls", "Hedged cache attempts."},
-    {"cache_breaker_state", core::Metric::Kind::gauge, "",
-     "Worst state among the cache's circuit breakers: 0 closed, 1 half open, 2 open.",
-     core::BetterDirection::lower, "closed|half open|open"},
-    {"cache_healthy", core::Metric::Kind::gauge, "nodes", "Healthy caches.",
-     core::BetterDirection::higher},
-    {"cache_latency_ms", core::Metric::Kind::timing, "ms", "Cache call latency.",
-     core::BetterDirection::lower}};
+constexpr UpstreamMetrics with_meanings(UpstreamMetrics metrics) {
+  metrics.answered.meaning = core::Metric::Meaning::answered_call;
+  metrics.failed.meaning = core::Metric::Meaning::failed_call;
+  metrics.retries.meaning = core::Metric::Meaning::retry;
+  metrics.breaker.meaning = core::Metric::Meaning::breaker_state;
+  return metrics;
+}
+inline constexpr UpstreamMetrics kUpstream =
+    with_meanings({{"upstream_calls_total", core::Metric::Kind::counter, "calls",
+                    "Upstream calls, not counting retries."},
+                   {"upstream_answered_total", core::Metric::Kind::counter, "calls",
+                    "Calls answered successfully.", core::BetterDirection::higher},
+                   {"upstream_failed_total", core::Metric::Kind::counter, "calls",
+                    "Calls that failed after all their attempts.", core::BetterDirection::lower},
+                   {"upstream_retries_total", core::Metric::Kind::counter, "calls",
+                    "Attempts after the first.", core::BetterDirection::lower},
+                   {"upstream_timeouts_total",
+                    core::Metric::Kind::counter,
+                    "calls",
+                    "Attempts that timed out.",
+                    core::BetterDirection::lower,
+                    {},
+                    "%/s timeouts"},
+                   {"upstream_kept_back_total", core::Metric::Kind::counter, "calls",
+                    "Attempts blocked by a breaker, bulkhead or budget."},
+                   {"upstream_hedges_total", core::Metric::Kind::counter, "calls",
+                    "Hedged attempts sent because the first was slow."},
+                   {"breaker_state", core::Metric::Kind::gauge, "",
+                    "Worst state among its circuit breakers: 0 closed, 1 half open, 2 open.",
+                    core::BetterDirection::lower, "closed|half open|open"},
+                   {"upstream_healthy", core::Metric::Kind::gauge, "nodes", "Healthy targets.",
+                    core::BetterDirection::higher},
+                   {"upstream_latency_ms", core::Metric::Kind::timing, "ms",
+                    "Call latency, including retries and backoff.", core::BetterDirection::lower}});
+inline constexpr UpstreamMetrics kCacheUpstream = with_meanings(
+    {{"cache_calls_total", core::Metric::Kind::counter, "calls",
+      "Cache calls, not counting retries."},
+     {"cache_answered_total", core::Metric::Kind::counter, "calls",
+      "Cache calls that were answered.", core::BetterDirection::higher},
+     {"cache_failed_total", core::Metric::Kind::counter, "calls",
+      "Cache calls that failed after all their attempts.", core::BetterDirection::lower},
+     {"cache_retries_total", core::Metric::Kind::counter, "calls",
+      "Cache attempts after the first.", core::BetterDirection::lower},
+     {"cache_timeouts_total",
+      core::Metric::Kind::counter,
+      "calls",
+      "Cache attempts that timed out.",
+      core::BetterDirection::lower,
+      {},
+      "%/s cache timeouts"},
+     {"cache_kept_back_total", core::Metric::Kind::counter, "calls",
+      "Cache attempts blocked by a breaker, bulkhead or budget."},
+     {"cache_hedges_total", core::Metric::Kind::counter, "calls", "Hedged cache attempts."},
+     {"cache_breaker_state", core::Metric::Kind::gauge, "",
+      "Worst state among the cache's circuit breakers: 0 closed, 1 half open, 2 open.",
+      core::BetterDirection::lower, "closed|half open|open"},
+     {"cache_healthy", core::Metric::Kind::gauge, "nodes", "Healthy caches.",
+      core::BetterDirection::higher},
+     {"cache_latency_ms", core::Metric::Kind::timing, "ms", "Cache call latency.",
+      core::BetterDirection::lower}});
 
-constexpr std::array<const core::Metric*, 9> metrics_of(const UpstreamMetrics& m) {
-  return {&m.calls,  &m.answered, &m.retries, &m.timeouts, &m.kept_back,
-          &m.hedges, &m.breaker,  &m.healthy, &m.latency};
+constexpr std::array<const core::Metric*, 10> metrics_of(const UpstreamMetrics& m) {
+  return {&m.calls,     &m.answered, &m.failed,  &m.retries, &m.timeouts,
+          &m.kept_back, &m.hedges,   &m.breaker, &m.healthy, &m.latency};
 }
 
 // Multi-shard scans, for any upstream.

@@ -69,6 +69,8 @@ std::string describe_event(const timeline::Timeline& line, const Event& e) {
     case Kind::fact:
     case Kind::child:
       return node + " updates its copy of a key";
+    case Kind::topic:
+      return node + " uses the topic " + type;
     case Kind::capture:
       return "the attacker gets something from " + node;
     case Kind::note:

@@ -71,6 +71,7 @@ std::string body_text(const record::Recording& recording, const record::Event& e
     if (e.kind == Kind::invoke) return core::text(core::decode<core::Invocation>(body));
     if (e.kind == Kind::complete) return core::text(core::decode<core::Completion>(body));
     if (e.kind == Kind::fact) return core::text(core::decode<core::KeyFact>(body));
+    if (e.kind == Kind::topic) return core::text(core::decode<core::TopicFact>(body));
     if (e.kind == Kind::child) return "for " + core::text(core::decode<std::uint64_t>(body));
     if (e.kind == Kind::capture) return core::text(core::decode<world::Capture>(body));
     if (e.kind == Kind::arm) return core::text(core::decode<record::TimerSetting>(body));

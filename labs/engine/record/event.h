@@ -30,8 +30,10 @@ enum class EventKind : std::uint8_t {
   // node logged a message. ref: the event that began the step. body: text. value: 1 for an alert.
   note,
   refuse,  // node refused something, with a reason. Fields as for note.
-  metric,  // type: the metric's name. value: total of a counter, value of a gauge, one timing.
-  show,    // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
+  // type: the metric's name. value: total of a counter, value of a gauge, one timing. peer: if it is
+  // about a connection, a node at its other end.
+  metric,
+  show,  // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
   // A client operation began at node. ref: the operation's id. type: its function. body:
   // core::Invocation.
   invoke,
@@ -59,13 +61,16 @@ enum class EventKind : std::uint8_t {
   child,
   // The attacker got something from node, or from its link to peer. body: world::Capture.
   capture,
+  // node subscribed to a topic, or published or handled a message of it. peer: a node of the broker.
+  // type: the topic. ref: the event that began the step. body: core::TopicFact.
+  topic,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 25>{
-      "command", "send",   "deliver",   "drop",   "timer",    "persist",     "note",
-      "refuse",  "metric", "show",      "invoke", "complete", "crash",       "restart",
-      "pause",   "resume", "violation", "arm",    "link",     "environment", "part",
-      "setting", "fact",   "child",     "capture"};
+  return std::array<std::string_view, 26>{
+      "command", "send",   "deliver",   "drop",    "timer",    "persist",     "note",
+      "refuse",  "metric", "show",      "invoke",  "complete", "crash",       "restart",
+      "pause",   "resume", "violation", "arm",     "link",     "environment", "part",
+      "setting", "fact",   "child",     "capture", "topic"};
 }
 
 // A timer as its host sees it, in world time.

@@ -25,7 +25,7 @@ struct StoreError : std::runtime_error {
 };
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
-inline constexpr std::int32_t kFormatVersion = 10;  // A file of any other format is refused.
+inline constexpr std::int32_t kFormatVersion = 11;  // A file of any other format is refused.
 // Keys in `meta`.
 inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970, UTC.
 // Present until the writer has stored the last event.

@@ -226,6 +226,8 @@ std::unique_ptr<AnyNode> ConnectedKind::make(const core::Roster& roster,
            .last_server = of_library.upstream[0].nodes.back(),
            .kind = wiring_.libraries[i],
            .node = wiring_.libraries[i]->make(of_library, split.of_library, {})});
+      if (connection.offer.is_topic())
+        libraries.back().topics.emplace(libraries.back().first_server, connection.offer);
     }
   }
   std::erase_if(of_caller.upstream,

@@ -67,6 +67,8 @@ void ConnectedNode::deliver_local_messages(core::Step& step, Mailbox& mailbox) {
   for (std::size_t next = 0; next < mailbox.size(); ++next) {
     const LocalMessage m = mailbox[next];
     const core::NodeId from = m.to_library ? self_ : core::NodeId(kFirstLibraryAddress + m.library);
+    if (Library& library = libraries_[m.library]; library.topics)
+      library.topics->on_local_message(step, m.message);
     const auto deliver = [&](AnyNode& node) {
       node.on_message(step, "", from, m.message.type, step.view(m.message));
     };

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "labs/engine/world/any_node.h"
+#include "labs/engine/world/topics/topic_reporter.h"
 
 namespace world {
 
@@ -23,6 +24,7 @@ class ConnectedNode final : public AnyNode {
     core::NodeId first_server, last_server;
     const Kind* kind = nullptr;
     ClonePtr<AnyNode> node;
+    std::optional<TopicReporter> topics{};  // If the servers are brokers.
   };
 
   // The library at index i has the address kFirstLibraryAddress + i.

@@ -28,6 +28,8 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
   for (const auto& fact : effects.facts)
     emit(EventKind::fact, node, core::kNobody, part(fact.part), cause,
          static_cast<double>(fact.index), effects.view(fact.begin, fact.end));
+  for (const auto& item : effects.topics)
+    emit_encoded(EventKind::topic, node, item.broker, intern_name(item.topic), cause, item.fact);
   if (!locations().empty()) {
     check_residency(node, effects);
     meter_traffic(node, effects, cause);
@@ -245,11 +247,12 @@ std::size_t World::metric_index(core::NodeId node, record::NameId part,
   return s.tally_indexes.insert({id, static_cast<std::uint32_t>(tally - tallies.begin())}).index;
 }
 
-void World::emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause) {
+void World::emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause,
+                        core::NodeId peer) {
   if (tally.metric->kind == core::Metric::Kind::gauge && tally.said && tally.value == value) return;
   tally.value = value;
   tally.said = true;
-  emit(EventKind::metric, node, core::kNobody, tally.name, cause, value);
+  emit(EventKind::metric, node, peer, tally.name, cause, value);
 }
 
 // A part's metrics are also reported for its node: summed if they count units, and otherwise the
@@ -264,7 +267,9 @@ void World::record_sample(core::NodeId node, record::NameId part,
   const double before = tallies[part_index].value;
   const double now = metric.kind == Of::counter ? before + sample.value : sample.value;
   const bool is_same = metric.kind == Of::gauge && tallies[part_index].said && now == before;
-  emit_metric(node, tallies[part_index], now, cause);
+  // Only a reader of connections needs the peer, and the node's total must not count a call again.
+  const bool has_meaning = metric.meaning != core::Metric::Meaning::none;
+  emit_metric(node, tallies[part_index], now, cause, has_meaning ? sample.peer : core::kNobody);
   if (part == 0 || is_same) return;
   double total = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
   if (metric.kind == Of::gauge && metric.unit.empty()) {

@@ -219,7 +219,8 @@ class World {
                      std::uint64_t cause);
   // Its index in the node's tallies.
   std::size_t metric_index(core::NodeId node, record::NameId part, const core::Metric& metric);
-  void emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause);
+  void emit_metric(core::NodeId node, MetricValue& tally, double value, std::uint64_t cause,
+                   core::NodeId peer = core::kNobody);
   void emit_state(core::NodeId node);
   void emit_part_state(core::NodeId node, std::string_view part);
   void update_checker(core::NodeId node);

@@ -285,6 +285,7 @@ class PerfettoWriter {
       case Kind::fact:
       case Kind::child:
       case Kind::capture:
+      case Kind::topic:
       case Kind::setting:
       case Kind::part:
         break;

@@ -114,7 +114,8 @@ void TopicLibrary::on_message(Step& step, core::NodeId, const Publications& m) {
     inbox_.add({.offset = message.offset}, {.trace = message.headers.trace,
                                             .topic = message.topic,
                                             .key = message.headers.key,
-                                            .value = message.value});
+                                            .value = message.value,
+                                            .to_all_members = !is_shared_});
   inbox_.deliver(step);
   if (is_shared_ || request_.most > 0) fetch(step);
 }

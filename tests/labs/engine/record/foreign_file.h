@@ -11,7 +11,7 @@
 #include "labs/analysis/check/read_history.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/codec.h"
 #include "tests/labs/engine/record/event_table.h"
 #include "tests/labs/engine/record/made_run.h"
@@ -75,7 +75,7 @@ inline std::string read_whole(const std::string& path) {
   try {
     const auto run = open_run(path);
     run->digest();
-    guide::RunStats facts(run->header().nodes);
+    guide::LabState facts(run->header().nodes);
     try {
       run->replay_to(facts);
     } catch (const core::Malformed&) {
