@@ -2,6 +2,7 @@
 // keys are, and commits them atomically.
 #include "mechanisms/core/text.h"
 #include "mechanisms/transactions/database/database.h"
+#include "mechanisms/transactions/database/refusals.h"
 
 namespace transactions {
 
@@ -109,11 +110,11 @@ bool Database::run_application_step(Step& step, TransactionId id) {
   const Access access = t.accesses[t.seen.size()];
   core::Duration when{};
   if (access.does == Op::require && !meets_requirement(t, access)) {
-    abort_transaction(step, id, "the application asked for at least " + access.value, false);
+    abort_transaction(step, id, std::string(kAskedFor) + "at least " + access.value, false);
     return false;
   }
   if (access.does == Op::rollback) {
-    abort_transaction(step, id, "the application has rolled back", false);
+    abort_transaction(step, id, std::string(kRolledBack), false);
     return false;
   }
   if (access.does == Op::as_of) {
@@ -160,8 +161,7 @@ void Database::handle(Step& step, core::NodeId from, const AccessReply& m) {
                         m.seen.access == next_access(t);
   if (!expected) return;  // A duplicate.
   if (m.seen.violates_expectation())
-    return abort_transaction(step, m.id, m.seen.access.key + " does not hold the expected value",
-                             false);
+    return abort_transaction(step, m.id, m.seen.access.key + std::string(kUnexpectedValue), false);
   AccessResult result = m.seen;
   if (const Access& asked = t.accesses[t.seen.size()]; asked.does == Op::change)
     result = {asked, true, m.seen.access.value, 0, {}};

@@ -5,6 +5,7 @@
 
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/perform.h"
+#include "mechanisms/transactions/database/refusals.h"
 
 namespace transactions {
 namespace {
@@ -129,6 +130,9 @@ std::optional<CallResult> LibraryProtocol::end_operation(core::Step&, Session& s
   const Call& call = session.call;
   if (m.ending == TransactionStatus::expired) return clients::expired_session_result();
   if (m.ending == TransactionStatus::aborted) {
+    // The expectations of a `txn` are the library's own, and fail only by a conflict.
+    if (call.function == Function::statements && is_application_refusal(m.why))
+      return CallResult{.status = CallStatus::mismatch};
     if (call.function == Function::txn || call.function == Function::statements)
       return CallResult{.status = CallStatus::aborted, .reason = "aborts a transaction: " + m.why};
     if (call.function != Function::put) session.own.accesses = read_statements(call);
