@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kTokenRing{
     .nodes = 3,
     .guarantees = {"At most one node holds the lock"},
     .usual_role = "waiter",
+    .main_settings = {"hold"},
 };
 
 }  // namespace descriptors

@@ -11,6 +11,8 @@ function(publish_library target name folder)
   foreach(sort files IN ZIP_LISTS sorts arguments)
     foreach(file ${${files}})
       file(READ ${file} text)
+      # The key metrics of a descriptor have names too, and come after its own.
+      string(REGEX REPLACE "\\.key_metrics =[^;]*" "" text "${text}")
       string(REGEX MATCHALL "\\.name = \"[^\"]+\"" names "${text}")
       list(TRANSFORM names REPLACE ".*\"(.*)\"" "${sort} \\1\n")
       string(APPEND list ${names})

@@ -16,6 +16,9 @@ inline constexpr core::Descriptor kCoordination{
     .guarantees = {"Changes happen in one order, each once", "A session lasts for its timeout",
                    core::kNeedsMajority},
     .usual_role = "follower",
+    .main_settings = {"election_timeout", "heartbeat", "max_timeout", "quota"},
+    .key_metrics =
+        {{{.name = "coordination_sessions", .title = "Open sessions", .caption = "sessions"}}},
     .provides = {core::Interface::store, core::Interface::lock},
     .operations = core::kAtomicOperations |
                   core::Operations{core::Function::acquire, core::Function::release},

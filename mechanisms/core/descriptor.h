@@ -55,6 +55,19 @@ struct Companion {
   bool optional = false;
 };
 
+// A gauge that tells how a group of this kind is doing. It is plotted by default, and shown in the
+// group's frame.
+struct KeyMetric {
+  enum class Aggregation : std::uint8_t { highest, lowest, sum, mean };
+
+  std::string_view name{};
+  std::string_view title{};    // Of its plot: `Cache hit rate`.
+  std::string_view caption{};  // Below its value: `hits`.
+  // The group is doing badly from this value up, or below it if higher is better. 0: never.
+  double limit = 0;
+  Aggregation aggregation = Aggregation::highest;  // Of the values of its nodes.
+};
+
 struct Descriptor {
   std::string_view name;        // In lab files and commands: `raft`.
   std::string_view title{};     // `Raft cluster`
@@ -68,6 +81,9 @@ struct Descriptor {
   // Unused ones are empty. `{all}` and `{majority}` stand for that many nodes of the group.
   std::array<std::string_view, 3> guarantees{};
   std::string_view usual_role{};  // A node in this role is doing nothing worth pointing out.
+  // The most important first. Unused ones are empty.
+  std::array<std::string_view, 6> main_settings{};
+  std::array<KeyMetric, 2> key_metrics{};
   // These stay empty if they do not apply.
   LoadSettings load{};
   WorkerSettings workers{};

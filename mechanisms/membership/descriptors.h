@@ -13,6 +13,11 @@ inline constexpr core::Descriptor kMember{
     .nodes = 5,
     .guarantees = {"All other nodes eventually detect a dead node"},
     .usual_role = "member",
+    .main_settings = {"detector", "interval", "timeout"},
+    .key_metrics = {{{.name = "membership_alive",
+                      .title = "Nodes considered alive",
+                      .caption = "alive",
+                      .aggregation = core::KeyMetric::Aggregation::lowest}}},
     .stands_alone = true,
 };
 

@@ -14,6 +14,7 @@ inline constexpr core::Descriptor kCertificateAuthority{
     .nodes = 2,
     .guarantees = {"A session begins only with a good certificate"},
     .usual_role = "authority",
+    .main_settings = {"tls", "lifetime", "rotate"},
     .transport_setting = "tls",
 };
 
@@ -26,6 +27,7 @@ inline constexpr core::Descriptor kSidecar{
     .purpose = core::NodeCategory::traffic,
     .guarantees = {"Every call of its service is answered exactly once"},
     .usual_role = "sidecar",
+    .main_settings = {"workers", "time", "queue.length"},
     .workers = {.count = "workers", .time = "time"},
     .uses = {core::Interface::endpoint},
     .direct_defaults = "retry.attempts=3 health_checks=true outlier_detection=true",

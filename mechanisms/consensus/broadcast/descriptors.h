@@ -11,6 +11,11 @@ inline constexpr core::Descriptor kBroadcast{
     .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"No post is delivered twice"},
+    .main_settings = {"guarantee", "resend"},
+    .key_metrics = {{{.name = "broadcast_held_back",
+                      .title = "Posts held back",
+                      .caption = "held back",
+                      .aggregation = core::KeyMetric::Aggregation::sum}}},
     .stands_alone = true,
 };
 

@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kSynod{
     .purpose = core::NodeCategory::coordination,
     .nodes = 3,
     .guarantees = {"Only one value is chosen"},
+    .main_settings = {"retry", "decree_every"},
     .stands_alone = true,
 };
 

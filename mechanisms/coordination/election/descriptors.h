@@ -13,6 +13,7 @@ inline constexpr core::Descriptor kElector{
     .purpose = core::NodeCategory::coordination,
     .nodes = 5,
     .usual_role = "follower",
+    .main_settings = {"algorithm", "heartbeat", "timeout"},
     .stands_alone = true,
 };
 
@@ -27,6 +28,7 @@ inline constexpr core::Descriptor kLeaseElector{
     .nodes = 5,
     .guarantees = {"At most one leader at a time"},
     .usual_role = "follower",
+    .main_settings = {"lease", "renew", "max_drift"},
     .provides = {core::Interface::lock},
     .operations = {core::Function::acquire, core::Function::release},
     .properties = {core::Property::available},

@@ -12,6 +12,9 @@ inline constexpr core::Descriptor kGossip{
     .purpose = core::NodeCategory::coordination,
     .nodes = 10,
     .guarantees = {"Every rumor eventually reaches every node"},
+    .main_settings = {"spread", "exchange", "fanout", "interval"},
+    .key_metrics =
+        {{{.name = "gossip_spreading", .title = "Rumors being spread", .caption = "spreading"}}},
     .stands_alone = true,
 };
 

@@ -12,6 +12,12 @@ inline constexpr core::Descriptor kActorHost{
     .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .guarantees = {"An actor lives on one host", "A mailbox moves with its actor"},
+    .main_settings = {"actors", "rate", "mailbox", "supervisor.strategy"},
+    .key_metrics = {{{.name = "actor_mailbox_letters",
+                      .title = "Letters in mailboxes",
+                      .caption = "waiting",
+                      .limit = 100,
+                      .aggregation = core::KeyMetric::Aggregation::sum}}},
     .provides = {core::Interface::endpoint},
     .operations = {core::Function::call},
 };

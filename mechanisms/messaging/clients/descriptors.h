@@ -10,6 +10,7 @@ inline constexpr core::Descriptor kProducer{
     .summary = "Sends messages to the brokers' log.",
     .products = "Kafka",
     .purpose = core::NodeCategory::messaging,
+    .main_settings = {"rate", "acks", "idempotent", "batch"},
     .load = {.active = "active", .rate = "rate"},
 };
 
@@ -20,6 +21,7 @@ inline constexpr core::Descriptor kConsumer{
     .products = "Kafka",
     .purpose = core::NodeCategory::messaging,
     .nodes = 2,
+    .main_settings = {"group", "commit", "work", "batch"},
 };
 
 }  // namespace descriptors

@@ -11,6 +11,11 @@ inline constexpr core::Descriptor kLedger{
     .purpose = core::NodeCategory::messaging,
     .nodes = 3,
     .guarantees = {"A projection equals a replay of the log", "No account is overdrawn"},
+    .main_settings = {"rate", "view", "read_your_writes", "snapshot_every"},
+    .key_metrics = {{{.name = "projection_lag_events",
+                      .title = "Projection lag",
+                      .caption = "events behind",
+                      .limit = 100}}},
 };
 
 }  // namespace descriptors

@@ -12,6 +12,8 @@ inline constexpr core::Descriptor kForkJoin{
     .purpose = core::NodeCategory::messaging,
     .nodes = 4,
     .guarantees = {"Every task counts once"},
+    .main_settings = {"workers", "work", "serial", "stragglers"},
+    .key_metrics = {{{.name = "job_speedup", .title = "Speed-up", .caption = "speed-up"}}},
     .stands_alone = true,
 };
 

@@ -15,6 +15,11 @@ inline constexpr core::Descriptor kCollector{
     .guarantees = {"No log line is stored twice", "A restart does not falsify the counts",
                    "A weighted estimate is unbiased"},
     .usual_role = "collecting",
+    .main_settings = {"objectives", "alerts", "share", "log_share"},
+    .key_metrics = {{{.name = "slo_burn_rate",
+                      .title = "Burn rate of the error budget",
+                      .caption = "burn rate",
+                      .limit = 10}}},
     .provides = {core::Interface::telemetry},
     .search_setting = "search",
 };

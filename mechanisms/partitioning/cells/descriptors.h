@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kCellRouter{
     .purpose = core::NodeCategory::traffic,
     .guarantees = {"A user is served by one cell at a time",
                    "A key with a region stays in that region"},
+    .main_settings = {"workers", "time", "move_timeout"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::identity},

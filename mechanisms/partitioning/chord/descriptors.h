@@ -14,6 +14,7 @@ inline constexpr core::Descriptor kChord{
     .nodes = 8,
     .guarantees = {"The ring repairs itself when peers come and go"},
     .usual_role = "peer",
+    .main_settings = {"copies", "fingers", "stabilize", "timeout"},
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .properties = {core::Property::available},

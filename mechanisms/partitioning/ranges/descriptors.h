@@ -17,6 +17,7 @@ inline constexpr core::Descriptor kRanges{
                    "No acknowledged write is lost when ranges split, merge or move",
                    "A crash stops only the ranges that the node led"},
     .usual_role = "follower",
+    .main_settings = {"ranges", "copies", "workers", "time"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
     .operations = core::kAtomicOperations,

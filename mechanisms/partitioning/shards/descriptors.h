@@ -9,11 +9,14 @@ inline constexpr core::Descriptor kShard{
     .title = "Sharded store",
     .summary =
         "A node of a sharded store. It holds the shards that the placement driver assigns to it.",
-    .products = "Redis Cluster, Vitess, HBase",
+    .products = "Redis Cluster, Vitess, HBase, Bigtable",
     .purpose = core::NodeCategory::data,
     .nodes = 3,
     .guarantees = {"Every key has one owner", "Linearizable for each key",
                    "No acknowledged write is lost when shards split or move"},
+    .main_settings = {"workers", "time", "queue.length", "memory"},
+    .key_metrics =
+        {{{.name = "replica_lag_ms", .title = "Replication lag", .caption = "lag", .limit = 1000}}},
     .workers = {.count = "workers", .time = "time"},
     .sharding = {.holds_shards = true},
     .provides = {core::Interface::store},
@@ -31,6 +34,10 @@ inline constexpr core::Descriptor kPlacement{
     .products = "TiKV Placement Driver",
     .purpose = core::NodeCategory::coordination,
     .guarantees = {"Every key belongs to exactly one shard"},
+    .main_settings = {"shards", "order", "balance", "split_load"},
+    .key_metrics = {{{.name = "placement_imbalance_percent",
+                      .title = "Load imbalance",
+                      .caption = "imbalance"}}},
     .sharding = {.order_setting = "order"},
 };
 

@@ -14,6 +14,12 @@ inline constexpr core::Descriptor kMultiLeader{
     .guarantees = {"Takes writes while any one node can be reached",
                    "Nodes that have the same updates hold the same values"},
     .usual_role = "leader",
+    .main_settings = {"merge", "topology", "causal", "sync_every"},
+    .key_metrics = {{{.name = "updates_unconfirmed",
+                      .title = "Updates not yet replicated",
+                      .caption = "unreplicated",
+                      .limit = 100,
+                      .aggregation = core::KeyMetric::Aggregation::sum}}},
     .provides = {core::Interface::store},
     .operations =
         core::kBasicOperations | core::Operations{core::Function::add, core::Function::insert},

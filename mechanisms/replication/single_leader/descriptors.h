@@ -8,12 +8,17 @@ inline constexpr core::Descriptor kReplica{
     .name = "replica",
     .title = "Primary and replicas",
     .summary = "A node in a group where one primary replicates its log to replicas.",
-    .products = "PostgreSQL, MySQL, Redis",
+    .products = "Amazon RDS, PostgreSQL, MySQL, Redis, MongoDB",
     .purpose = core::NodeCategory::data,
     .nodes = 3,
     .guarantees = {"One primary in each epoch", "Replicas apply the primary's writes in its order",
                    "An acknowledged write has as many copies as the mode requires"},
     .usual_role = "replica",
+    .main_settings = {"mode", "acks", "on_timeout", "apply_cost"},
+    .key_metrics = {{{.name = "replication_lag_ms",
+                      .title = "Replication lag",
+                      .caption = "lag",
+                      .limit = 1000}}},
     .provides = {core::Interface::store},
     .operations = core::kAtomicOperations,
     .properties = {core::Property::available},
@@ -27,6 +32,7 @@ inline constexpr core::Descriptor kMonitor{
     .products = "Patroni, Orchestrator, Redis Sentinel",
     .purpose = core::NodeCategory::coordination,
     .usual_role = "follower",
+    .main_settings = {"interval", "threshold", "quorum", "lease"},
 };
 
 }  // namespace descriptors

@@ -13,6 +13,7 @@ inline constexpr core::Descriptor kEncryptor{
     .guarantees = {"The store never sees a value", "A value that was altered is never returned",
                    "No rotation loses a key"},
     .usual_role = "unlocked",
+    .main_settings = {"workers", "time", "queue.length"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
     .uses = {core::Interface::store, core::Interface::identity},

@@ -15,6 +15,7 @@ inline constexpr core::Descriptor kAuthServer{
                    "A refresh token that is used twice signs its user out",
                    "A key stays published until its tokens have expired"},
     .usual_role = "issuer",
+    .main_settings = {"token_lifetime", "rotate_refresh", "algorithm"},
     .provides = {core::Interface::identity},
 };
 

@@ -13,6 +13,7 @@ inline constexpr core::Descriptor kBackup{
     .guarantees = {"A restore returns the data as it was archived at that moment",
                    "A damaged snapshot is never restored"},
     .usual_role = "archiving",
+    .main_settings = {"snapshot_every", "full_every", "keep"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
     .uses = {core::Interface::store},

@@ -10,6 +10,12 @@ inline constexpr core::Descriptor kStreamSource{
     .summary = "One partition of a stream of events, which can be replayed.",
     .purpose = core::NodeCategory::streams,
     .nodes = 2,
+    .main_settings = {"rate", "keys", "hot", "delayed"},
+    .key_metrics = {{{.name = "stream_source_lag_events",
+                      .title = "Unread events",
+                      .caption = "events behind",
+                      .limit = 1000,
+                      .aggregation = core::KeyMetric::Aggregation::sum}}},
 };
 
 inline constexpr core::Descriptor kStreamWorker{
@@ -19,6 +25,9 @@ inline constexpr core::Descriptor kStreamWorker{
     .products = "Flink",
     .purpose = core::NodeCategory::streams,
     .nodes = 3,
+    .main_settings = {"capacity"},
+    .key_metrics =
+        {{{.name = "stream_watermark_lag_ms", .title = "Watermark lag", .caption = "lag"}}},
 };
 
 inline constexpr core::Descriptor kStreamJob{
@@ -32,6 +41,12 @@ inline constexpr core::Descriptor kStreamJob{
     .purpose = core::NodeCategory::streams,
     .guarantees = {"With checkpoints, every event that is not late counts exactly once"},
     .usual_role = "running",
+    .main_settings = {"window", "size", "parallelism", "checkpoint_every"},
+    .key_metrics = {{{.name = "stream_source_lag_events",
+                      .title = "Unread events",
+                      .caption = "events behind",
+                      .limit = 1000,
+                      .aggregation = core::KeyMetric::Aggregation::sum}}},
     .uses = {core::Interface::store, core::Interface::topic, core::Interface::identity},
     .companion = {.kind = "stream-worker", .is_called = true},
 };

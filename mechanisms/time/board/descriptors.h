@@ -12,6 +12,11 @@ inline constexpr core::Descriptor kBoard{
     .purpose = core::NodeCategory::time,
     .nodes = 3,
     .guarantees = {"Every post reaches every board"},
+    .main_settings = {"sort_by", "wait_for_causes", "question_every"},
+    .key_metrics = {{{.name = "board_misplaced_answers",
+                      .title = "Answers before their question",
+                      .caption = "misplaced",
+                      .limit = 1}}},
     .stands_alone = true,
 };
 

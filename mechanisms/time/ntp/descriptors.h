@@ -13,6 +13,11 @@ inline constexpr core::Descriptor kNtp{
     .nodes = 3,
     .guarantees = {"The clock stays within its reported error bound",
                    "The clock never runs backwards"},
+    .main_settings = {"poll", "step_threshold", "slew_ppm"},
+    .key_metrics = {{{.name = "ntp_error_bound_ms",
+                      .title = "Clock error",
+                      .caption = "clock error",
+                      .limit = 250}}},
     .provides = {core::Interface::clock},
     .uses = {core::Interface::clock},
 };
