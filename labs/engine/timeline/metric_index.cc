@@ -18,13 +18,14 @@ constexpr std::size_t kLoose = 48;
 
 }  // namespace
 
-void MetricIndex::add_sample(core::NodeId node, record::NameId name, std::int64_t at,
-                             double value) {
+void MetricIndex::add_sample(core::NodeId node, core::NodeId peer, record::NameId name,
+                             std::int64_t at, double value) {
   const std::uint32_t number = numbers_.intern(pack_key(node, name));
   if (number == series_.size()) {
     series_.push_back(std::make_unique<Series>());
     series_.back()->node = node;
     series_.back()->name = name;
+    series_.back()->peer = peer;
     quantiles_.emplace_back();
   }
   series_.data()[number]->samples.append(time_from_nanos(at), value);
@@ -34,6 +35,13 @@ void MetricIndex::add_sample(core::NodeId node, record::NameId name, std::int64_
 const Series* MetricIndex::find(core::NodeId node, record::NameId name) const {
   const std::uint32_t number = numbers_.find(pack_key(node, name));
   return number == KeyInterner::kUnknown ? nullptr : series_[number].get();
+}
+
+record::NameId MetricIndex::id_of(std::string_view name, const record::Recording& recording) {
+  for (; named_ < series_.size(); ++named_)
+    ids_.try_emplace(recording.name(series_[named_]->name), series_[named_]->name);
+  const auto found = ids_.find(name);
+  return found == ids_.end() ? 0 : found->second;
 }
 
 void MetricIndex::percentile(record::NameId metric, core::NodeId node, double part,

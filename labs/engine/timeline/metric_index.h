@@ -1,6 +1,8 @@
 // The samples of every metric at every node.
 #pragma once
+#include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "labs/engine/timeline/key_interner.h"
@@ -12,9 +14,11 @@ namespace timeline {
 
 class MetricIndex {
  public:
-  void add_sample(core::NodeId node, record::NameId name, std::int64_t at, double value);
+  void add_sample(core::NodeId node, core::NodeId peer, record::NameId name, std::int64_t at,
+                  double value);
   const std::vector<std::unique_ptr<Series>>& series() const { return series_; }
   const Series* find(core::NodeId node, record::NameId name) const;
+  record::NameId id_of(std::string_view name, const record::Recording& recording);
   void percentile(record::NameId metric, core::NodeId node, double part, const TimeBuckets& parts,
                   std::vector<double>& out) const;
   std::size_t memory_usage() const;
@@ -35,6 +39,8 @@ class MetricIndex {
   KeyInterner numbers_;                          // Numbers each (node, name).
   std::vector<std::unique_ptr<Series>> series_;  // By number.
   std::vector<QuantileIndex> quantiles_;         // The same.
+  std::map<std::string, record::NameId, std::less<>> ids_;
+  std::size_t named_ = 0;  // How many series have their name in `ids_`.
 };
 
 }  // namespace timeline

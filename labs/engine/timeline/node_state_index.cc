@@ -83,6 +83,7 @@ void NodeStateIndex::on_lifecycle_event(std::size_t row, const record::Event& ev
       next.shown = kNone;
       life.started = true;
       life.starts.push_back(row);
+      for (PartHistory& part : life.parts) part.latest = {};
       break;
     case record::EventKind::crash:
       next.up = false;
@@ -119,7 +120,11 @@ void NodeStateIndex::on_part_state(std::size_t row, const record::Event& event,
     if (same == life.parts.end()) same = life.parts.insert(same, PartHistory{part, {}});
     it = life.part_of.emplace(event.type, same - life.parts.begin()).first;
   }
-  life.parts[it->second].shows.push_back(static_cast<std::uint32_t>(row));
+  PartHistory& history = life.parts[it->second];
+  history.shows.push_back(static_cast<std::uint32_t>(row));
+  if (history.latest.name == event.type && history.latest.epoch == event.value) return;
+  history.latest = {.at = event.at, .node = event.node, .name = event.type, .epoch = event.value};
+  part_role_changes_.push_back(history.latest);
 }
 
 std::vector<std::size_t> NodeStateIndex::part_rows(core::NodeId node, std::size_t rows) const {
@@ -154,7 +159,8 @@ NodeSnapshot NodeStateIndex::snapshot_at(core::NodeId node, std::size_t rows, co
 }
 
 std::size_t NodeStateIndex::memory_usage() const {
-  std::size_t bytes = nodes_.capacity() * sizeof(NodeHistory);
+  std::size_t bytes = nodes_.capacity() * sizeof(NodeHistory) +
+                      part_role_changes_.capacity() * sizeof(PartRoleChange);
   for (const NodeHistory& life : nodes_)
     bytes += life.spells.capacity() * sizeof(StateInterval) + life.shows.memory_usage() +
              life.said.memory_usage() + life.around.capacity() * sizeof(EnvironmentChange);

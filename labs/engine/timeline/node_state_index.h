@@ -31,6 +31,7 @@ class NodeStateIndex {
   const std::vector<StateInterval>& state_intervals(core::NodeId node) const {
     return nodes_[node - 1].spells;
   }
+  const std::vector<PartRoleChange>& part_role_changes() const { return part_role_changes_; }
   // Everything except its timers, after rows [0, rows).
   NodeSnapshot snapshot_at(core::NodeId node, std::size_t rows, core::Time at) const;
   // The row of the last displayed state of each part seen since the node started, in order of first
@@ -47,6 +48,7 @@ class NodeStateIndex {
   struct PartHistory {
     std::string name;
     BlockVector<std::uint32_t> shows;  // Rows.
+    PartRoleChange latest{};
   };
   struct NodeHistory {
     bool started = false;             // It has started at least once.
@@ -60,6 +62,7 @@ class NodeStateIndex {
   };
   NodeHistory& history_of(core::NodeId node) { return nodes_[node - 1]; }
   std::vector<NodeHistory> nodes_;
+  std::vector<PartRoleChange> part_role_changes_;
 };
 
 }  // namespace timeline

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 
+#include "labs/engine/outcome/account.h"
 #include "labs/engine/timeline/causal_cone.h"
 #include "labs/engine/timeline/chunk_cache.h"
 #include "labs/engine/timeline/in_flight_index.h"
@@ -43,7 +44,8 @@ struct Timeline::Impl {
         flows(chunks, flights, nodes),
         lives(of.header().nodes),
         rings(chunks, nodes),
-        links(nodes) {}
+        links(nodes),
+        account(of.header().nodes) {}
 
   std::vector<core::NodeId> first_peers;  // Found when they are first needed.
 
@@ -66,6 +68,11 @@ struct Timeline::Impl {
   TimerIndex rings;
   LinkStates links;
   MetricIndex metrics;
+  outcome::Account account;
+  record::NameId accounted_names = 1;
+  // The last result of recent_outcome(), and the version that it has.
+  outcome::Outcome recent;
+  std::optional<outcome::Account::RecentVersion> recent_version;
   std::vector<Mark> marks;
   std::vector<std::size_t> settings;
 };
@@ -74,7 +81,12 @@ struct Timeline::Impl {
 void Timeline::Impl::index_rows(const record::Chunk& chunk, std::size_t begin, std::size_t end) {
   rows.add_rows(chunk, begin, end);
   flights.add_rows(end - begin);
-  for (std::size_t i = begin; i < end; ++i) index_row(chunk, i);
+  for (const std::size_t names = recording.names(); accounted_names < names; ++accounted_names)
+    account.on_name(accounted_names, recording.name(accounted_names));
+  for (std::size_t i = begin; i < end; ++i) {
+    index_row(chunk, i);
+    account.on_event(chunk.event(i), chunk.body_of(i));
+  }
   flights.maybe_checkpoint(chunk.first_row + end);
   flows.advance_to(chunk.first_row + end);
   rings.maybe_checkpoint(chunk.first_row + end);
@@ -103,7 +115,7 @@ void Timeline::Impl::index_row(const record::Chunk& chunk, std::size_t i) {
     case EventKind::arm:
       return rings.on_timer_event(chunk, i);
     case EventKind::metric:
-      return metrics.add_sample(node, chunk.type[i], chunk.at[i], chunk.value[i]);
+      return metrics.add_sample(node, chunk.peer[i], chunk.type[i], chunk.at[i], chunk.value[i]);
     case EventKind::command:
       if (chunk.type[i] == 0) add_mark(Mark::Kind::command, chunk.at[i], row);
       return;
@@ -238,6 +250,12 @@ const std::vector<std::unique_ptr<Series>>& Timeline::series() const {
 const Series* Timeline::find(core::NodeId node, record::NameId metric) const {
   return impl_->metrics.find(node, metric);
 }
+record::NameId Timeline::metric_id(std::string_view metric) const {
+  return impl_->metrics.id_of(metric, recording_);
+}
+const std::vector<PartRoleChange>& Timeline::part_role_changes() const {
+  return impl_->lives.part_role_changes();
+}
 const std::vector<Mark>& Timeline::marks() const { return impl_->marks; }
 const std::vector<std::size_t>& Timeline::setting_change_rows() const { return impl_->settings; }
 
@@ -251,11 +269,24 @@ void Timeline::percentile(record::NameId metric, core::NodeId node, double part,
   impl_->metrics.percentile(metric, node, part, TimeBuckets(from, to, out.size()), out);
 }
 
+const outcome::Account& Timeline::account() const { return impl_->account; }
+
+const outcome::Outcome& Timeline::recent_outcome(core::Time at) const {
+  // Requests would seem to hang while their answers are only not indexed yet.
+  if (rows() < recording_.size()) at = std::min(at, end());
+  const auto version = impl_->account.recent_version(at);
+  if (impl_->recent_version != version) {
+    impl_->recent = impl_->account.recent(at);
+    impl_->recent_version = version;
+  }
+  return impl_->recent;
+}
+
 std::size_t Timeline::memory_usage() const {
   return sizeof(Impl) + impl_->rows.memory_usage() + impl_->flights.memory_usage() +
          impl_->flows.memory_usage() + impl_->lives.memory_usage() + impl_->rings.memory_usage() +
          impl_->links.memory_usage() + impl_->metrics.memory_usage() +
-         impl_->marks.capacity() * sizeof(Mark);
+         impl_->account.memory_usage() + impl_->marks.capacity() * sizeof(Mark);
 }
 
 }  // namespace timeline

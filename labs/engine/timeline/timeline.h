@@ -14,6 +14,11 @@
 #include "labs/engine/timeline/min_max_pyramid.h"
 #include "labs/engine/world/links.h"
 
+namespace outcome {
+class Account;
+struct Outcome;
+}  // namespace outcome
+
 namespace timeline {
 
 inline constexpr std::size_t kNone = static_cast<std::size_t>(-1);
@@ -37,6 +42,15 @@ struct Series {
   core::NodeId node{};
   record::NameId name = 0;
   MinMaxPyramid samples;
+  core::NodeId peer = core::kNobody;  // If it is about a connection: a node of the callee.
+};
+
+// A part of a node has taken another role or epoch.
+struct PartRoleChange {
+  core::Time at{};
+  core::NodeId node{};
+  record::NameId name = 0;  // The part and its role: `range 7 / leader`.
+  double epoch = 0;
 };
 
 // A message in flight.
@@ -150,9 +164,11 @@ class Timeline {
   // same one compete to lead.
   core::NodeId first_peer(core::NodeId node) const;
   const std::vector<StateInterval>& state_intervals(core::NodeId node) const;
+  const std::vector<PartRoleChange>& part_role_changes() const;  // In order of time.
   // In the order in which they were first seen.
   const std::vector<std::unique_ptr<Series>>& series() const;
   const Series* find(core::NodeId node, record::NameId metric) const;
+  record::NameId metric_id(std::string_view metric) const;  // 0: it has no samples.
   const std::vector<Mark>& marks() const;
   // Rows of all changes of settings, in order.
   const std::vector<std::size_t>& setting_change_rows() const;
@@ -164,6 +180,11 @@ class Timeline {
   // parts of [from, to); NaN where there is no sample. Within 1 % of the exact value.
   void percentile(record::NameId metric, core::NodeId node, double part, core::Time from,
                   core::Time to, std::vector<double>& out) const;
+  // Of the rows that are known so far.
+  const outcome::Account& account() const;
+  // The stretch before a moment that everything on the screen describes. Valid until the next call.
+  const outcome::Outcome& recent_outcome(core::Time at) const;
+
   std::size_t memory_usage() const;
 
  private:

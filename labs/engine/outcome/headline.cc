@@ -1,0 +1,228 @@
+// An Outcome in words. Each sentence is a whole template, in which a name is only a label.
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "labs/engine/outcome/outcome.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace outcome {
+namespace {
+
+constexpr std::size_t kLineLength = 120;
+constexpr std::uint64_t kFewFailures = 3;
+
+// `reads`, `checkout requests`
+std::string requests_noun(const std::string& endpoint) {
+  if (endpoint == kReads || endpoint == kWrites) return endpoint;
+  return endpoint.empty() ? "requests" : endpoint + " requests";
+}
+
+// Never rounded to 0 or 100 unless it is exactly that.
+std::string whole_percent(double share) {
+  const long rounded = std::lround(100 * share);
+  return std::to_string(share < 1 ? std::clamp(rounded, 1L, 99L) : rounded) + " %";
+}
+
+// One or two failures among many requests are noise.
+bool suffers(const Endpoint& part) {
+  const Requests& requests = part.requests;
+  const Health health = health_of(requests.failed_share());
+  return health == Health::failing ||
+         (health == Health::degraded && requests.failed + requests.overdue >= kFewFailures);
+}
+
+bool is_unaffected(const Endpoint& part) {
+  return part.requests.answered() > 0 && health_of(part.requests.failed_share()) == Health::normal;
+}
+
+std::vector<std::string> unaffected_names(const std::vector<Endpoint>& parts) {
+  std::vector<std::string> names;
+  for (const Endpoint& part : parts)
+    if (is_unaffected(part)) names.push_back(part.name);
+  return names;
+}
+
+// Null if none suffers.
+const Endpoint* worst_of(const std::vector<Endpoint>& parts) {
+  const auto worst = std::ranges::max_element(parts, {}, [](const Endpoint& part) {
+    return suffers(part) ? part.requests.failed_share() : 0;
+  });
+  return worst != parts.end() && suffers(*worst) ? &*worst : nullptr;
+}
+
+// `subject`: `checkout requests`
+std::string failure_sentence(const Requests& requests, const std::string& subject) {
+  const bool mostly_wait = requests.overdue > requests.failed;
+  const std::uint64_t bad = requests.failed + requests.overdue;
+  if (bad >= kFewFailures)
+    return whole_percent(requests.failed_share()) + " of " + subject +
+           (mostly_wait ? " get no answer." : " fail.");
+  // A share of so few would claim too much.
+  if (bad == 1)
+    return "One of the " + subject + (mostly_wait ? " gets no answer." : " has failed.");
+  return "Two " + subject + (mostly_wait ? " get no answer." : " have failed.");
+}
+
+// The failing connections from this group downward, each the worst of its caller.
+std::vector<const Connection*> failing_path(const Outcome& outcome, std::string group) {
+  std::vector<const Connection*> path;
+  for (std::set<std::string> visited; visited.insert(group).second;) {
+    const Connection* worst = nullptr;
+    for (const Connection& connection : outcome.connections) {
+      if (connection.caller != group || health_of(connection.failed_share()) == Health::normal)
+        continue;
+      if (worst == nullptr || connection.failed_share() > worst->failed_share())
+        worst = &connection;
+    }
+    if (worst == nullptr) break;
+    path.push_back(worst);
+    group = worst->callee;
+  }
+  return path;
+}
+
+// A reason quotes the group that it blames.
+bool blames(const std::string& reason, const std::string& group) {
+  return reason.find('`' + group + '`') != reason.npos;
+}
+
+std::string connection_sentence(const Connection& connection) {
+  const std::string ends = " from " + connection.caller + " to " + connection.callee;
+  return connection.is_breaker_open ? "The circuit breaker" + ends + " is open."
+                                    : "Calls" + ends + " fail.";
+}
+
+std::string reason_sentence(std::string reason) {
+  std::erase(reason, '`');
+  return strings::capitalize(reason) + ".";
+}
+
+// Why the calls of this group fail. `reason` is what its requests were told, if anything.
+std::string cause_sentence(const Outcome& outcome, const std::string& group,
+                           const std::string& reason) {
+  const std::vector<const Connection*> path = failing_path(outcome, group);
+  const auto is_blamed = [&](const Connection* connection) {
+    return blames(reason, connection->callee);
+  };
+  // A caller that times out blames its own callee, although that only waits for another.
+  const bool is_vague = reason.empty() || std::ranges::any_of(path, is_blamed);
+  if (!path.empty() && is_vague && !is_blamed(path.back()))
+    return connection_sentence(*path.back());
+  // The reason is as old as its request, and the breaker may have closed since.
+  const Connection* rejecting = nullptr;
+  for (const Connection& connection : outcome.connections) {
+    if (connection.failed == 0 || !is_blamed(&connection)) continue;
+    if (connection.is_breaker_open) return connection_sentence(connection);
+    if (rejecting == nullptr || connection.failed > rejecting->failed) rejecting = &connection;
+  }
+  if (rejecting != nullptr && reason.ends_with("circuit breaker is open"))
+    return "The circuit breaker from " + rejecting->caller + " to " + rejecting->callee +
+           " was open.";
+  return reason.empty() ? "" : reason_sentence(reason);
+}
+
+std::string unaffected_endpoints_sentence(const std::vector<std::string>& names) {
+  if (names.empty()) return "";
+  if (names.size() > 2) return "Other endpoints are unaffected.";
+  const bool has_store = std::ranges::any_of(
+      names, [](const std::string& name) { return requests_noun(name) == name; });
+  if (names.size() == 2 && has_store) return "Other requests are unaffected.";
+  return strings::capitalize(requests_noun(strings::join_list(names))) + " are unaffected.";
+}
+
+struct Story {
+  std::string harm{}, cause{}, spared{};
+  Health health{};
+};
+
+// Names the narrowest set of requests that holds all that suffer.
+Story requests_story(const Outcome& outcome) {
+  const Endpoint* const endpoint = worst_of(outcome.endpoints);
+  const Endpoint* const group = worst_of(outcome.user_groups);
+  if (endpoint == nullptr && group == nullptr) return {};
+  const std::vector<std::string> spared_endpoints = unaffected_names(outcome.endpoints),
+                                 spared_groups = unaffected_names(outcome.user_groups);
+  const bool are_all_alike =
+      endpoint == nullptr || outcome.endpoints.size() == 1 ||
+      std::ranges::all_of(outcome.endpoints, [&](const Endpoint& other) {
+        return other.requests.failed_share() > endpoint->requests.failed_share() / 2;
+      });
+  const Requests* requests = &outcome.all;
+  std::string subject =
+      outcome.endpoints.size() == 1 ? requests_noun(outcome.endpoints[0].name) : "requests";
+  Story story;
+  if (!are_all_alike) {
+    requests = &endpoint->requests;
+    subject = requests_noun(endpoint->name);
+    story.spared = unaffected_endpoints_sentence(spared_endpoints);
+  } else if (group != nullptr && (!spared_groups.empty() || endpoint == nullptr)) {
+    requests = &group->requests;
+    subject += " from " + group->name;
+    if (!spared_groups.empty())
+      story.spared = spared_groups.size() > 1
+                         ? "Other users are unaffected."
+                         : "Requests from " + spared_groups[0] + " are unaffected.";
+  }
+  const auto most_failures = std::ranges::max_element(
+      outcome.user_groups, {}, [](const Endpoint& users) { return users.requests.failed; });
+  const std::string origin = most_failures == outcome.user_groups.end() ? "" : most_failures->name;
+  story.harm = failure_sentence(*requests, subject);
+  story.cause = cause_sentence(outcome, origin, requests->reason);
+  story.health = std::max(Health::degraded, health_of(requests->failed_share()));
+  return story;
+}
+
+std::string subscription_sentence(const Subscription& subscription) {
+  const std::string& subscriber = subscription.subscriber;
+  if (subscription.always_fails()) return "All messages for " + subscriber + " fail.";
+  if (subscription.oldest_age >= kLongWait)
+    return "Messages for " + subscriber + " wait up to " +
+           strings::format_seconds(subscription.oldest_age, 0) + ".";
+  if (subscription.lost == 1) return "A message for " + subscriber + " is lost.";
+  if (subscription.lost > 1)
+    return strings::format_integer(subscription.lost) + " messages for " + subscriber +
+           " are lost.";
+  return "Many messages for " + subscriber + " fail and are retried.";
+}
+
+Story subscriptions_story(const Outcome& outcome) {
+  const auto worst = std::ranges::max_element(
+      outcome.subscriptions, {},
+      [](const Subscription& each) { return std::pair(each.health(), each.oldest_age); });
+  if (worst == outcome.subscriptions.end() || worst->health() == Health::normal) return {};
+  Story story{.harm = subscription_sentence(*worst),
+              .cause = cause_sentence(outcome, worst->subscriber, ""),
+              .health = worst->health()};
+  if (story.cause.empty() && worst->oldest_age >= kLongWait && !worst->always_fails() &&
+      worst->processed < worst->published)
+    story.cause = worst->processed == 0 ? "None are processed."
+                                        : "They arrive faster than they are processed.";
+  if (outcome.all.answered() > 0) story.spared = "Users' requests are unaffected.";
+  return story;
+}
+
+}  // namespace
+
+std::optional<Headline> Outcome::headline() const {
+  const Story users = requests_story(*this), subscribers = subscriptions_story(*this);
+  const Story& first = users.harm.empty() ? subscribers : users;
+  if (first.harm.empty()) return std::nullopt;
+  Headline result{.text = first.harm, .health = std::max(users.health, subscribers.health)};
+  if (!first.cause.empty()) result.text += " " + first.cause;
+  for (const std::string& more : {users.harm.empty() ? "" : subscribers.harm, first.spared})
+    if (!more.empty() && result.text.size() + more.size() < kLineLength) result.text += " " + more;
+  return result;
+}
+
+std::string Incident::text() const {
+  const auto time = [](core::Time at) { return strings::format_seconds(at - core::kStart, 1); };
+  std::string sentence = is_backlog ? "Messages for " + affected + " were late"
+                                    : strings::capitalize(requests_noun(affected)) + " failed";
+  if (until && time(from) == time(*until)) sentence += " at " + time(from);
+  else sentence += " from " + time(from) + (until ? " to " + time(*until) : " on");
+  return sentence + (command.empty() ? "." : ", after `" + command + "`.");
+}
+
+}  // namespace outcome

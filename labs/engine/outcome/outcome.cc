@@ -1,0 +1,66 @@
+#include "labs/engine/outcome/outcome.h"
+
+#include <algorithm>
+
+#include "labs/engine/timeline/percentile.h"
+
+namespace outcome {
+namespace {
+
+double share_of(std::uint64_t part, std::uint64_t whole) {
+  return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
+}
+
+}  // namespace
+
+Health health_of(double failed_share) {
+  if (failed_share >= 0.25) return Health::failing;
+  return failed_share >= 0.02 ? Health::degraded : Health::normal;
+}
+
+double Requests::failed_share() const { return share_of(failed + overdue, ended() + overdue); }
+
+std::optional<double> Requests::percentile_ms(double share) const {
+  if (answered() == 0) return std::nullopt;
+  return latency_ms_at(timeline::percentile_index(share, answered()));
+}
+
+std::optional<double> Requests::latency_ms_at(std::uint64_t rank) const {
+  for (const Latency& latency : latencies) {
+    if (rank < latency.count) return core::to_ms(latency.length);
+    rank -= latency.count;
+  }
+  return std::nullopt;
+}
+
+double Connection::failed_share() const { return share_of(failed, calls); }
+
+// A failed attempt is tried again, so by itself it is no more than a warning.
+Health Subscription::health() const {
+  constexpr core::Duration kFarBehind = std::chrono::seconds(10);
+  if (always_fails() || lost > 0 || oldest_age >= kFarBehind) return Health::failing;
+  const bool often_fails = health_of(share_of(failed, failed + processed)) == Health::failing;
+  return often_fails || oldest_age >= kLongWait ? Health::degraded : Health::normal;
+}
+
+double Outcome::per_second(std::uint64_t count) const {
+  return until > from ? 1000 * static_cast<double>(count) / core::to_ms(until - from) : 0;
+}
+
+const Requests* Outcome::requests_of(std::string_view group) const {
+  const auto found = std::ranges::find(user_groups, group, &Endpoint::name);
+  return found == user_groups.end() ? nullptr : &found->requests;
+}
+
+Requests Outcome::endpoint(std::string_view name) const {
+  const auto found = std::ranges::find(endpoints, name, &Endpoint::name);
+  return found == endpoints.end() ? Requests{} : found->requests;
+}
+
+const Connection* Outcome::find_connection(std::string_view caller, std::string_view callee) const {
+  for (const Connection& connection : connections)
+    if (connection.caller == caller && connection.callee == callee) return &connection;
+  return nullptr;
+}
+
+}  // namespace outcome

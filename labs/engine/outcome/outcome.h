@@ -1,0 +1,136 @@
+// What happened in a stretch of a run, as its users and operators would tell it. The stage, the
+// default plots, `run`, reports, comparisons, scores and the review all read this, so that no two of
+// them can disagree. account.h computes it.
+#pragma once
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "mechanisms/core/ids.h"
+#include "mechanisms/core/time.h"
+
+namespace outcome {
+
+// The endpoints that stand for the operations of a store.
+inline constexpr std::string_view kReads = "reads", kWrites = "writes";
+
+enum class Health : std::uint8_t { normal, degraded, failing };
+// The one scale for endpoints, connections and groups.
+Health health_of(double failed_share);
+
+// A request belongs to the moment when it was made, however late it ends.
+struct Requests {
+  struct Latency {
+    core::Duration length{};
+    std::uint64_t count = 0;
+  };
+
+  std::uint64_t served = 0;
+  std::uint64_t declined = 0;  // The application has answered "no", which is not an error.
+  std::uint64_t failed = 0;
+  std::uint64_t open = 0;  // They have not ended yet, and may still succeed.
+  std::string reason{};    // The most common one for a failure.
+
+  std::uint64_t unknown = 0;  // Among `failed`: they got no answer, and may have taken effect.
+  // Among `open`: they have waited far longer than answers took before. Only Account::recent() and
+  // Account::series() judge that.
+  std::uint64_t overdue = 0;
+  std::vector<Latency> latencies{};          // Of those that were answered, in ascending order.
+  double waited_ms = 0;                      // By all that have ended, together.
+  std::optional<core::Time> last_failure{};  // When that request was made.
+  std::optional<core::Time> first_answer{};  // When it arrived.
+
+  std::uint64_t answered() const { return served + declined; }
+  std::uint64_t ended() const { return served + declined + failed; }
+  std::uint64_t offered() const { return ended() + open; }
+  // Of those that have ended or are overdue; 0 if there are none. The overdue ones count as failed,
+  // so that an outage shows before its timeouts arrive.
+  double failed_share() const;
+  // The latency of those that were answered, in ms. Nullopt if none was.
+  std::optional<double> percentile_ms(double share) const;
+  // The fastest has the rank 0. Nullopt if not that many were answered.
+  std::optional<double> latency_ms_at(std::uint64_t rank) const;
+};
+
+// Also for a group of users.
+struct Endpoint {
+  std::string name;  // For a store: `reads` or `writes`.
+  Requests requests{};
+};
+
+// The calls that the nodes of one group have made to another.
+struct Connection {
+  std::string caller, callee;
+  std::uint64_t calls = 0;   // That have ended, each with all its attempts.
+  std::uint64_t failed = 0;  // Also by a timeout, or because a breaker did not let them through.
+  std::uint64_t retries = 0;
+  bool is_breaker_open = false;  // At any caller, at the end of the stretch.
+
+  double failed_share() const;
+};
+
+// A subscriber whose oldest message has waited this long is behind.
+inline constexpr core::Duration kLongWait = std::chrono::seconds(3);
+
+// What one group has done with the messages of one topic.
+struct Subscription {
+  std::string broker, topic, subscriber;  // The first and the last are groups.
+  std::uint64_t published = 0, processed = 0;
+  std::uint64_t failed = 0;   // Attempts.
+  std::uint64_t doubled = 0;  // Processed more than once.
+  std::uint64_t lost = 0;     // The subscriber has gone on with much newer messages.
+  // At the end of the stretch.
+  std::uint64_t waiting = 0;
+  core::Duration oldest_age{};
+
+  bool always_fails() const { return failed >= 3 && processed == 0; }
+  Health health() const;
+};
+
+struct NodeLoad {
+  std::optional<double> utilization{};  // From 0 to 1. Nullopt if nothing limits the node.
+  std::uint64_t calls = 0;              // That it has received.
+};
+
+// A time in which an endpoint failed or a subscription fell behind.
+struct Incident {
+  std::string affected;
+  core::Time from{};
+  std::optional<core::Time> until{};  // Nullopt: it has not ended.
+  std::string command{};              // The last one before it began; empty if there was none.
+  bool is_backlog = false;            // `affected` is then the subscriber, and not an endpoint.
+  std::uint64_t failed = 0;           // Requests.
+
+  // "Checkout requests failed from 5.0 s to 12.3 s, after `crash db`."
+  std::string text() const;
+};
+
+struct Headline {
+  std::string text;  // Whole sentences.
+  Health health{};
+};
+
+struct Outcome {
+  core::Time from{}, until{};
+  Requests all{};
+  std::vector<Endpoint> endpoints{};  // Sorted by name.
+  std::vector<Endpoint> user_groups{};
+  std::vector<Connection> connections{};
+  std::vector<Subscription> subscriptions{};
+  std::vector<NodeLoad> nodes{};  // By ID - 1.
+  std::vector<Incident> incidents{};
+
+  double per_second(std::uint64_t count) const;
+  // The requests of one group of users. Null if it has made none.
+  const Requests* requests_of(std::string_view group) const;
+  // Empty if it has had no requests.
+  Requests endpoint(std::string_view name) const;
+  const Connection* find_connection(std::string_view caller, std::string_view callee) const;
+  // "41 % of checkout requests fail. The circuit breaker from api to orders is open. Browse
+  // requests are unaffected." Nullopt if users and subscribers are served as they should be.
+  std::optional<Headline> headline() const;
+};
+
+}  // namespace outcome

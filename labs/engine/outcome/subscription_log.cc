@@ -1,0 +1,128 @@
+#include "labs/engine/outcome/subscription_log.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace outcome {
+
+SubscriptionLog::SubscriptionLog(Subscription names, Totals& totals)
+    : names_(std::move(names)), first_column_(totals.add_columns(kColumns)) {}
+
+void SubscriptionLog::on_fact(const core::TopicFact& fact, core::Time now, Totals& totals) {
+  using Stage = core::TopicFact::Stage;
+  if (fact.stage == Stage::subscribed) return;
+  // A message may reach its subscriber before, or without, the acknowledgement to its publisher.
+  const bool may_be_anonymous = fact.stage != Stage::published && !anonymous_.empty();
+  if (!messages_.contains(fact.message) && !may_be_anonymous) add(fact.message, now, totals);
+  if (fact.stage == Stage::processed) on_processed(fact, now, totals);
+  if (fact.stage != Stage::failed) return;
+  ++total(totals, kFailedAttempts);
+  const auto message = messages_.find(fact.message);
+  if (message != messages_.end() && message->second.state == State::waiting)
+    on_attempt(waiting_.at(message->second.place).since, now);
+}
+
+void SubscriptionLog::add(std::uint64_t identity, core::Time now, Totals& totals) {
+  constexpr std::size_t kMaxBatches = 4096;
+  ++total(totals, kPublished);
+  ++total(totals, kWaiting);
+  if (waiting_.size() < capacity_) {
+    messages_[identity] = {.state = State::waiting, .place = next_place_};
+    waiting_.emplace_hint(waiting_.end(), next_place_++, WaitingMessage{identity, now});
+    return;
+  }
+  if (anonymous_.empty() ||
+      (now - anonymous_.back().since > kTick && anonymous_.size() < kMaxBatches))
+    anonymous_.push_back({.since = now});
+  ++anonymous_.back().count;
+}
+
+void SubscriptionLog::on_processed(const core::TopicFact& fact, core::Time now, Totals& totals) {
+  const auto found = messages_.find(fact.message);
+  if (found != messages_.end() && found->second.state == State::processed) {
+    if (!fact.to_all_members) ++total(totals, kDoubled);
+    return;
+  }
+  ++total(totals, kProcessed);
+  if (found != messages_.end() && found->second.state == State::lost) {
+    --total(totals, kLost);
+    found->second.state = State::processed;
+    last_old_attempt_ = now;
+    return;
+  }
+  --total(totals, kWaiting);
+  if (found == messages_.end()) {
+    on_attempt(anonymous_.front().since, now);
+    if (--anonymous_.front().count == 0) anonymous_.pop_front();
+  } else {
+    on_attempt(waiting_.extract(found->second.place).mapped().since, now);
+  }
+  finish(fact.message, State::processed);
+  if (now - last_old_attempt_ > kLostAfter / 2) give_up_on_old_messages(now, totals);
+}
+
+// Half the time, so that a backlog that grows slowly is seen as one before it could seem lost.
+void SubscriptionLog::on_attempt(core::Time published, core::Time now) {
+  if (now - published > kLostAfter / 2) last_old_attempt_ = now;
+}
+
+void SubscriptionLog::finish(std::uint64_t identity, State state) {
+  messages_[identity] = {.state = state};
+  finished_.push_back(identity);
+  while (finished_.size() > capacity_ / 4) {
+    messages_.erase(finished_.front());
+    finished_.pop_front();
+  }
+}
+
+void SubscriptionLog::give_up_on_old_messages(core::Time now, Totals& totals) {
+  double lost = 0;
+  for (; !waiting_.empty() && now - waiting_.begin()->second.since > kLostAfter; ++lost)
+    finish(waiting_.extract(waiting_.begin()).mapped().identity, State::lost);
+  for (; !anonymous_.empty() && now - anonymous_.front().since > kLostAfter; anonymous_.pop_front())
+    lost += static_cast<double>(anonymous_.front().count);
+  total(totals, kLost) += lost;
+  total(totals, kWaiting) -= lost;
+}
+
+core::Duration SubscriptionLog::oldest_age(core::Time now) const {
+  core::Time oldest = now;
+  if (!waiting_.empty()) oldest = std::min(oldest, waiting_.begin()->second.since);
+  if (!anonymous_.empty()) oldest = std::min(oldest, anonymous_.front().since);
+  return now - oldest;
+}
+
+void SubscriptionLog::on_tick(core::Time tick, Totals& totals) const {
+  total(totals, kOldestMs) = core::to_ms(oldest_age(tick));
+}
+
+Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals& totals) const {
+  const Totals::Reading reading = totals.read(at, now);
+  const core::Duration saved_age(std::llround(reading[first_column_ + kOldestMs] * 1e6));
+  return {
+      .waiting = reading.count(first_column_ + kWaiting),
+      .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick)) : saved_age};
+}
+
+Subscription SubscriptionLog::between(core::Time from, core::Time until, core::Time now,
+                                      const Totals& totals) const {
+  const Totals::Reading before = totals.read(from, now), after = totals.read(until, now);
+  const Backlog backlog = backlog_at(until, now, totals);
+  Subscription result = names_;
+  result.published = after.count_since(before, first_column_ + kPublished);
+  result.processed = after.count_since(before, first_column_ + kProcessed);
+  result.failed = after.count_since(before, first_column_ + kFailedAttempts);
+  result.doubled = after.count_since(before, first_column_ + kDoubled);
+  result.lost = after.count_since(before, first_column_ + kLost);
+  result.waiting = backlog.waiting;
+  result.oldest_age = backlog.oldest_age;
+  return result;
+}
+
+std::size_t SubscriptionLog::memory_usage() const {
+  constexpr std::size_t kMessageBytes = 56, kWaitingBytes = 64;
+  return sizeof(*this) + messages_.size() * kMessageBytes + waiting_.size() * kWaitingBytes +
+         anonymous_.size() * sizeof(Batch) + finished_.size() * sizeof(std::uint64_t);
+}
+
+}  // namespace outcome

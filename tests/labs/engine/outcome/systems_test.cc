@@ -1,0 +1,208 @@
+// What the account says about real systems in trouble.
+#include "tests/labs/systems/system_run.h"
+
+namespace outcome::system_tests {
+namespace {
+
+using namespace std::chrono_literals;
+using systems::group, systems::SystemRun;
+
+std::string users_of_api(const std::string& settings) {
+  return group("users", "users", 1, "to = [\"api\"]\nsettings = { " + settings + " }");
+}
+
+Outcome present(SystemRun& run) { return run.stats.account().recent(run.world.now()); }
+
+std::string said(SystemRun& run) { return present(run).headline().value_or(Headline{}).text; }
+
+const std::string kPlainApi = group("api", "service", 1, R"(on.view = ["work 1ms"])");
+
+TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
+  SystemRun run(users_of_api("rate = 100, deadline = \"4s\"") + kPlainApi);
+  run.apply("set users to.api.timeout=4s");
+  run.run_for(3s);
+  EXPECT_EQ(said(run), "");
+  run.apply("crash api");
+  run.apply("skew users +1ms");
+  run.run_for(1s);
+  const Outcome during = present(run);
+  EXPECT_EQ(during.all.failed, 0u);
+  EXPECT_GT(during.all.failed_share(), 0.3);
+  EXPECT_TRUE(said(run).ends_with("% of view requests get no answer.")) << said(run);
+
+  run.apply("restart api");
+  run.run_for(6s);
+  const Account& account = run.stats.account();
+  EXPECT_GT(account.between(core::Time(3s), core::Time(4s)).all.failed_share(), 0.95);
+  EXPECT_EQ(account.between(core::Time(4100ms), core::Time(10s)).all.failed, 0u);
+  EXPECT_GT(account.recent(core::Time(4s)).all.failed, 70u) << "scrubbed back";
+  EXPECT_EQ(said(run), "");
+
+  const std::vector<Incident> incidents = account.whole_run().incidents;
+  ASSERT_EQ(incidents.size(), 1u);
+  EXPECT_EQ(incidents[0].text(),
+            "View requests failed from 3.0 s to 4.0 s, after `crash api; skew users +1ms`.");
+}
+
+TEST(Outcome, ARareEndpointThatAlwaysFailsIsNamedAtEveryMoment) {
+  SystemRun run(users_of_api("rate = 200, request = { view = 1 }") +
+                group("api", "service", 1, "on.view = [\"work 1ms\"]\non.refund = [\"bank.pay\"]") +
+                group("bank", "service", 1, R"(on.pay = ["work 1ms"])"));
+  run.apply("crash bank");
+  for (int refunds = 0; refunds < 3; ++refunds) {
+    run.apply("send users call refund");
+    run.run_for(5s);
+  }
+  for (int i = 0; i < 8; ++i, run.run_for(500ms)) {
+    EXPECT_LT(present(run).all.failed_share(), 0.01);
+    EXPECT_EQ(present(run).endpoint("refund").failed_share(), 1);
+    EXPECT_NE(said(run).find("refund requests"), std::string::npos) << said(run);
+    EXPECT_TRUE(said(run).ends_with("View requests are unaffected.")) << said(run);
+  }
+}
+
+TEST(Outcome, ANoIsNotAnError) {
+  SystemRun run(users_of_api("rate = 100, keys.count = 1000") +
+                group("api", "service", 2,
+                      R"(on.withdraw = ["db.txn get acct:{key} require 5 add acct:{key} -5"])") +
+                group("db", "database", 1));
+  run.run_for(1s);
+  const Outcome measured = run.measure(3s);
+  EXPECT_GT(measured.all.declined, 250u);
+  EXPECT_EQ(measured.all.served + measured.all.failed, 0u);
+  EXPECT_TRUE(measured.all.percentile_ms(0.5));
+  EXPECT_EQ(measured.find_connection("api", "db")->failed, 0u);
+  EXPECT_FALSE(measured.headline());
+}
+
+TEST(Outcome, AConnectionFailsWhileItsBreakerLetsNothingThrough) {
+  SystemRun run(
+      users_of_api("rate = 100") +
+      group("api", "service", 1, "on.view = [\"work 1ms\"]\non.buy = [\"orders.add\"]") +
+      group("orders", "service", 1, R"(on.add = ["work 1ms"])") +
+      "[[connection]]\nfrom = \"api\"\nto = \"orders\"\n"
+      "settings = { timeout = \"100ms\", breakers = \"all\", breaker = { window_calls = 10, "
+      "minimum_calls = 10, open_for = \"5s\", half_open_calls = 2 } }\n");
+  EXPECT_EQ(run.measure(2s).find_connection("api", "orders")->failed, 0u);
+  run.apply("crash orders");
+  run.run_for(3s);
+  const Outcome now = present(run);
+  const Connection& connection = *now.find_connection("api", "orders");
+  EXPECT_GT(connection.calls, 50u);
+  EXPECT_EQ(connection.failed_share(), 1);
+  EXPECT_EQ(said(run),
+            "100 % of buy requests fail. The circuit breaker from api to orders is open. View "
+            "requests are unaffected.");
+
+  // The headline never calls a breaker open that is not, even between two ticks.
+  run.apply("restart orders");
+  int times_closed = 0;
+  for (int i = 0; i < 400; ++i) {
+    run.run_for(10ms);
+    const bool is_open = run.metric("api", "breaker_state") == 2;
+    EXPECT_EQ(said(run).find("is open") != std::string::npos, is_open) << said(run);
+    times_closed += said(run).find("from api to orders was open.") != std::string::npos;
+  }
+  EXPECT_GT(times_closed, 0);
+}
+
+TEST(Outcome, WaitingForTheFirstElectionIsNotAFailure) {
+  SystemRun run(group("users", "users", 1, "to = [\"db\"]\nsettings = { rate = 100 }") +
+                group("db", "raft", 3));
+  for (int i = 0; i < 12; ++i) {
+    run.run_for(250ms);
+    EXPECT_EQ(said(run), "") << i;
+  }
+  EXPECT_GT(present(run).all.served, 100u);
+}
+
+TEST(Outcome, ASingleRequestStaysInViewForAWhile) {
+  SystemRun run(users_of_api("active = false") + kPlainApi);
+  run.run_for(3s);
+  run.apply("send users call view");
+  run.run_for(6s);
+  EXPECT_EQ(present(run).all.served, 1u);
+  run.run_for(20s);
+  EXPECT_EQ(present(run).all.offered(), 0u);
+}
+
+TEST(Outcome, UtilizationAgreesWithArithmetic) {
+  SystemRun run(
+      users_of_api("rate = 50, arrive.process = \"even\"") +
+      group("api", "service", 1, "on.view = [\"work 10ms\"]\nsettings = { workers = 1 }"));
+  Account account(run.world.nodes());
+  run.world.add_listener(&account);
+  run.run_for(10s);
+  const Outcome measured = account.between(core::Time(2s), core::Time(9s));
+  EXPECT_FALSE(measured.nodes.at(0).utilization);
+  EXPECT_NEAR(measured.nodes.at(1).utilization.value(), 0.5, 0.08);
+  EXPECT_NEAR(measured.per_second(measured.nodes.at(1).calls), 50, 1);
+}
+
+class Subscribers : public testing::TestWithParam<std::string> {
+ protected:
+  static std::string system_with(const std::string& mail) {
+    return users_of_api("rate = 50") +
+           group("api", "service", 1, R"(on.buy = ["events.publish placed"])") +
+           group("events", GetParam(), GetParam() == "broker" ? 3 : 1) +
+           group("mail", "service", 1, mail);
+  }
+  static constexpr const char* kQuick = R"(on."events.placed" = ["work 1ms"])";
+};
+
+TEST_P(Subscribers, ThatKeepUpAreNotMentioned) {
+  SystemRun run(system_with(kQuick));
+  run.run_for(20s);
+  const Outcome all = run.stats.account().whole_run();
+  const Subscription& mail = all.subscriptions.at(0);
+  EXPECT_EQ(mail.broker + " " + mail.topic + " " + mail.subscriber, "events placed mail");
+  EXPECT_NEAR(static_cast<double>(mail.processed), static_cast<double>(all.all.served), 5);
+  EXPECT_EQ(mail.lost + mail.doubled + mail.failed, 0u);
+  EXPECT_EQ(said(run), "");
+}
+
+TEST_P(Subscribers, ThatAreDownFromTheStartAreSeenAndCatchUp) {
+  SystemRun run(system_with(kQuick));
+  run.apply("crash mail");
+  run.run_for(12s);
+  const Subscription mail = present(run).subscriptions.at(0);
+  EXPECT_GT(mail.waiting, 450u);
+  EXPECT_GT(mail.oldest_age, 10s);
+  EXPECT_EQ(mail.health(), Health::failing);
+  EXPECT_TRUE(said(run).starts_with("Messages for mail wait up to 1")) << said(run);
+
+  run.apply("restart mail");
+  run.run_for(20s);
+  const Outcome all = run.stats.account().whole_run();
+  EXPECT_LT(all.subscriptions.at(0).waiting, 10u);
+  EXPECT_EQ(all.subscriptions.at(0).lost, 0u);
+  EXPECT_EQ(said(run), "");
+  EXPECT_EQ(std::ranges::count(all.incidents, true, &Incident::is_backlog), 1);
+}
+
+TEST_P(Subscribers, ThatAreTooSlowFallBehindAndLoseNothing) {
+  SystemRun run(system_with("on.\"events.placed\" = [\"work 50ms\"]\nsettings = { workers = 1 }"));
+  run.run_for(12s);
+  const Subscription mail = present(run).subscriptions.at(0);
+  EXPECT_GT(mail.processed, 0u);
+  EXPECT_GT(mail.waiting, 250u);
+  EXPECT_EQ(mail.lost, 0u);
+  EXPECT_NE(said(run).find("They arrive faster than they are processed."), std::string::npos)
+      << said(run);
+}
+
+TEST_P(Subscribers, ThatAlwaysFailAreSeen) {
+  SystemRun run(system_with(R"(on."events.placed" = ["smtp.deliver"])") +
+                group("smtp", "service", 1, R"(on.deliver = ["work 1ms"])"));
+  run.apply("crash smtp");
+  run.run_for(6s);
+  EXPECT_EQ(present(run).all.failed, 0u);
+  EXPECT_TRUE(said(run).starts_with("All messages for mail fail. Calls from mail to smtp fail."))
+      << said(run);
+}
+
+INSTANTIATE_TEST_SUITE_P(, Subscribers, testing::Values("broker", "queue", "topic-broker"),
+                         [](const auto& kind) { return kind.param.substr(0, 5); });
+
+}  // namespace
+}  // namespace outcome::system_tests
