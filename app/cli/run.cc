@@ -17,7 +17,6 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
-#include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/record/run_store.h"
@@ -52,7 +51,7 @@ class RunPacer {
  public:
   RunPacer(double speed, bool talk, record::RunStore* store)
       : speed_(speed), talk_(talk), store_(store) {}
-  bool operator()(const guide::RunStats& facts) {
+  bool operator()(const guide::LabState& facts) {
     const auto passed = std::chrono::duration<double>(facts.now().time_since_epoch()).count();
     if (speed_ > 0) sleep_until(std::chrono::duration<double>(passed / speed_));
     if (WallClock::now() - last_printed_ > std::chrono::milliseconds(100)) {
@@ -213,19 +212,6 @@ void try_gateways(const RunArguments& a, const world::System& system, std::uint6
   for (const auto& request : a.gateways) gateways.open(gateways::parse_open_request(request));
 }
 
-void print_request_health(const requests::RequestHealth& health, bool is_undisturbed) {
-  std::vector<std::vector<std::string>> rows{{"endpoint", "served", "failed", "why"}};
-  for (const auto& [name, endpoint] : health.endpoints())
-    rows.push_back({escape_line(name), strings::format_integer(endpoint.served),
-                    strings::format_integer(endpoint.failed), escape_line(endpoint.main_reason())});
-  if (rows.size() > 1 + health.endpoints().count(std::string(core::kStoreRequests)))
-    std::cout << "\n" << format_table(rows);
-  constexpr double kWorthSaying = 0.05;
-  if (const std::string diagnosis = health.diagnosis(kWorthSaying);
-      is_undisturbed && !diagnosis.empty())
-    std::cout << "\nWith no fault injected, " << escape_line(diagnosis) << ".\n";
-}
-
 void print_stalls(const world::World& world) {
   constexpr auto kWorthSaying = std::chrono::milliseconds(200);
   const auto* const loopback = dynamic_cast<const world::LoopbackWorld*>(&world);
@@ -348,11 +334,9 @@ int execute_lab(const RunArguments& given) {
   world::World& world = *hosting;
 
   const InterruptGuard interruptible;
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   facts.limit_retention(guide::retention_for(lab, challenge));
   world.add_listener(&facts);
-  requests::RequestHealth health;
-  world.add_listener(&health);
   std::uint64_t memory = 0;
   core::parse(a.memory, memory);
   record::Recording recording(make_run_header(a, lab, world, seed), memory);
@@ -373,7 +357,7 @@ int execute_lab(const RunArguments& given) {
   guide::AttemptResult attempt;
   {
     RunPacer pace(a.speed, ::isatty(STDERR_FILENO) != 0, store.get());
-    options.watch = [&](const guide::RunStats& now) { return pace(now); };
+    options.watch = [&](const guide::LabState& now) { return pace(now); };
     options.interrupted = [] { return interrupted.load(); };
     if (challenge != nullptr)
       attempt = guide::run_challenge(*challenge, seed, world, facts, options);
@@ -390,7 +374,6 @@ int execute_lab(const RunArguments& given) {
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";
   std::cout << "\n" << format_summary(facts, world.event_count());
-  print_request_health(health, facts.commands == 0);
   if (gateways) print_gateway_stats(*gateways);
   print_stalls(world);
   print_verdict(a, result, recording.header());

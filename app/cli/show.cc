@@ -10,7 +10,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "labs/text/format.h"
 #include "labs/text/shell_quote.h"
 #include "mechanisms/core/codec.h"
@@ -49,7 +49,7 @@ void print_rerun_command(const record::RunHeader& h, const std::string& path) {
 
 void print_run_summary(const record::Recording& recording, const std::string& path) {
   const auto& h = recording.header();
-  guide::RunStats facts(h.nodes);
+  guide::LabState facts(h.nodes);
   std::map<std::string, std::uint64_t> kinds;
   std::vector<std::vector<std::string>> commands;
   facts.limit_retention();

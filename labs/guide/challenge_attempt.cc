@@ -53,7 +53,7 @@ std::string why_no_action(const Challenge& challenge, const IncidentStatus& inci
   return incident.taken.size() == challenge.commands ? "you have no actions left" : "";
 }
 
-ChallengeAttempt::ChallengeAttempt(const Challenge& challenge, std::uint64_t seed, RunStats& facts)
+ChallengeAttempt::ChallengeAttempt(const Challenge& challenge, std::uint64_t seed, LabState& facts)
     : challenge_(challenge),
       bug_(bug_for_seed(challenge, seed)),
       goal_(step_with_goals(challenge.until), facts) {
@@ -91,7 +91,7 @@ world::Command ChallengeAttempt::pop_command() {
   return scheduled_.extract(scheduled_.begin()).mapped();
 }
 
-void ChallengeAttempt::update_incident(const RunStats& facts) {
+void ChallengeAttempt::update_incident(const LabState& facts) {
   // A system that is still starting up pages nobody.
   if (facts.now() < core::kStart + challenge_.bugs[bug_].faults.front().wait) return;
   IncidentStatus& incident = *status_.incident;
@@ -127,13 +127,13 @@ std::string ChallengeAttempt::why_forbidden(const world::Command& command,
   return {};
 }
 
-void ChallengeAttempt::end(State state, std::string why, const RunStats& facts) {
+void ChallengeAttempt::end(State state, std::string why, const LabState& facts) {
   status_.state = state;
   status_.why = std::move(why);
   status_.ended = facts.now();
 }
 
-bool ChallengeAttempt::update(const RunStats& facts, std::size_t commands) {
+bool ChallengeAttempt::update(const LabState& facts, std::size_t commands) {
   if (status_.state != State::open) return false;
   const std::optional<IncidentStatus>& incident = status_.incident;
   if (incident) update_incident(facts);
@@ -168,7 +168,7 @@ bool ChallengeAttempt::update(const RunStats& facts, std::size_t commands) {
   return status_.state != State::open;
 }
 
-void ChallengeAttempt::guess_bug(std::size_t bug, const RunStats& facts) {
+void ChallengeAttempt::guess_bug(std::size_t bug, const LabState& facts) {
   if (status_.state != State::open || status_.incident || bug >= challenge_.bugs.size()) return;
   status_.answer = bug;
   if (bug == bug_) end(State::won, "", facts);
@@ -176,7 +176,7 @@ void ChallengeAttempt::guess_bug(std::size_t bug, const RunStats& facts) {
 }
 
 AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, world::World& world,
-                            RunStats& facts, RunOptions options) {
+                            LabState& facts, RunOptions options) {
   AttemptResult result;
   ChallengeAttempt attempt(challenge, seed, facts);
   std::size_t given = 0;
@@ -187,7 +187,7 @@ AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, worl
   for (const auto& bug : challenge.bugs)
     progress.emplace_back(
         step_with_goals(bug.seen ? std::vector{*bug.seen} : std::vector<Condition>{}), facts);
-  const auto name_bug = [&](const RunStats& now) {
+  const auto name_bug = [&](const LabState& now) {
     const core::Duration since = now.now().time_since_epoch();
     if (challenge.bugs.empty() || challenge.is_incident()) return;
     if (since < challenge.solution.front().wait) return;
@@ -203,7 +203,7 @@ AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, worl
     }
     return why;
   };
-  options.watch = [&, watch = options.watch](const RunStats& now) {
+  options.watch = [&, watch = options.watch](const LabState& now) {
     apply_scheduled_commands(attempt, world, result.refused);
     attempt.update(now, given);
     name_bug(now);

@@ -45,16 +45,16 @@ class ChallengeAttempt {
  public:
   using State = AttemptStatus::State;
   // The world must be at its start. `seed` is the run's.
-  ChallengeAttempt(const Challenge& challenge, std::uint64_t seed, RunStats& facts);
+  ChallengeAttempt(const Challenge& challenge, std::uint64_t seed, LabState& facts);
 
   // Why this command is not allowed, given how many were used; empty if it is allowed.
   std::string why_forbidden(const world::Command& command, const world::World& world,
                             std::size_t commands) const;
   // Evaluates the facts at their current time, after `commands` commands. True if the attempt was
   // just won or lost.
-  bool update(const RunStats& facts, std::size_t commands);
+  bool update(const LabState& facts, std::size_t commands);
   // Names the bug. Only the first answer counts.
-  void guess_bug(std::size_t bug, const RunStats& facts);
+  void guess_bug(std::size_t bug, const LabState& facts);
   const AttemptStatus& status() const { return status_; }
 
   // The user gave this command, which may start an incident's action.
@@ -66,8 +66,8 @@ class ChallengeAttempt {
  private:
   // Returns the time of its last command.
   core::Time schedule(const std::vector<world::ScriptLine>& script, core::Time from);
-  void update_incident(const RunStats& facts);
-  void end(State state, std::string why, const RunStats& facts);
+  void update_incident(const LabState& facts);
+  void end(State state, std::string why, const LabState& facts);
 
   Challenge challenge_;
   std::size_t bug_ = 0;  // The one that is switched on.
@@ -88,7 +88,7 @@ struct AttemptResult {
   bool won() const { return status.state == AttemptStatus::State::won && refused.empty(); }
 };
 AttemptResult run_challenge(const Challenge& challenge, std::uint64_t seed, world::World& world,
-                            RunStats& facts, RunOptions options);
+                            LabState& facts, RunOptions options);
 
 // `3 commands`, `12.4 s`, or the plain value.
 std::string score_text(const ScoringRule& score, double value);

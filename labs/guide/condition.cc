@@ -122,7 +122,7 @@ std::string number_text(double value) {
 }
 
 // The current value of one operand; false if no node matches or nothing was measured.
-bool value_of(const Condition::Operand& o, const RunStats& facts, double& value) {
+bool value_of(const Condition::Operand& o, const LabState& facts, double& value) {
   value = 0;
   switch (o.term) {
     case Measure::number:
@@ -236,12 +236,12 @@ Condition parse_condition_line(std::string_view line, int number) {
   return c;
 }
 
-std::optional<double> evaluate_operand(const Condition::Operand& operand, const RunStats& facts) {
+std::optional<double> evaluate_operand(const Condition::Operand& operand, const LabState& facts) {
   double value = 0;
   return value_of(operand, facts, value) ? std::optional(value) : std::nullopt;
 }
 
-ConditionState evaluate(const Condition& c, const RunStats& facts) {
+ConditionState evaluate(const Condition& c, const LabState& facts) {
   switch (c.kind) {
     case Condition::Kind::violation:
       return {facts.violation().empty()

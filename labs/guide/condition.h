@@ -41,7 +41,7 @@
 #include <string_view>
 
 #include "labs/analysis/check/promise.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 namespace guide {
 
@@ -95,8 +95,8 @@ struct ConditionState {
   bool holds = false;
   std::string now;  // The current value, for display: `3`, `12.5 ms`, `nobody`.
 };
-ConditionState evaluate(const Condition& condition, const RunStats& facts);
+ConditionState evaluate(const Condition& condition, const LabState& facts);
 // The current value of one operand; nullopt if no node matches or nothing was measured.
-std::optional<double> evaluate_operand(const Condition::Operand& operand, const RunStats& facts);
+std::optional<double> evaluate_operand(const Condition::Operand& operand, const LabState& facts);
 
 }  // namespace guide

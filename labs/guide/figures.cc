@@ -54,60 +54,81 @@ void add_operand_figure(const Condition::Operand& operand, std::vector<std::stri
   if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
 }
 
-double elapsed_seconds(const RunStats& now, const RunStats& since) {
-  return std::chrono::duration<double>(now.now() - since.now()).count();
+// The time after an earlier copy of a run's state.
+struct Period {
+  const LabState &now, &since;
+  // Of the users' requests that have ended in it.
+  double answered = 0, failed = 0, unknown = 0;
+};
+
+Period period_between(const LabState& since, const LabState& now) {
+  const auto all_of = [](const LabState& state) {
+    return state.account().requests(core::kStart, core::Time::max());
+  };
+  const outcome::Requests before = all_of(since), after = all_of(now);
+  const auto increase = [](std::uint64_t from, std::uint64_t to) {
+    return static_cast<double>(to - std::min(from, to));
+  };
+  return {.now = now,
+          .since = since,
+          .answered = increase(before.answered(), after.answered()),
+          .failed = increase(before.failed - before.unknown, after.failed - after.unknown),
+          .unknown = increase(before.unknown, after.unknown)};
 }
 
-template <std::uint64_t RunStats::*kCount>
-double counter_delta(const RunStats& now, const RunStats& since) {
-  return static_cast<double>(now.*kCount - since.*kCount);
+double elapsed_seconds(const Period& period) {
+  return std::chrono::duration<double>(period.now.now() - period.since.now()).count();
 }
 
-template <core::Outcome kOutcome>
-double operation_delta(const RunStats& now, const RunStats& since) {
-  constexpr auto which = static_cast<std::size_t>(kOutcome);
-  return static_cast<double>(now.all_operations[which] - since.all_operations[which]);
+template <std::uint64_t LabState::*kCount>
+double counter_delta(const Period& period) {
+  return static_cast<double>(period.now.*kCount - period.since.*kCount);
+}
+
+template <double Period::*kCount>
+double request_count(const Period& period) {
+  return period.*kCount;
 }
 
 // NaN for a run of zero length.
-double goodput(const RunStats& now, const RunStats& since) {
-  const double seconds = elapsed_seconds(now, since);
-  return seconds > 0 ? operation_delta<core::Outcome::ok>(now, since) / seconds : std::nan("");
+double goodput(const Period& period) {
+  const double seconds = elapsed_seconds(period);
+  return seconds > 0 ? period.answered / seconds : std::nan("");
 }
 
-double violation_figure(const RunStats& now, const RunStats& since) {
-  return (now.violation().empty() ? 0 : 1) - (since.violation().empty() ? 0 : 1);
+double violation_figure(const Period& period) {
+  return (period.now.violation().empty() ? 0 : 1) - (period.since.violation().empty() ? 0 : 1);
 }
 
 // A figure that every run has, regardless of its mechanisms.
 struct BuiltInFigure {
   std::string_view name, unit;
-  double (*value)(const RunStats& now, const RunStats& since);
+  double (*value)(const Period& period);
   core::BetterDirection better = core::BetterDirection::neither;
 };
 constexpr BuiltInFigure kRunFigures[] = {
     {"length", "s", elapsed_seconds},
-    {"events", "", counter_delta<&RunStats::events>},
-    {"messages sent", "", counter_delta<&RunStats::all_sent>},
-    {"messages delivered", "", counter_delta<&RunStats::all_delivered>},
-    {"messages dropped", "", counter_delta<&RunStats::all_dropped>, core::BetterDirection::lower},
-    {"crashes", "", counter_delta<&RunStats::crashes>, core::BetterDirection::lower},
-    {"commands", "", counter_delta<&RunStats::commands>},
-    {"operations ok", "", operation_delta<core::Outcome::ok>, core::BetterDirection::higher},
-    {"operations failed", "", operation_delta<core::Outcome::failed>, core::BetterDirection::lower},
-    {"operations unknown", "", operation_delta<core::Outcome::unknown>,
-     core::BetterDirection::lower},
+    {"events", "", counter_delta<&LabState::events>},
+    {"messages sent", "", counter_delta<&LabState::all_sent>},
+    {"messages delivered", "", counter_delta<&LabState::all_delivered>},
+    {"messages dropped", "", counter_delta<&LabState::all_dropped>, core::BetterDirection::lower},
+    {"crashes", "", counter_delta<&LabState::crashes>, core::BetterDirection::lower},
+    {"commands", "", counter_delta<&LabState::commands>},
+    {"operations ok", "", request_count<&Period::answered>, core::BetterDirection::higher},
+    {"operations failed", "", request_count<&Period::failed>, core::BetterDirection::lower},
+    {"operations unknown", "", request_count<&Period::unknown>, core::BetterDirection::lower},
     {"guarantees broken", "", violation_figure, core::BetterDirection::lower},
     {"operations ok a second", "/s", goodput, core::BetterDirection::higher}};
 
 }  // namespace
 
-std::vector<Figure> figures_of(const RunStats& facts) { return figures_of(facts, RunStats({})); }
+std::vector<Figure> figures_of(const LabState& facts) { return figures_of(facts, LabState({})); }
 
-std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since) {
+std::vector<Figure> figures_of(const LabState& facts, const LabState& since) {
   std::vector<Figure> figures;
+  const Period period = period_between(since, facts);
   for (const BuiltInFigure& figure : kRunFigures) {
-    const double value = figure.value(facts, since);
+    const double value = figure.value(period);
     if (!std::isnan(value))
       figures.push_back({std::string(figure.name), std::string(figure.unit), value});
   }
@@ -124,7 +145,7 @@ std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since) {
   return figures;
 }
 
-std::vector<Figure> final_gauge_figures(const RunStats& facts) {
+std::vector<Figure> final_gauge_figures(const LabState& facts) {
   std::vector<Figure> figures;
   for (const auto& name : facts.metric_names()) {
     if (is_timing(name) || is_counter(name)) continue;
@@ -140,6 +161,16 @@ std::vector<Figure> final_gauge_figures(const RunStats& facts) {
     if (!found) continue;
     figures.push_back({aggregate_name("max", name), "", most});
     figures.push_back({aggregate_name("min", name), "", least});
+  }
+  return figures;
+}
+
+std::vector<Figure> mean_figures(const LabState& facts, const LabState& since) {
+  std::vector<Figure> figures;
+  for (const auto& name : facts.metric_names()) {
+    const std::optional<double> mean = facts.mean_since(name, since);
+    if (mean && is_timing(name)) figures.push_back({name + " mean", "ms", *mean});
+    else if (mean) figures.push_back({aggregate_name("mean", name), "", *mean});
   }
   return figures;
 }

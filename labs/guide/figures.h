@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "labs/guide/lab.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/metric.h"
 
 namespace guide {
@@ -15,13 +15,16 @@ struct Figure {
 };
 
 // For the whole run: its length, its counts, percentiles of each timing (`NAME p50`, `NAME p99`),
-// and each counter.
-std::vector<Figure> figures_of(const RunStats& facts);
+// and each counter. The `operations` are the users' requests, as their account has them: one that the
+// application has declined is `ok`.
+std::vector<Figure> figures_of(const LabState& facts);
 // The same for the period after `since`, an earlier copy of these facts. A timing with no new
 // samples has no percentiles.
-std::vector<Figure> figures_of(const RunStats& facts, const RunStats& since);
+std::vector<Figure> figures_of(const LabState& facts, const LabState& since);
 // Each gauge's last values across all nodes, named as in conditions: `max(NAME)` and `min(NAME)`.
-std::vector<Figure> final_gauge_figures(const RunStats& facts);
+std::vector<Figure> final_gauge_figures(const LabState& facts);
+// The means of timings and gauges after `since`: `NAME mean` and `mean(NAME)`.
+std::vector<Figure> mean_figures(const LabState& facts, const LabState& since);
 
 // The metric behind a figure: `x_ms` for `x_ms p99` and `x_ms mean`, `x` for `max(x)` and
 // `mean(x)`. Other names are returned unchanged.

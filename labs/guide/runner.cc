@@ -8,14 +8,14 @@
 
 namespace guide {
 
-StepProgress::StepProgress(const LabStep& step, RunStats& facts)
+StepProgress::StepProgress(const LabStep& step, LabState& facts)
     : conditions_(step.until), since_(step.until.size(), core::Time::max()) {
   facts.begin_step();
   for (const auto& condition : conditions_)
     lines_.push_back({condition.text, "", false, false, {}, condition.hold});
 }
 
-bool StepProgress::update(const RunStats& facts) {
+bool StepProgress::update(const LabState& facts) {
   bool all_met = true;
   const auto judge = [&](std::size_t i) {
     const ConditionState state = evaluate(conditions_[i], facts);
@@ -64,7 +64,7 @@ namespace {
 // Gives commands at their times while time passes in slices.
 class ScriptPlayer {
  public:
-  ScriptPlayer(world::World& world, RunStats& facts, const RunOptions& options, LabResult& result)
+  ScriptPlayer(world::World& world, LabState& facts, const RunOptions& options, LabResult& result)
       : world_(world), facts_(facts), options_(options), result_(result) {}
 
   // Runs until `done()` or the limit; false if stopped. `script` runs meanwhile; `begins` is called
@@ -125,12 +125,12 @@ class ScriptPlayer {
   }
 
   world::World& world_;
-  RunStats& facts_;
+  LabState& facts_;
   const RunOptions& options_;
   LabResult& result_;
 };
 
-LabResult run_incident(const Lab& lab, world::World& world, RunStats& facts,
+LabResult run_incident(const Lab& lab, world::World& world, LabState& facts,
                        const RunOptions& options) {
   const AttemptResult attempt =
       run_challenge(lab.challenges.front(), options.seed.value_or(lab.seed), world, facts, options);
@@ -145,7 +145,7 @@ LabResult run_incident(const Lab& lab, world::World& world, RunStats& facts,
 
 }  // namespace
 
-LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options) {
+LabResult run_lab(const Lab& lab, world::World& world, LabState& facts, const RunOptions& options) {
   if (lab.is_incident()) return run_incident(lab, world, facts, options);
   LabResult result;
   world.run_until(world.now());  // Start the nodes, or they would all appear to be down.

@@ -22,11 +22,11 @@ class StepProgress {
   };
 
   // The step begins at the facts' present time.
-  StepProgress(const LabStep& step, RunStats& facts);
+  StepProgress(const LabStep& step, LabState& facts);
   // Evaluates all conditions at the facts' current time; true when all are done. Promises to
   // clients are expensive, so they are checked only once everything else is done, and then four
   // times per second.
-  bool update(const RunStats& facts);
+  bool update(const LabState& facts);
   const std::vector<GoalStatus>& goal_statuses() const { return lines_; }
 
  private:
@@ -62,7 +62,7 @@ struct RunOptions {
   // with its last step.
   std::optional<core::Duration> until;
   core::Duration slice = std::chrono::milliseconds(10);
-  std::function<bool(const RunStats&)> watch;  // Called after each slice; false stops.
+  std::function<bool(const LabState&)> watch;  // Called after each slice; false stops.
   // Asked often within a slice, which may take long. If true, `watch` is called early.
   std::function<bool()> interrupted;
   // Why a command is not allowed; empty if it is.
@@ -72,6 +72,6 @@ struct RunOptions {
 
 // The world must not have been started; `facts` must be listening to it. An incident counts as one
 // step.
-LabResult run_lab(const Lab& lab, world::World& world, RunStats& facts, const RunOptions& options);
+LabResult run_lab(const Lab& lab, world::World& world, LabState& facts, const RunOptions& options);
 
 }  // namespace guide

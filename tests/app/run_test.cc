@@ -47,7 +47,7 @@ TEST(Run, PassesWhenEveryConditionWasMet) {
 TEST(Run, AlignsTheNumbersWithTheirHeadings) {
   const auto lines = program::lines_of(faultline({"run", kElections}).out);
   const auto heading = std::find_if(lines.begin(), lines.end(),
-                                    [](const auto& line) { return has(line, "ops ok"); });
+                                    [](const auto& line) { return has(line, "declined"); });
   ASSERT_NE(heading, lines.end());
   EXPECT_EQ(heading->size(), std::next(heading)->size());
 }

@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/bench/bench.h"
 
 namespace bench {
@@ -41,7 +41,7 @@ world::System taking_locks(const char* locks) {
 // The counter's rate per second.
 double rate_of(const char* metric, const world::System& system) {
   world::LoopbackWorld world(system, 1, "", kStallsCount);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   world.run_for(1s);
   const double before = facts.counter_total(metric);
@@ -61,7 +61,7 @@ double takeover(const char* timeout, std::uint64_t seed) {
                                   {"to.servers.session_timeout", timeout}});
   system.link.delay = 1ms;
   world::SimulatedWorld world(system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   world.run_for(3s + std::chrono::milliseconds(seed * 37));
   const double before = facts.counter_total("lock_acquired_total");

@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "labs/guide/system_toml.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/check.h"
@@ -33,7 +33,7 @@ double request_cost(int rate, const std::string& path = "") {
   world::System system = guide::parse_system_toml(kRequestPath, catalog::kind_resolver());
   guide::apply_settings(system, {"users.mix.reads=0.9", "service.time=2ms", "users.rate=1"});
   world::SimulatedWorld world(system, 1);
-  guide::RunStats stats(world.nodes());
+  guide::LabState stats(world.nodes());
   stats.limit_retention();
   world.add_listener(&stats);
   record::RunHeader header;

@@ -2,7 +2,7 @@
 // second with and without checkpoints.
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/bench/bench.h"
 
 namespace bench {
@@ -32,7 +32,7 @@ StreamRates run_stream_job(const char* checkpoint_every) {
                                  {"verify", "off"}};
   system.groups.push_back({"job", catalog::find_kind("stream-job"), 1, {"workers"}, job});
   world::LoopbackWorld world(system, 1, "", kStallsCount);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   const auto totals = [&] {
     return StreamRates{facts.counter_total("stream_events_total"),

@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/gateways/cluster_client.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/partitioning/table.h"
 #include "tests/bench/bench.h"
 
@@ -128,7 +128,7 @@ double abort_percent(const char* control, const char* isolation, double hot) {
           "database", 1,
           {{"control", control}, {"isolation", isolation}, {"attempts", "1"}, {"accounts", "0"}}),
       1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   core::Rng rng(1);
   const auto key = [&] {
@@ -148,7 +148,7 @@ double commit_wait(const char* clock_error) {
   system.link.delay = 1ms;
   system.groups[1].settings = {{"rate", "0"}, {"sessions", "1"}, {"txn.transfers", "1"}};
   world::SimulatedWorld world(system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   world.run_for(4s);
   return facts.percentile("spanner_commit_wait_ms", 0.5);

@@ -16,7 +16,7 @@ namespace {
 void print_lab(const catalog::LabFile& file, std::uint64_t seed) {
   const guide::Lab lab = catalog::load_lab(std::string(file.name));
   world::SimulatedWorld world(lab.system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   record::RunHeader header;
   header.nodes = world.nodes();

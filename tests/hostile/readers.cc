@@ -24,7 +24,7 @@
 #include "labs/engine/timeline/filter.h"
 #include "labs/engine/world/command.h"
 #include "labs/gateways/maelstrom/maelstrom_workloads.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 #include "tests/hostile/security_readers.h"
@@ -94,7 +94,7 @@ std::string read_run(const std::string& bytes) {
     record::read_run_summary(path);
     const auto run = record::open_run(path);
     run->digest();
-    guide::RunStats facts(run->header().nodes);
+    guide::LabState facts(run->header().nodes);
     run->replay_to(facts);
     for (std::size_t row = 0; row < run->size(); row += 1 + run->size() / 50)
       record::format_event_line(*run, run->at(row).event);

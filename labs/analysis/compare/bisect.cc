@@ -15,7 +15,7 @@ struct RunBranch {
   explicit RunBranch(const replay::Recipe& recipe)
       : making(recipe), facts(making.world().nodes()) {}
   replay::RecipeRunner making;
-  guide::RunStats facts;
+  guide::LabState facts;
 
   // Runs to `end`, calling `enough` periodically.
   template <class Enough>

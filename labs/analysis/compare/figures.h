@@ -1,5 +1,5 @@
 // A recorded run's figures, by name: those that a sweep keeps for each run (labs/guide/figures.h),
-// plus the means of timings and gauges, which need the whole recording. Computed for the whole run,
+// plus the means of timings and gauges. Computed for the whole run,
 // or for the parts before and after a given time.
 #pragma once
 #include <functional>

@@ -21,7 +21,7 @@ struct RunResult {
 
 RunResult run_to_end(const replay::Recipe& recipe, const std::function<bool()>& stopped) {
   replay::RecipeRunner making(recipe);
-  guide::RunStats facts(making.world().nodes());
+  guide::LabState facts(making.world().nodes());
   making.world().add_listener(&facts);
   try {
     making.advance_to(

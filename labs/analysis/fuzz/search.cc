@@ -47,7 +47,7 @@ FuzzTarget target_of(const SearchDefinition& search) {
 bool reproduces_as_lab(const std::string& text) {
   const guide::Lab lab = guide::read_lab("found", text, catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   return !guide::run_lab(lab, world, facts, {}).passed();
 }

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "labs/analysis/fuzz/fault_injector.h"
-#include "labs/analysis/requests/request_health.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/audit.h"
@@ -12,7 +12,7 @@ namespace check {
 namespace {
 
 using namespace std::chrono_literals;
-using Endpoints = std::map<std::string, requests::EndpointHealth>;
+using Endpoints = std::map<std::string, outcome::Requests>;
 
 constexpr core::Duration kDowntime = 1s;  // Nothing that was sent before the crash arrives after.
 constexpr core::Duration kReadTime = 6s;  // For elections, and then for reads of the old keys.
@@ -62,12 +62,19 @@ void cut_power(const Trial& trial, world::SimulatedWorld& world, const History& 
   world.run_for(kWindow);
 }
 
-Endpoints measure_endpoints(world::SimulatedWorld& world) {
-  requests::RequestHealth health;
-  world.add_listener(&health);
+Endpoints measure_endpoints(const Trial& trial, world::SimulatedWorld& world) {
+  outcome::Account account(world.nodes(), {.measures_nodes = false});
+  world.add_listener(&account);
   world.run_for(kWindow);
-  world.remove_listener(&health);
-  return health.endpoints();
+  world.remove_listener(&account);
+  Endpoints endpoints;
+  for (const std::string& name : trial.endpoints) {
+    outcome::RequestFilter filter{.endpoints = {name}};
+    if (name == core::kStoreRequests)
+      filter.endpoints = {std::string(outcome::kReads), std::string(outcome::kWrites)};
+    endpoints[name] = account.requests(core::kStart, core::Time::max(), filter);
+  }
+  return endpoints;
 }
 
 std::vector<std::string> deadline_commands(const Trial& trial, core::Duration deadline) {
@@ -91,21 +98,21 @@ std::vector<std::string> loss_commands(const Trial& trial) {
 
 std::string lose_node(const Trial& trial, world::SimulatedWorld& world, core::Duration patience) {
   for (const std::string& command : calm_commands(trial)) give_command(world, command);
-  Endpoints before = measure_endpoints(world), now;
+  Endpoints before = measure_endpoints(trial, world), now;
   for (const std::string& command : loss_commands(trial)) give_command(world, command);
   std::vector<std::string> waiting = trial.endpoints;
-  std::erase_if(waiting, [&](const std::string& name) { return before[name].served == 0; });
+  std::erase_if(waiting, [&](const std::string& name) { return before[name].answered() == 0; });
   for (core::Duration waited{}; waited < patience && !waiting.empty(); waited += kWindow) {
-    now = measure_endpoints(world);
+    now = measure_endpoints(trial, world);
     std::erase_if(waiting, [&](const std::string& name) {
-      return now[name].served > 0 &&
+      return now[name].answered() > 0 &&
              now[name].failed_share() <= before[name].failed_share() + kTolerance;
     });
   }
   for (const std::string& name : waiting)
     if (now[name].failed > 0)
       return core::text(patience) + " after " + world.nodes()[trial.lost_node - 1].name +
-             " crashed, `" + name + "` requests still fail: " + now[name].main_reason();
+             " crashed, `" + name + "` requests still fail: " + now[name].reason;
   return "";
 }
 

@@ -83,7 +83,7 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
                  const std::function<bool()>& go_on, RunOutcome& outcome) {
   const Grid& grid = sweep.grid;
   world::SimulatedWorld world(sweep.systems[grid.cell_of(run)], grid.seed_of(run));
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   facts.limit_retention(guide::retention_for(sweep.lab));
   world.add_listener(&facts);
   Digest digest;
@@ -94,7 +94,7 @@ bool execute_run(const PreparedSweep& sweep, std::uint64_t run, const std::strin
   guide::RunOptions options;
   options.seed = grid.seed_of(run);
   if (grid.until > core::Duration{}) options.until = grid.until;
-  options.watch = [&](const guide::RunStats&) { return go_on(); };
+  options.watch = [&](const guide::LabState&) { return go_on(); };
   options.interrupted = [&] { return !go_on(); };
   outcome = {};
   outcome.run = run;

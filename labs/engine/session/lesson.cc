@@ -28,7 +28,7 @@ bool needs_multiple_events(const Condition& c) {
                                    : c.op == Condition::Op::ge && c.right.value > 1;
 }
 
-Lesson::Lesson(const guide::Lab& lab, guide::RunStats& facts) : lab_(lab), facts_(facts) {
+Lesson::Lesson(const guide::Lab& lab, guide::LabState& facts) : lab_(lab), facts_(facts) {
   status_.done_at.resize(lab.steps.size());
 }
 

@@ -18,7 +18,7 @@ class Lesson {
   // Which step began when.
   using StepStart = std::pair<core::Time, std::size_t>;
 
-  Lesson(const guide::Lab& lab, guide::RunStats& facts);
+  Lesson(const guide::Lab& lab, guide::LabState& facts);
 
   // Evaluates this step from now on; one past the last means that all are done.
   void begin(std::size_t step);
@@ -55,7 +55,7 @@ class Lesson {
   void record_milestone_once(StepMilestone::Kind kind, std::size_t condition);
 
   const guide::Lab& lab_;
-  guide::RunStats& facts_;
+  guide::LabState& facts_;
   GuideStatus status_;                           // Its lines come from progress_.
   std::optional<guide::StepProgress> progress_;  // For the current step.
   core::Time counts_from_{};                     // Its beginning, or its first command.

@@ -73,7 +73,7 @@ Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> 
   live_ = std::make_shared<record::Recording>(header_of(origin, *world_), origin.memory);
   live_->wall_start(std::chrono::system_clock::now());
   recording_ = live_;
-  facts_ = std::make_unique<guide::RunStats>(world_->nodes());
+  facts_ = std::make_unique<guide::LabState>(world_->nodes());
   const bool is_challenge = origin.challenge && *origin.challenge < origin.lab.challenges.size();
   const auto* const challenge = is_challenge ? &origin.lab.challenges[*origin.challenge] : nullptr;
   facts_->limit_retention(guide::retention_for(origin.lab, challenge));

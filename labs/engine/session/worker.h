@@ -168,7 +168,7 @@ struct Session::Worker {
   std::unique_ptr<world::World> world_;
   world::SimulatedWorld* simulated_ = nullptr;
   std::optional<gateways::Gateways> gateways_;  // For a loopback world.
-  std::unique_ptr<guide::RunStats> facts_;
+  std::unique_ptr<guide::LabState> facts_;
   std::optional<Lesson> lesson_;
   // For a challenge, instead of the lesson's steps.
   std::optional<guide::ChallengeAttempt> attempt_;

@@ -4,11 +4,12 @@
 #include <cmath>
 #include <ctime>
 #include <map>
+#include <set>
 
 #include "labs/analysis/check/messages/messages.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/engine/catalog/labs.h"
-#include "labs/engine/timeline/percentile.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/guide/promises.h"
 #include "labs/output/exports/html_page.h"
 #include "labs/output/exports/svg.h"
@@ -24,7 +25,7 @@ namespace {
 
 using record::Event;
 // Table rows; beyond that, only a count is shown.
-constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50;
+constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50, kMaxIncidents = 10;
 constexpr auto kJudgedFor = std::chrono::seconds(2);  // Each promise.
 constexpr core::Duration kBeforeFault = std::chrono::milliseconds(100),
                          kAfterFault = std::chrono::milliseconds(400);
@@ -39,10 +40,7 @@ struct ReportData {
     std::string reason;
   };
   std::vector<Violation> violations;
-  // By function: begun, ok, failed, unknown.
-  std::map<std::string, std::array<std::size_t, 4>> operations;
-  // Of successful operations, in ms, by function.
-  std::map<std::string, std::vector<double>> latencies;
+  std::set<std::string> functions;  // Of its operations.
   check::History history;
   // Not a valid history: the run is damaged, or the range starts inside it.
   bool odd_history = false;
@@ -91,20 +89,13 @@ class ReportCollector {
     try {
       if (event.kind == record::EventKind::invoke) {
         const auto asked = core::decode<core::Invocation>(body);
-        const std::string function = core::text(asked.function);  // The report lists them by name.
-        begun_[asked.id] = {event.at, function};
-        ++report_.operations[function][0];
+        report_.functions.insert(core::text(asked.function));
+        begun_.insert(asked.id);
         report_.history.begin(asked);
         return;
       }
       const auto completion = core::decode<core::Completion>(body);
-      const auto found = begun_.find(completion.id);
-      if (found == begun_.end()) return void(report_.odd_history = true);
-      ++report_.operations[found->second.second][1 + static_cast<std::size_t>(completion.outcome)];
-      if (completion.outcome == core::Outcome::ok)
-        report_.latencies[found->second.second].push_back(
-            static_cast<double>((event.at - found->second.first).count()) / 1e6);
-      begun_.erase(found);
+      if (begun_.erase(completion.id) == 0) return void(report_.odd_history = true);
       report_.history.end(completion);
     } catch (const core::Malformed&) {
       report_.odd_history = true;
@@ -115,13 +106,17 @@ class ReportCollector {
 
   const ExportContext& e_;
   ReportData& report_;
-  std::map<std::uint64_t, std::pair<core::Time, std::string>> begun_;  // Operations in progress.
+  std::set<std::uint64_t> begun_;  // Operations in progress.
 };
 
 class ReportPage {
  public:
   ReportPage(ExportContext& e, const timeline::Timeline& line, const ReportData& report)
       : e_(e), run_(e.run), line_(line), report_(report) {
+    const auto range = e.export_time_range();
+    // The end of a run belongs to it.
+    outcome_ =
+        line.account().between(range.from, range.to < run_.end() ? range.to : core::Time::max());
     try {
       lab_ = guide::read_lab(run_.header().lab, run_.header().lab_text, catalog::kind_resolver());
     } catch (const guide::BadLab& bad) {
@@ -136,6 +131,7 @@ class ReportPage {
     put_results();
     put_plots();
     put_operations();
+    put_subscriptions();
     put_checks();
     put_first_fault_diagram();
     out_ += "</body>\n</html>\n";
@@ -166,6 +162,12 @@ class ReportPage {
     put_text(text);
     out_ += "</td>";
   }
+  // The columns after the first hold numbers.
+  void put_table_head(std::string_view first, std::initializer_list<std::string_view> others) {
+    ((out_ += "<table>\n<tr><th>") += first) += "</th>";
+    for (const std::string_view title : others) ((out_ += "<th class=\"n\">") += title) += "</th>";
+    out_ += "</tr>\n";
+  }
   static std::string time_text(core::Time at) {
     std::string out;
     put_time(out, at, 1'000'000'000);
@@ -181,6 +183,7 @@ class ReportPage {
     out_ += "<h1>";
     put_text(run_.header().lab);
     out_ += "</h1>\n";
+    put_harm();
     const std::size_t broken = report_.violations.size();
     out_ += broken > 0 ? "<p><b class=\"bad\">" : "<p><b class=\"good\">";
     put_text(broken == 0 ? "No guarantee of a mechanism was broken."
@@ -221,10 +224,19 @@ class ReportPage {
   void put_commands() {
     put_heading("What was done");
     if (report_.commands.empty()) return put_paragraph("No commands were given.");
-    out_ += "<table>\n<tr><th class=\"n\">Time</th><th>Command</th></tr>\n";
+    charts::ActionLog log;
+    log.catch_up(line_);
+    const std::vector<charts::Action>& actions = log.actions();
+    std::size_t next = 0;  // The first action that has no row yet.
+    out_ += "<table>\n<tr><th class=\"n\">Time</th><th>Action</th><th>Command</th></tr>\n";
     for (std::size_t i = 0; i < std::min(kMaxCommands, report_.commands.size()); ++i) {
       out_ += "<tr>";
-      put_cell(time_text(report_.commands[i].first), true);
+      const core::Time at = report_.commands[i].first;
+      put_cell(time_text(at), true);
+      while (next < actions.size() && actions[next].at < at) ++next;
+      const bool begins = next < actions.size() && actions[next].at == at;
+      put_cell(begins ? std::to_string(next + 1) + " " + actions[next].label() : "");
+      if (begins) ++next;
       out_ += "<td><code>";
       put_text(report_.commands[i].second);
       out_ += "</code></td></tr>\n";
@@ -251,10 +263,8 @@ class ReportPage {
     ((out_ += "<div class=\"scroll\">\n") += drawn.svg) += "</div>\n";
   }
 
-  // Metrics that the lab's conditions mention come first.
   void put_plots() {
-    const auto names = lab_ ? charts::mentioned_metrics(*lab_) : std::vector<std::string>{};
-    const auto specs = charts::default_plots(line_, charts::metrics_of(line_), names);
+    const auto specs = exported_plots(line_);
     put_heading("How it went");
     if (specs.empty()) return put_paragraph("Nothing was measured.");
     picture(plots_picture(line_, specs, e_.export_time_range(), false));
@@ -262,37 +272,59 @@ class ReportPage {
 
   void put_operations() {
     put_heading("What clients saw");
-    if (report_.operations.empty()) return put_paragraph("There were no client operations.");
-    out_ +=
-        "<table>\n<tr><th>Operation</th><th class=\"n\">Begun</th><th class=\"n\">Ok</th><th "
-        "class=\"n\">Share</th><th "
-        "class=\"n\">Failed</th><th class=\"n\">Unknown</th>"
-        "<th class=\"n\">p50</th><th class=\"n\">p90</th><th class=\"n\">p99</th><th "
-        "class=\"n\">Longest</th></tr>\n";
-    for (const auto& [function, counts] : report_.operations) {
+    if (outcome_.endpoints.empty()) return put_paragraph("There were no client operations.");
+    put_table_head("Endpoint", {"Requests", "Served", "Declined", "Failed", "Success", "p50", "p90",
+                                "p99", "Longest"});
+    for (const auto& [name, requests] : outcome_.endpoints) {
       out_ += "<tr>";
-      put_cell(function);
-      put_cell(std::to_string(counts[0]), true);
-      put_cell(std::to_string(counts[1]), true);
-      const double share =
-          counts[0] > 0 ? static_cast<double>(counts[1]) / static_cast<double>(counts[0]) : 0;
-      put_cell(strings::format_percent(share, 1), true);
-      put_cell(std::to_string(counts[2]), true);
-      put_cell(std::to_string(counts[0] - counts[1] - counts[2]), true);
-      const auto found = report_.latencies.find(function);
-      std::vector<double> samples =
-          found == report_.latencies.end() ? std::vector<double>{} : found->second;
+      put_cell(name);
+      for (const auto count :
+           {requests.offered(), requests.served, requests.declined, requests.failed})
+        put_cell(std::to_string(count), true);
+      put_cell(requests.ended() == 0 ? "\u2013"
+                                     : strings::format_percent(1 - requests.failed_share(), 1),
+               true);
       for (const double part : {0.5, 0.9, 0.99, 1.0}) {
-        const core::Duration latency(
-            static_cast<std::int64_t>(timeline::percentile(samples, part) * 1e6));
-        put_cell(samples.empty() ? "\u2013" : strings::format_duration(latency), true);
+        const std::optional<double> ms = requests.percentile_ms(part);
+        put_cell(ms ? strings::format_duration(core::Duration(std::llround(*ms * 1e6))) : "\u2013",
+                 true);
       }
       out_ += "</tr>\n";
     }
     out_ += "</table>\n";
     put_paragraph(
-        "Latencies cover successful operations only. Unknown means there was no response: the "
-        "operation may have taken effect.");
+        "Latencies cover answered requests only. Declined means that the application answered no, "
+        "which is not an error.");
+  }
+
+  void put_subscriptions() {
+    if (outcome_.subscriptions.empty()) return;
+    put_table_head("Subscription", {"Published", "Processed", "Waiting", "Lost", "Doubled"});
+    for (const outcome::Subscription& each : outcome_.subscriptions) {
+      out_ += "<tr>";
+      put_cell(each.subscriber + ": " + each.topic);
+      for (const auto count :
+           {each.published, each.processed, each.waiting, each.lost, each.doubled})
+        put_cell(std::to_string(count), true);
+      out_ += "</tr>\n";
+    }
+    out_ += "</table>\n";
+  }
+
+  // Whoever was not served comes before the guarantees, which may all have held.
+  void put_harm() {
+    const auto put_warning = [&](const std::string& text) {
+      out_ += "<p><b class=\"bad\">";
+      put_text(text);
+      out_ += "</b></p>\n";
+    };
+    if (const auto headline =
+            line_.account().recent(std::min(outcome_.until, run_.end())).headline())
+      put_warning("At the end: " + headline->text);
+    for (std::size_t i = 0; i < std::min(kMaxIncidents, outcome_.incidents.size()); ++i)
+      put_warning(outcome_.incidents[i].text());
+    if (outcome_.incidents.size() > kMaxIncidents)
+      put_paragraph("And " + std::to_string(outcome_.incidents.size() - kMaxIncidents) + " more.");
   }
 
   void put_checks() {
@@ -316,7 +348,7 @@ class ReportPage {
 
   // The promises that the whole client history keeps. A range that starts later cannot be checked.
   void put_verdicts() {
-    if (report_.operations.empty()) return;
+    if (report_.functions.empty()) return;
     if (report_.odd_history || e_.request.range.from > core::kStart)
       return put_paragraph(
           "Guarantees to clients cannot be checked: that needs the start of the run, which is "
@@ -352,7 +384,7 @@ class ReportPage {
 
   void put_unchecked_notice() {
     std::string functions;
-    for (const auto& [function, counts] : report_.operations)
+    for (const std::string& function : report_.functions)
       functions += (functions.empty() ? "" : ", ") + function;
     put_paragraph("Guarantees to clients are not checked: their operations (" +
                   ellipsize(functions, 200) +
@@ -396,6 +428,7 @@ class ReportPage {
   const record::Recording& run_;
   const timeline::Timeline& line_;
   const ReportData& report_;
+  outcome::Outcome outcome_;
   std::optional<guide::Lab> lab_;  // Nullopt: `no_lab_` says why it cannot be read.
   std::string no_lab_;
   std::string out_;

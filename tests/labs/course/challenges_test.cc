@@ -12,7 +12,7 @@ guide::AttemptResult play(const guide::Lab& lab, const guide::Challenge& challen
   world::System system = lab.system;
   guide::apply_settings(system, guide::settings_of(challenge, seed));
   world::SimulatedWorld world(system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;
   options.do_commands = act;

@@ -80,7 +80,7 @@ INSTANTIATE_TEST_SUITE_P(, EventsOfLab, testing::ValuesIn(labs_and_templates()),
 TEST_P(EventsOfLab, DecodeAsTheirOwnTypes) {
   const guide::Lab lab = catalog::load_lab(GetParam());
   DecodingWorld world(lab);
-  guide::RunStats stats(world.nodes());
+  guide::LabState stats(world.nodes());
   world.add_listener(&stats);
   if (tier() != Tier::quick) guide::run_lab(lab, world, stats, {});
   world.run_for(std::chrono::seconds(2));

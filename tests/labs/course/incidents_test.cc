@@ -20,7 +20,7 @@ class CatalogIncident : public testing::TestWithParam<std::string> {
   guide::AttemptResult play(std::uint64_t seed, const std::string& script,
                             guide::RunOptions options = {}) const {
     world::SimulatedWorld world(lab.system, seed);
-    guide::RunStats facts(world.nodes());
+    guide::LabState facts(world.nodes());
     world.add_listener(&facts);
     options.script = world::parse_script(script);
     options.do_commands = false;
@@ -78,7 +78,7 @@ TEST_P(CatalogIncident, LeftAloneACauseShowsItsOwnEvidenceAndNeverEnds) {
   for (const std::uint64_t seed : seeds()) {
     std::string evident;  // The first cause whose sign is there.
     guide::RunOptions options;
-    options.watch = [&](const guide::RunStats& facts) {
+    options.watch = [&](const guide::LabState& facts) {
       if (facts.now() != core::kStart + std::chrono::seconds(20)) return true;
       for (const guide::Bug& bug : incident.bugs)
         if (evident.empty() && guide::evaluate(bug.seen.value(), facts).holds) evident = bug.text;

@@ -38,7 +38,7 @@ struct Outcome {
 Outcome walk(const guide::Lab& lab, std::uint64_t seed, bool do_commands = true,
              core::Duration slice = std::chrono::milliseconds(10)) {
   world::SimulatedWorld world(lab.system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   Roles roles;
   world.add_listener(&facts);
   world.add_listener(&roles);

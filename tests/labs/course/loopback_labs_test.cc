@@ -28,7 +28,7 @@ std::string what_is_left(const guide::LabResult& result) {
 
 guide::LabResult walk(const guide::Lab& lab, bool do_commands) {
   world::LoopbackWorld world(lab.system, lab.seed, "", kAsOnAFastMachine);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;
   options.do_commands = do_commands;

@@ -8,7 +8,7 @@
 
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/text.h"
 
@@ -43,7 +43,7 @@ double consistent(const Network& network, core::Duration before, int r, int w, d
                          "users.read_back_after=" + core::text(before)});
   lab.system.judge = false;
   world::SimulatedWorld world(lab.system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   for (const std::string& command : network) world.apply(command);
   while (facts.counter_total("client_probe_reads_total") < reads) world.run_for(60s);

@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/templates.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 namespace {
 
@@ -32,7 +32,7 @@ TEST(Templates, EachServesItsClientsUnmodified) {
     const world::System system = catalog::system_from_template(item);
     EXPECT_EQ(world::find_wiring_error(system, catalog::kinds()).message, "") << item.title;
     world::SimulatedWorld world(system, 1);
-    guide::RunStats facts(world.nodes());
+    guide::LabState facts(world.nodes());
     world.add_listener(&facts);
     world.run_for(std::chrono::seconds(3));
     facts.begin_step();

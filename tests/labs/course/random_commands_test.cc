@@ -8,7 +8,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/replay.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/text.h"
 #include "tests/support/trials.h"
 
@@ -132,7 +132,7 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
   constexpr int kCommands = 40;
   constexpr std::uint64_t kMaxEvents = 60'000;
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   FailedChecks failed;
   world.add_listener(&facts);
   world.add_listener(&failed);
@@ -158,7 +158,7 @@ Typed type_into(const guide::Lab& lab, std::uint64_t seed) {
 
 TEST(RandomCommands, NodesThatLoseTheirDisksUseNoProcessOrOperationTwice) {
   world::SimulatedWorld world(catalog::load_lab("raft-log-replication").system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   for (int life = 0; life < 3; ++life) {
     world.run_for(std::chrono::seconds(1));

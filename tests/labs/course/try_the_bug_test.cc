@@ -20,7 +20,7 @@ std::string violation_in_step(guide::Lab lab, std::size_t place, const std::stri
   step.commands.insert(step.commands.end(), last.begin(), last.end());
   step.until.clear();
   world::SimulatedWorld world(lab.system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   return guide::run_lab(lab, world, facts, {}).violation;
 }

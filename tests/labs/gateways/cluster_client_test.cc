@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/kinds.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 
 struct ClusterClient : testing::Test {
   world::LoopbackWorld world{resp_test::raft_of_three({{"give_up", "500ms"}}), 1};
-  guide::RunStats facts{world.nodes()};
+  guide::LabState facts{world.nodes()};
   gateways::ClusterClient asker{world, 4};
   std::vector<OperationResult> told;
 

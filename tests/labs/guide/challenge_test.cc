@@ -44,7 +44,7 @@ guide::AttemptResult play_it(const guide::Challenge& challenge, const guide::Lab
   world::System system = lab.system;
   guide::apply_settings(system, guide::settings_of(challenge, seed));
   world::SimulatedWorld world(system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;
   if (script == "nothing") options.do_commands = false;

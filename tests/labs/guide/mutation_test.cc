@@ -124,10 +124,10 @@ TEST(MutatedLabs, MutantsThatStillParseCanBeRun) {
       for (const auto& group : lab.system.groups) nodes += group.count;
       if (nodes > 30) continue;  // It would run, but slowly.
       world::SimulatedWorld world(lab.system, 1);
-      guide::RunStats facts(world.nodes());
+      guide::LabState facts(world.nodes());
       world.add_listener(&facts);
       guide::RunOptions options;
-      options.watch = [&](const guide::RunStats& now) {
+      options.watch = [&](const guide::LabState& now) {
         return now.events < 10'000 && now.now() < core::Time(std::chrono::minutes(1));
       };
       guide::run_lab(lab, world, facts, options);

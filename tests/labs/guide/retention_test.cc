@@ -29,12 +29,12 @@ TEST(Retention, OnlyAwaitedPhrasesAreRemembered) {
 TEST(Interruption, EndsARunInTheMiddleOfASlice) {
   const Lab lab = catalog::load_lab("web-shop");
   world::SimulatedWorld world(lab.system, 1);
-  RunStats facts(world.nodes());
+  LabState facts(world.nodes());
   world.add_listener(&facts);
   RunOptions options;
   options.until = options.slice = std::chrono::seconds(10);
   options.interrupted = [&] { return facts.events > 1000; };
-  options.watch = [&](const RunStats&) { return !options.interrupted(); };
+  options.watch = [&](const LabState&) { return !options.interrupted(); };
   EXPECT_TRUE(run_lab(lab, world, facts, options).stopped);
   EXPECT_LT(facts.events, 2000u);
 }

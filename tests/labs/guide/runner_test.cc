@@ -154,7 +154,7 @@ Walked walk(const std::string& steps, guide::RunOptions options = {},
                           settings + "\n```\n" + steps,
                       catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   const auto result = guide::run_lab(lab, world, facts, options);
   return {result, world.now()};
@@ -231,7 +231,7 @@ TEST(RunLab, ACommandThatCannotBeDoneIsReportedAndTheLabGoesOn) {
 
 TEST(RunLab, WatchCanStopIt) {
   guide::RunOptions options;
-  options.watch = [](const guide::RunStats& facts) { return facts.now() < told::time(1s); };
+  options.watch = [](const guide::LabState& facts) { return facts.now() < told::time(1s); };
   const auto walked = walk("## One\n```until\ncount(leader) == 9\n```\n", options);
   EXPECT_TRUE(walked.result.stopped);
   EXPECT_FALSE(walked.result.passed());

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "labs/guide/condition.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/codec.h"
 
 namespace told {
@@ -15,7 +15,7 @@ using record::EventKind;
 inline core::Time time(core::Duration since_start) { return core::Time(since_start); }
 
 struct Told {
-  guide::RunStats facts;
+  guide::LabState facts;
 
   explicit Told(std::size_t servers = 3) : facts(infos(servers)) {
     for (std::size_t i = 0; i < servers; ++i)

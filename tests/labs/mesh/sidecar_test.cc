@@ -59,8 +59,7 @@ TEST(Sidecar, FitsBesideEveryServiceOfEveryTemplate) {
     SystemRun plain{std::string(example.system)}, mesh(text);
     plain.run_for(2s);
     mesh.run_for(2s);
-    EXPECT_LE(mesh.measure(1s).total().failed_share(),
-              plain.measure(1s).total().failed_share() + 0.02)
+    EXPECT_LE(mesh.measure(1s).all.failed_share(), plain.measure(1s).all.failed_share() + 0.02)
         << text;
     EXPECT_EQ(mesh.stats.violation(), "");
   }

@@ -70,7 +70,7 @@ TEST(Tls, RefusesABadCertificateOfEitherEndAndSaysWhy) {
       run.run_for(1s);
       run.apply("send A1 misissue " + node + " " + defect);
       run.run_for(1s);
-      EXPECT_EQ(run.measure(1s).total().served, 0u) << defect;
+      EXPECT_EQ(run.measure(1s).all.answered(), 0u) << defect;
       EXPECT_TRUE(run.stats.log_contains("the certificate of " + node + reason)) << defect;
       run.apply(node == "U1" ? "set authority.tls=server" : "send A1 renew");
       EXPECT_TRUE(run.is_healthy(1s)) << defect;
@@ -80,7 +80,7 @@ TEST(Tls, RefusesABadCertificateOfEitherEndAndSaysWhy) {
 TEST(Tls, JudgesACertificateByTheVerifiersClock) {
   SystemRun run(site(R"(keep_alive = "100ms")"));
   run.apply("skew U1 -30s");
-  EXPECT_EQ(run.measure(2s).total().served, 0u);
+  EXPECT_EQ(run.measure(2s).all.answered(), 0u);
   EXPECT_TRUE(run.stats.log_contains("is not valid before"));
 }
 
@@ -88,7 +88,7 @@ TEST(Tls, ReconnectsAfterARestartButNeedsTheAuthority) {
   SystemRun run(site(""));
   run.run_for(1s);
   for (const char* command : {"crash W1 A1", "restart W1"}) run.apply(command);
-  EXPECT_EQ(run.measure(2s).total().served, 0u);
+  EXPECT_EQ(run.measure(2s).all.answered(), 0u);
   run.apply("restart A1");
   EXPECT_TRUE(run.is_healthy());
 }
@@ -98,7 +98,7 @@ TEST(Tls, ANodeThatMissedTheNewPolicyIsRefusedAndThenLearnsIt) {
   run.run_for(1s);
   for (const char* command : {"partition A1 | U1", "set authority.tls=mutual"}) run.apply(command);
   run.run_for(1s);
-  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   run.apply("heal");
   EXPECT_TRUE(run.is_healthy());
 }
@@ -108,7 +108,7 @@ TEST(Tls, ResumptionEndsAStormOfHandshakes) {
       R"(tls = "server", connections = 100, keep_alive = "0s", handshake_cpu = "9ms", resumption = false)",
       R"(rate = 200, deadline = "300ms")"));
   run.run_for(4s);
-  EXPECT_GT(run.measure(2s).total().failed_share(), 0.5);
+  EXPECT_GT(run.measure(2s).all.failed_share(), 0.5);
   run.apply("set authority.resumption=on");
   run.run_for(2s);
   EXPECT_TRUE(run.is_healthy());

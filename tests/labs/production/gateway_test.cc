@@ -137,10 +137,10 @@ TEST(Routes, CheckTheirPolicyBeforeTheCacheWhichKeepsTokensApart) {
   run.apply("set gateway.route.view=\"app auth role=admin,staff cache 1h\"");
   for (const std::string version : {"1", "2"}) {
     run.apply("set users.header.version=" + version);
-    EXPECT_EQ(run.measure(1s).total().served, 0u) << version;
+    EXPECT_EQ(run.measure(1s).all.answered(), 0u) << version;
   }
   run.apply("set gateway.route.new=\"app version 2 auth public\"");
-  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   run.apply("set gateway.route.view=app");
   EXPECT_TRUE(run.serves(1s));
 }
@@ -172,10 +172,10 @@ TEST(ProxyOverload, OneSlowBackendTakesEveryRouteDownUnlessItHasABulkhead) {
                                "request = { view = 1, buy = 1 }"));
   run.apply("pause blue");
   run.run_for(1s);
-  EXPECT_GT(run.measure(3s).endpoints().at("view").failed_share(), 0.5);
+  EXPECT_GT(requests_to(run.measure(3s), "view").failed_share(), 0.5);
   run.apply("set gateway.to.blue.use_bulkhead=on");
   run.run_for(2s);
-  EXPECT_EQ(run.measure(3s).endpoints().at("view").failed, 0u);
+  EXPECT_EQ(requests_to(run.measure(3s), "view").failed, 0u);
 }
 
 TEST(ShadowTraffic, IsComparedAndNeverWaitedFor) {

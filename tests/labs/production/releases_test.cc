@@ -68,7 +68,7 @@ TEST(Releases, BlueGreenSwitchesAllAtOnceAndGoesBackWithoutAStart) {
   run.apply("set app.version=2");
   EXPECT_TRUE(run.serves(3s));
   EXPECT_EQ(version_history(run, 2s), "1111 2222");
-  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   run.apply("set app.version=1");
   run.run_for(300ms);
   EXPECT_TRUE(run.serves());

@@ -116,7 +116,7 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       const world::System system = around_connection(from, to);
       ASSERT_EQ(world::find_wiring_error(system, catalog::kinds_and_forms()).message, "");
       world::SimulatedWorld world(system, 1);
-      guide::RunStats facts(world.nodes());
+      guide::LabState facts(world.nodes());
       Deliveries delivered;
       world.add_listener(&facts);
       world.add_listener(&delivered);

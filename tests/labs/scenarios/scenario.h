@@ -5,7 +5,7 @@
 
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/core/picture.h"
 
 // The history leaves out the calls of endpoints.
@@ -34,7 +34,7 @@ class ScenarioIn {
   core::Picture picture(const std::string& node) const;
 
   World world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 using Scenario = ScenarioIn<world::SimulatedWorld>;
 using LoopbackScenario = ScenarioIn<world::LoopbackWorld>;

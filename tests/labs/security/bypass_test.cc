@@ -22,7 +22,7 @@ TEST(Delegation, AGetOrPutCarriesTheCallersTokenAndNotTheServices) {
                   service("data", "to = ['auth']\nsettings.allow.read = 'role users'"));
     EXPECT_TRUE(run.serves(1s));
     run.apply("set data.allow.write=\"role front\"");
-    EXPECT_EQ(run.measure(1s).total().served, 0u);
+    EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   }
 }
 
@@ -91,7 +91,7 @@ TEST(RoutePolicies, AHeaderDoesNotGetACallerAroundARole) {
     SystemRun run(
         kSignedIn + service("app", "on.edit = ['work 1ms']") +
         group("front", "proxy", 1, "to = ['app', 'auth']\nsettings = { " + settings + " }"));
-    EXPECT_EQ(run.measure(1s).total().served, 0u) << settings;
+    EXPECT_EQ(run.measure(1s).all.answered(), 0u) << settings;
     SystemRun promoted(run.system);
     promoted.apply("set auth.roles=users:staff");
     EXPECT_TRUE(promoted.serves(1s)) << settings;
@@ -120,7 +120,7 @@ TEST(GuardedStores, AnEncryptorPassesTokensOnOrChecksThem) {
     run.apply("set " + guard + ".allow.read=\"role staff\"");
     run.apply("set " + guard + ".allow.write=\"role staff\"");
     run.run_for(100ms);
-    EXPECT_EQ(run.measure(1s).total().served, 0u) << guard;
+    EXPECT_EQ(run.measure(1s).all.answered(), 0u) << guard;
   }
 }
 
@@ -141,7 +141,7 @@ TEST(GuardedStores, ACellRouterMovesUsersWithATokenThatItLendsToNobody) {
                 group("strangers", "users", 1, "to = ['front']\nsettings.active = false"));
   run.run_for(1s);
   run.apply("send front move k1 2");
-  EXPECT_EQ(run.measure(1s).total().failed, 0u);
+  EXPECT_EQ(run.measure(1s).all.failed, 0u);
   EXPECT_EQ(run.metric("front", "cell_moves_total"), 1);
   run.apply("send strangers get k1");
   run.run_for(1s);

@@ -52,7 +52,7 @@ TEST(EncryptionAtRest, OnlyARestartNeedsTheKeyServiceWhichKeepsOldKeysUntilThen)
   EXPECT_TRUE(run.serves());
   run.apply("crash all");
   run.apply("restart all");
-  EXPECT_EQ(run.measure(2s).total().served, 0u);
+  EXPECT_EQ(run.measure(2s).all.answered(), 0u);
   run.apply("heal");
   EXPECT_TRUE(run.is_healthy());
   EXPECT_TRUE(run.is_linearizable());

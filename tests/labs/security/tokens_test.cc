@@ -21,7 +21,7 @@ void play(SystemRun& run, std::initializer_list<std::string> commands) {
   }
 }
 bool fails_with(SystemRun& run, const std::string& words) {
-  return run.measure(2s).total().main_reason().find(words) != std::string::npos;
+  return run.measure(2s).all.reason.find(words) != std::string::npos;
 }
 bool thief_is_served(SystemRun& run) {
   const double before = run.metric("users", "thief_served_total");
@@ -114,7 +114,7 @@ TEST(Thief, IsStoppedByRevocationOrWithdrawalWhichSurviveARestart) {
     play(run, {"steal users token", "send auth rotate"});
     EXPECT_TRUE(thief_is_served(run));
     play(run, {"send auth " + remedy, "crash auth gateway shop", "restart all"});
-    EXPECT_TRUE(run.measure(2s).total().served > 50);
+    EXPECT_TRUE(run.measure(2s).all.answered() > 50);
     EXPECT_FALSE(thief_is_served(run)) << remedy;
     play(run, {"steal users off"});
     EXPECT_TRUE(run.serves());

@@ -195,7 +195,7 @@ TEST_P(LinearizableStore, IsSoWithEveryOperationThroughCrashesAndPartitions) {
     }
     EXPECT_EQ(run.stats.violation(), "");
     EXPECT_TRUE(run.is_linearizable());
-    EXPECT_GT(run.measure(1s).total().served, 30u);
+    EXPECT_GT(run.measure(1s).all.answered(), 30u);
   }
 }
 
@@ -227,8 +227,8 @@ TEST_P(StoreLibrary, ServesThreeShardsOfWhichEachHasAThirdOfTheKeys) {
   for (std::size_t i = 0; i < nodes.size() / 3; ++i) run.apply("crash " + nodes[i]);
   run.run_for(1s);
   // Failures are counted a second late.
-  const requests::EndpointHealth total = run.measure(4s).total();
-  EXPECT_NEAR(static_cast<double>(total.served), 200 * 4 * 2 / 3.0, 130);
+  const outcome::Requests total = run.measure(4s).all;
+  EXPECT_NEAR(static_cast<double>(total.answered()), 200 * 4 * 2 / 3.0, 130);
   EXPECT_GT(total.failed, 100u);
 }
 
@@ -252,9 +252,9 @@ TEST(StoreLibraries, CallsBeyondTheSessionLimitWaitForOne) {
     SystemRun run(users("rate = 0, sessions = 20") + store("raft") +
                   connection("users", "max_sessions = " + limit));
     run.run_for(2s);
-    const requests::EndpointHealth total = run.measure(500ms).total();
+    const outcome::Requests total = run.measure(500ms).all;
     EXPECT_EQ(total.failed, 0u);
-    return static_cast<double>(total.served);
+    return static_cast<double>(total.answered());
   };
   EXPECT_GT(served("8"), 2.5 * served("2"));
 }
@@ -273,7 +273,7 @@ TEST(StoreLibraries, AKeyThatAStoreCannotHoldFailsWithTheReason) {
   SystemRun run(users("rate = 50", "app") +
                 group("app", "service", 1, R"(on.go = ["db.put a/{key}"])") +
                 store("coordination"));
-  EXPECT_NE(run.measure(1s).total().main_reason().find("without `/`"), std::string::npos);
+  EXPECT_NE(run.measure(1s).all.reason.find("without `/`"), std::string::npos);
 }
 
 TEST(StoreLibraries, DynamosSiblingsReachTheCallerUntilAPutReplacesThem) {
@@ -322,12 +322,12 @@ TEST(StoreLibraries, AnAbortedTransactionReachesTheCallerButAStatementIsRetried)
   const auto health = [](const std::string& mix) {
     SystemRun run(users("rate = 200, keys.count = 2, mix.reads = 0, " + mix) +
                   store("database", "settings = { attempts = 1 }"));
-    const requests::EndpointHealth total = run.measure(2s).total();
+    const outcome::Requests total = run.measure(2s).all;
     EXPECT_GT(run.metric("db", "database_aborts_total"), 0) << mix;
     EXPECT_TRUE(run.is_linearizable()) << mix;
     return total;
   };
-  EXPECT_TRUE(health("mix.transactions = 1").main_reason().starts_with("`db` aborts"));
+  EXPECT_TRUE(health("mix.transactions = 1").reason.starts_with("`db` aborts"));
   EXPECT_EQ(health("mix.counters = 1").failed, 0u);
 }
 
@@ -381,7 +381,7 @@ TEST_P(AnyLock, IsHeldByOneAtATimeWithIncreasingTokensWhicheverServerCrashes) {
 
 TEST_P(AnyLock, IsNotBlockedByCallersThatGaveUp) {
   SystemRun run(critical_section(GetParam(), "rate = 150"));
-  EXPECT_GT(run.measure(4s).total().failed, 100u);
+  EXPECT_GT(run.measure(4s).all.failed, 100u);
   run.apply("set load.rate=5");
   ASSERT_TRUE(run.is_healthy());
   const std::vector<std::uint64_t> tokens = logged_tokens(run);
@@ -395,7 +395,7 @@ TEST(Locks, OfACrashedHolderAreFreedWhenItsSessionExpires) {
                 lock_service("coordination"));
   run.run_for(2500ms);
   run.apply("crash holder");
-  EXPECT_EQ(run.measure(1400ms).total().served, 0u);
+  EXPECT_EQ(run.measure(1400ms).all.answered(), 0u);
   run.run_for(1s);
   EXPECT_TRUE(run.serves());
 }
@@ -406,9 +406,9 @@ TEST(Locks, ALeaseIsRenewedWhileItsHolderWorksAndExpiresAfterItsCrash) {
                 group("app", "service", 1, R"(on.go = ["locks.acquire one"])") +
                 lock_service("lease-elector"));
   run.run_for(2500ms);
-  EXPECT_EQ(run.measure(4s).total().served, 0u);
+  EXPECT_EQ(run.measure(4s).all.answered(), 0u);
   run.apply("crash holder");
-  EXPECT_EQ(run.measure(600ms).total().served, 0u);
+  EXPECT_EQ(run.measure(600ms).all.answered(), 0u);
   EXPECT_TRUE(run.is_healthy());
 }
 

@@ -200,9 +200,9 @@ TEST_P(AnyTopic, WhileItIsDownRequestsFailAndSayWhere) {
       "[[connection]]\nfrom = \"orders\"\nto = \"events\"\nsettings = { timeout = \"200ms\" }\n");
   run.run_for(2s);
   run.apply("crash events");
-  const requests::EndpointHealth health = run.measure(1s).total();
+  const outcome::Requests health = run.measure(1s).all;
   EXPECT_GT(health.failed, 10u);
-  EXPECT_NE(health.main_reason().find("`events`"), std::string::npos) << health.main_reason();
+  EXPECT_NE(health.reason.find("`events`"), std::string::npos) << health.reason;
 }
 
 TEST_P(AnyTopic, WithAnOutboxRequestsSucceedWhileItIsDownAndTheMessagesFollow) {

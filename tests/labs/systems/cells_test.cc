@@ -118,7 +118,7 @@ TEST(BlastRadius, APoisonRequestTakesDownOneCellOfFourOrOneHandOf28) {
     run.apply("send users call report anna");
     run.apply("load 400");
     run.run_for(2s);
-    EXPECT_NEAR(run.measure(20s).total().failed_share(), share, share * 0.2) << lab;
+    EXPECT_NEAR(run.measure(20s).all.failed_share(), share, share * 0.2) << lab;
   }
 }
 
@@ -146,7 +146,7 @@ TEST(BlastRadius, OfAPartitionedStoreIsTheRequestsThatNeedIt) {
     SystemRun run(catalog::load_lab(name).system);
     EXPECT_TRUE(run.is_healthy());
     run.apply(std::string("crash ") + store);
-    EXPECT_NEAR(run.measure(15s).total().failed_share(), share, 0.035) << name;
+    EXPECT_NEAR(run.measure(15s).all.failed_share(), share, 0.035) << name;
   }
 }
 

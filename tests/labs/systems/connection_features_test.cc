@@ -346,7 +346,7 @@ TEST(HedgedEndpoint, HidesAStall) {
                 "on.query = ['work 1ms']\nsettings = { workers = 20, time = '5ms', shape = "
                 "'constant', slow_share = 0.02, slow_factor = 40 }"));
       run.run_for(2s);
-      return run.measure(10s).total().failed_share();
+      return run.measure(10s).all.failed_share();
     };
     EXPECT_GT(failed_share("false"), 0.01);
     EXPECT_LT(failed_share("true"), 0.003);

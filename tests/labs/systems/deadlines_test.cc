@@ -77,7 +77,7 @@ TEST(ShortDeadlines, ANodeThatIsBackIsUsedAgain) {
   run.apply("restart " + replica);
   ASSERT_TRUE(run.is_healthy());
   run.apply("crash " + replica);
-  EXPECT_GT(run.measure(2s).total().failed, 0u);
+  EXPECT_GT(run.measure(2s).all.failed, 0u);
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ TEST_IN_BOTH_WORLDS(ReplicatedPartitions, WithAsynchronousReplicasOnlyOneOfSixte
   SystemRun run(design("partitioned-primaries"));
   ASSERT_TRUE(run.is_healthy(1s));
   run.apply("crash " + run.nodes_of("db")[0]);
-  EXPECT_LT(run.measure(3s).total().failed_share(), 0.15);
+  EXPECT_LT(run.measure(3s).all.failed_share(), 0.15);
   EXPECT_TRUE(run.is_healthy(2s));
   EXPECT_EQ(run.stats.counter_total("failover_total"), 1);
 }
@@ -109,7 +109,7 @@ double failures_after_crashes(std::size_t copies) {
   EXPECT_TRUE(run.is_healthy(1s));
   run.apply("crash " + run.nodes_of("app")[0] + " " + run.nodes_of("db")[0]);
   run.run_for(8s);
-  return run.measure(3s).total().failed_share();
+  return run.measure(3s).all.failed_share();
 }
 
 TEST_IN_BOTH_WORLDS(Patterns, ReplicationBalancingAndBreakersOutliveACrashInEachTier) {
@@ -123,7 +123,7 @@ TEST_IN_BOTH_WORLDS(Patterns, ConsensusOnALogStaysLinearizableAndStopsWithoutAQu
   run.apply("crash leader");
   EXPECT_TRUE(run.is_healthy(1s));
   run.apply("crash leader");
-  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   run.apply("restart db");
   EXPECT_TRUE(run.is_healthy(1s));
   EXPECT_TRUE(run.is_linearizable());
@@ -136,7 +136,7 @@ double served_by_shards(std::size_t shards, const std::string& app) {
                       "deadline = \"5s\" }") +
                 app + group("db", "shard", shards, "settings = { workers = 1, time = \"10ms\" }"));
   run.run_for(2s);
-  return static_cast<double>(run.measure(2s).total().served);
+  return static_cast<double>(run.measure(2s).all.answered());
 }
 
 std::string app_that_saves(const std::string& lock) {
@@ -344,14 +344,14 @@ TEST_IN_BOTH_WORLDS(MultiTenantApi, WithoutItsCountersItFailsOpenOrClosed) {
     SystemRun run(design("multi-tenant-api", settings));
     run.run_for(2s);
     run.apply("crash counters");
-    return run.measure(3s).total();
+    return run.measure(3s).all;
   };
-  const requests::EndpointHealth open = without_counters({});
-  EXPECT_GT(open.served, 0u);
+  const outcome::Requests open = without_counters({});
+  EXPECT_GT(open.answered(), 0u);
   EXPECT_LE(open.failed_share(), 0.001);
   EXPECT_EQ(without_counters(
                 {"gateways.on.search=counters.add rate:{tenant}:{second} limit 100; api.search"})
-                .served,
+                .answered(),
             0u);
 }
 

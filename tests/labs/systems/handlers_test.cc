@@ -1,4 +1,5 @@
 // Services, their handlers and their connections.
+#include "labs/text/strings.h"
 #include "tests/labs/systems/system_run.h"
 
 namespace systems {
@@ -41,11 +42,11 @@ TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
         service_with("inventory", "") + service_with("payment", "") + group("db", "raft", 3));
     ASSERT_TRUE(run.is_healthy(1s));
     run.apply(std::string("crash ") + broken);
-    const requests::RequestHealth health = run.measure(3s);
-    EXPECT_EQ(health.total().served, 0u) << broken;
-    EXPECT_TRUE(
-        health.diagnosis(0.5).starts_with("100 % of requests fail: `" + std::string(broken) + "`"))
-        << health.diagnosis(0.5);
+    const outcome::Outcome health = run.measure(3s);
+    EXPECT_EQ(health.all.answered(), 0u) << broken;
+    const std::string headline = health.headline().value().text;
+    EXPECT_TRUE(headline.starts_with("100 % of requests fail. " + strings::capitalize(broken)))
+        << headline;
   }
 }
 
@@ -66,7 +67,7 @@ TEST(Handlers, WorkKeepsAWorkerBusyAndWaitingDoesNot) {
     SystemRun run(users_of("front") +
                   service_with("front", "settings = { workers = 1 }\non.go = " + steps) +
                   service_with("back", "settings = { workers = 50 }\non.x = [\"work 50ms\"]"));
-    return run.measure(4s).total().served;
+    return run.measure(4s).all.answered();
   };
   EXPECT_GT(served(R"(["back.x"])"), 350u);
   EXPECT_LT(served(R"(["back.x", "work 1ms"])"), 80u);
@@ -130,7 +131,7 @@ TEST(Handlers, AHandlerAndAConnectionCanBeChangedWhileTheyRun) {
                 service_with("back", R"(on.x = ["work 20ms"])"));
   ASSERT_TRUE(run.is_healthy(1s));
   run.apply("set front.to.back.timeout=5ms");
-  EXPECT_EQ(run.measure(1s).total().served, 0u);
+  EXPECT_EQ(run.measure(1s).all.answered(), 0u);
   run.apply("set front.on.go=\"back.x or nothing\"");
   EXPECT_TRUE(run.serves(1s));
   EXPECT_THROW(run.apply("set front.on.go=back.y"), world::BadCommand);
@@ -149,9 +150,9 @@ TEST(Handlers, AProxyRoutesByEndpointAndUsersMixThem) {
   EXPECT_NEAR(run.metric("catalog", "requests_total") / run.metric("orders", "requests_total"), 3,
               0.4);
   run.apply("crash orders");
-  const auto endpoints = run.measure(3s).endpoints();
-  EXPECT_EQ(endpoints.at("browse").failed, 0u);
-  EXPECT_EQ(endpoints.at("checkout").served, 0u);
+  const outcome::Outcome measured = run.measure(3s);
+  EXPECT_EQ(requests_to(measured, "browse").failed, 0u);
+  EXPECT_EQ(requests_to(measured, "checkout").answered(), 0u);
 }
 
 TEST(Connections, WhatWouldBeIgnoredOrCouldNotWorkIsRefused) {
@@ -213,9 +214,9 @@ TEST(Handlers, NoValueGrowsWithoutLimit) {
     SystemRun run(users_of("app", "rate = 50, value_bytes = 60000") +
                   service_with("app", "on.grow = [" + std::string(steps) + "]"));
     run.run_for(1s);
-    const requests::EndpointHealth health = run.measure(300ms).total();
-    EXPECT_EQ(health.served, 0u) << steps;
-    EXPECT_NE(health.main_reason().find(reason), std::string::npos) << health.main_reason();
+    const outcome::Requests health = run.measure(300ms).all;
+    EXPECT_EQ(health.answered(), 0u) << steps;
+    EXPECT_NE(health.reason.find(reason), std::string::npos) << health.reason;
   }
 }
 
@@ -227,7 +228,7 @@ TEST(Handlers, AFanOutIsLimitedInBytes) {
                   service_with("app", "on.go = ['memory.put big', 'memory.put list \"" + items +
                                           "\"', 'memory.get list', 'memory." + action +
                                           " {item} each']"));
-    EXPECT_EQ(run.measure(500ms).total().main_reason(),
+    EXPECT_EQ(run.measure(500ms).all.reason,
               "a step of a handler " + std::string(reason) + " more than 16 MiB");
   }
 }
@@ -242,7 +243,7 @@ TEST(Handlers, AnActionWithoutArgumentsTakesTheKeyAndTheValueOfTheRequest) {
 
 TEST(Handlers, AddingWhatIsNoNumberFailsTheRequest) {
   SystemRun run(users_of("app") + service_with("app", "on.go = ['memory.add k x{value}']"));
-  EXPECT_NE(run.measure(1s).total().main_reason().find("whole number"), std::string::npos);
+  EXPECT_NE(run.measure(1s).all.reason.find("whole number"), std::string::npos);
 }
 
 TEST(RequestWeights, ATableListsWhatUsersSendOrWhatTheyDoNot) {
@@ -251,9 +252,9 @@ TEST(RequestWeights, ATableListsWhatUsersSendOrWhatTheyDoNot) {
     world::System system = parse(users_of("app", "rate = 200, request = { " + weights + " }") +
                                  service_with("app", "on = { a = [], b = [], c = [] }"));
     guide::apply_settings(system, changes);
-    const requests::RequestHealth health = SystemRun(guide::format_system_toml(system)).measure(1s);
+    const outcome::Outcome health = SystemRun(guide::format_system_toml(system)).measure(1s);
     std::string names;
-    for (const auto& [name, endpoint] : health.endpoints()) names += name;
+    for (const auto& [name, endpoint] : health.endpoints) names += name;
     return names;
   };
   EXPECT_EQ(requested(""), "abc");

@@ -132,7 +132,7 @@ TEST(MultiLeader, UsersLeaveTheNearestLeaderOnlyWhileItIsDown) {
             "mix.reads = 0.5 }"));
   const auto mean_latency_ms = [&] {
     run.run_for(6s);
-    return 2000 / static_cast<double>(run.measure(2s).total().served);
+    return 2000 / static_cast<double>(run.measure(2s).all.answered());
   };
   EXPECT_LT(mean_latency_ms(), 6);
   run.apply("crash L3");

@@ -78,7 +78,7 @@ TEST(Regions, ANodeThatMovesOrARegionThatSlowsDownChangesTheDelay) {
   run.apply("delay eu-west-1b <-> rest 10ms");
   EXPECT_NEAR(settled_latency(run), 91, 0.01);
   run.apply("isolate eu-west-1");
-  EXPECT_EQ(run.measure(2s).total().served, 0u);
+  EXPECT_EQ(run.measure(2s).all.answered(), 0u);
 }
 
 TEST(Regions, DistanceDelaysRealSocketsToo) {
@@ -160,7 +160,7 @@ TEST(Regions, NearestReadsAndLocalQuorumsCrossNoOcean) {
   dynamo.apply("crash eu-west-1a eu-west-1b");
   dynamo.run_for(1s);
   dynamo.apply("set users.to.db.only_server=7");  // The last one in Ireland.
-  EXPECT_EQ(dynamo.measure(5s).total().served, 0u) << "the other region must not count";
+  EXPECT_EQ(dynamo.measure(5s).all.answered(), 0u) << "the other region must not count";
 }
 
 TEST(Regions, AWitnessInAThirdRegionLetsEitherOfTwoFail) {
@@ -249,7 +249,7 @@ TEST(Steering, AnOutageLastsForTheCachedAnswerExceptWithAnycast) {
     run.apply("set users.to.dns.min_ttl=10s");
     run.run_for(2s);
     run.apply("crash us-east-1");
-    EXPECT_PRED2(mentions, run.measure(15s).total().main_reason(), "the service behind `dns`");
+    EXPECT_PRED2(mentions, run.measure(15s).all.reason, "the service behind `dns`");
     return run.metric("users", "user_longest_outage_ms");
   };
   EXPECT_NEAR(outage_ms("latency"), 8200, 400);

@@ -15,7 +15,7 @@ bool reads_own_writes(const std::string& path, const std::string& kind,
   run.apply("delay db -> db 50ms");
   run.run_for(2s);
   run.apply("set users.active=on");
-  EXPECT_GT(run.measure(5s).total().served, 20u);
+  EXPECT_GT(run.measure(5s).all.answered(), 20u);
   return run.is_linearizable();
 }
 

@@ -6,11 +6,10 @@
 #include <string>
 
 #include "labs/analysis/check/promise.h"
-#include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "labs/guide/system_toml.h"
 #include "tests/support/real_time.h"
 
@@ -39,6 +38,13 @@ inline std::string refusal(const std::string& text) {
   } catch (const guide::BadLab& bad) {
     return bad.what();
   }
+}
+
+// Fails the test if the endpoint has had no requests.
+inline outcome::Requests requests_to(const outcome::Outcome& measured, std::string_view endpoint) {
+  const outcome::Requests requests = measured.endpoint(endpoint);
+  EXPECT_GT(requests.ended(), 0u) << endpoint;
+  return requests;
 }
 
 // While one exists, runs are over real sockets and in real time.
@@ -86,13 +92,11 @@ class SystemRun : record::Listener {
 
   void apply(const std::string& command) { world.apply(command); }
   void run_for(core::Duration time) { world.run_for(time); }
-  // Runs on, and returns how the requests fared that began and ended meanwhile.
-  requests::RequestHealth measure(core::Duration time) {
-    requests::RequestHealth health;
-    world.add_listener(&health);
+  // Runs on, and returns what happened meanwhile.
+  outcome::Outcome measure(core::Duration time) {
+    const core::Time from = world.now();
     world.run_for(time);
-    world.remove_listener(&health);
-    return health;
+    return stats.account().between(from, world.now());
   }
 
   // The nodes of a group, as commands name them.
@@ -118,12 +122,12 @@ class SystemRun : record::Listener {
   // From now on 99.9 % of the requests succeed, and so far every group has got messages, no
   // invariant has broken and no node has stopped by a bug.
   testing::AssertionResult serves(core::Duration time = 3s) {
-    const requests::EndpointHealth total = measure(time).total();
+    const outcome::Requests total = measure(time).all;
     if (!stats.violation().empty()) return testing::AssertionFailure() << stats.violation();
     if (!bug_.empty()) return testing::AssertionFailure() << bug_;
-    if (total.served == 0 || total.failed_share() > 0.001)
+    if (total.answered() == 0 || total.failed_share() > 0.001)
       return testing::AssertionFailure()
-             << total.served << " served, " << total.failed << " failed: " << total.main_reason();
+             << total.answered() << " served, " << total.failed << " failed: " << total.reason;
     for (const world::Group& box : system.groups)
       if (!reached_.contains(box.name))
         return testing::AssertionFailure() << box.name << " gets no traffic";
@@ -137,7 +141,7 @@ class SystemRun : record::Listener {
 
   const world::System system;
   world::World& world;
-  guide::RunStats stats;
+  guide::LabState stats;
 
  private:
   static std::unique_ptr<world::World> make_world(world::System system, std::uint64_t seed) {

@@ -72,10 +72,10 @@ TEST_IN_BOTH_WORLDS(Shop, WithPaymentDownCheckoutsFailBrowsingWorksAndStockIsRel
   StoredKeys reserved(run, "reserved:"), orders(run, "order:");
   run.run_for(3s);
   run.apply("crash payment");
-  const auto endpoints = run.measure(4s).endpoints();
-  EXPECT_EQ(endpoints.at("checkout").served, 0u);
-  EXPECT_TRUE(endpoints.at("checkout").main_reason().starts_with("`payment`"));
-  EXPECT_LE(endpoints.at("browse").failed_share(), excused_share());
+  const outcome::Outcome measured = run.measure(4s);
+  EXPECT_EQ(requests_to(measured, "checkout").answered(), 0u);
+  EXPECT_TRUE(requests_to(measured, "checkout").reason.starts_with("`payment`"));
+  EXPECT_LE(requests_to(measured, "browse").failed_share(), excused_share());
   run.apply("load off");
   run.run_for(8s);
   EXPECT_GT(run.metric("orders", "service_compensations_total"), 50);
@@ -101,7 +101,7 @@ std::size_t orders_without_mail(const std::string& publish, bool checkouts_succe
   StoredKeys orders(run, "order:"), mails(run, "mail:");
   run.run_for(3s);
   run.apply("crash events");
-  const double failed = run.measure(2s).endpoints().at("checkout").failed_share();
+  const double failed = requests_to(run.measure(2s), "checkout").failed_share();
   EXPECT_EQ(failed <= excused_share(), checkouts_succeed) << failed;
   for (const char* command : {"crash orders", "load off", "restart orders", "restart events"})
     run.apply(command);

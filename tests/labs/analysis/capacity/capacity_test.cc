@@ -6,7 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 namespace {
 
@@ -23,7 +23,7 @@ double served(world::System system, double rate) {
       guide::apply_settings(system, {group.name + ".rate=" + std::to_string(rate)});
   system.judge = false;
   world::SimulatedWorld world(system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   facts.limit_retention();
   world.add_listener(&facts);
   world.run_for(10s);
@@ -141,7 +141,7 @@ TEST(Capacity, OfAStoreWithoutWorkersIsLimitedByItsClientsSessions) {
     EXPECT_EQ(*estimate.first, 0u) << name;
     system.judge = false;
     world::SimulatedWorld world(system, 1);
-    guide::RunStats facts(world.nodes());
+    guide::LabState facts(world.nodes());
     facts.limit_retention();
     world.add_listener(&facts);
     world.run_for(1s);
@@ -157,7 +157,7 @@ TEST(Capacity, PredictsTheHitRateOfACache) {
   system.judge = false;
   const auto estimate = catalog::estimate_capacity(system);
   world::SimulatedWorld world(system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   facts.limit_retention();
   world.add_listener(&facts);
   world.run_for(600s);  // Keys that were never written cannot be cached.

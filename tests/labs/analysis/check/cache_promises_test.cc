@@ -5,7 +5,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/condition.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "labs/guide/system_toml.h"
 
 namespace {
@@ -108,7 +108,7 @@ struct CacheRun {
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;
   }
   world::SimulatedWorld world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 
 TEST(CachePromises, ReadsThroughACacheAreLinearizableDespiteMessageLoss) {

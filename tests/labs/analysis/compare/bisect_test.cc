@@ -13,9 +13,9 @@
 namespace compare {
 namespace {
 
-guide::RunStats facts_at_the_end(const replay::Recipe& recipe) {
+guide::LabState facts_at_the_end(const replay::Recipe& recipe) {
   replay::RecipeRunner making(recipe);
-  guide::RunStats facts(making.world().nodes());
+  guide::LabState facts(making.world().nodes());
   making.world().add_listener(&facts);
   making.advance_to(recipe.end, [] { return false; });
   facts.advance_time(making.world().now());

@@ -1,7 +1,7 @@
 // Shrinking a run's commands to exactly those needed to reproduce its violation.
 #include "labs/analysis/compare/shrink.h"
 
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/labs/analysis/compare/recipes.h"
 
 namespace compare {

@@ -33,7 +33,7 @@ guide::Lab lab_of(const std::string& text) {
 guide::LabResult run_lab_text(const std::string& text) {
   const guide::Lab lab = lab_of(text);
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   return guide::run_lab(lab, world, facts, {});
 }

@@ -47,7 +47,7 @@ class PlayedLab {
   }
   guide::Lab lab_;
   world::SimulatedWorld world_;
-  guide::RunStats stats_{world_.nodes()};
+  guide::LabState stats_{world_.nodes()};
   record::Recording run_;
   core::Time step_began_{};
 

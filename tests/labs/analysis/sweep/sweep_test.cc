@@ -194,7 +194,7 @@ TEST_F(SweepFolder, EachLineMatchesASingleRun) {
     guide::Lab lab = sweep.lab;
     guide::apply_settings(lab.system, sweep.grid.settings_of(sweep.grid.cell_of(run)));
     world::SimulatedWorld world(lab.system, sweep.grid.seed_of(run));
-    guide::RunStats facts(world.nodes());
+    guide::LabState facts(world.nodes());
     world.add_listener(&facts);
     const guide::LabResult result = guide::run_lab(lab, world, facts, {});
     EXPECT_EQ(outcome.passed(), result.passed()) << line;
@@ -404,7 +404,7 @@ TEST_F(SweepFolder, RunFilesAreKeptForFailedRunsAllRunsOrNone) {
     const auto kept = record::open_run(*this / ("all" + name));
     EXPECT_EQ(kept->header().seed, sweep.grid.seed_of(run));
     EXPECT_EQ(kept->header().settings, sweep.grid.settings_of(sweep.grid.cell_of(run)));
-    guide::RunStats facts(kept->header().nodes);
+    guide::LabState facts(kept->header().nodes);
     kept->replay_to(facts);
     EXPECT_EQ(static_cast<double>(facts.events), outcome.figures[1].value)
         << outcome.figures[1].name;

@@ -301,10 +301,10 @@ void attack_lab(guide::Lab lab, Campaign& campaign) {
   // Forged messages break invariants, but checking them must not crash.
   lab.system.judge = lab.system.judge && long_run();
   ForgingWorld world(lab.system, lab.seed, campaign);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;
-  options.watch = [&](const guide::RunStats&) {
+  options.watch = [&](const guide::LabState&) {
     return long_run() || world.event_count() < 30'000;
   };
   guide::run_lab(lab, world, facts, options);

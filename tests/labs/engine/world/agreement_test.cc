@@ -192,7 +192,7 @@ no violation
 )";
   const guide::Lab lab = guide::read_lab("one-word", text, catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   EXPECT_TRUE(guide::run_lab(lab, world, facts, {}).passed());
 }

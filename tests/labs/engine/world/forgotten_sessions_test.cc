@@ -4,7 +4,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "mechanisms/traffic/clients/session_table.h"
 
 namespace {
@@ -29,7 +29,7 @@ TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
                     {"servers"},
                     {{"active", "off"}, {"deadline", "1h"}}}};
   world::SimulatedWorld world(system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   const auto write = [&](const std::string& client) {
     world.apply("send " + client + " " + store.write);

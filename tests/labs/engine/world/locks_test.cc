@@ -4,7 +4,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/simulated.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 namespace {
 
@@ -53,7 +53,7 @@ struct Workers {
   double sum(const char* metric) const { return facts.counter_total(metric); }
 
   world::SimulatedWorld world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 
 TEST(Locks, HaveTheRightNumberOfHolders) {

@@ -4,7 +4,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 namespace {
 
@@ -44,7 +44,7 @@ world::System cached_path(const std::string& on_write) {
   return system;
 }
 
-double total(const guide::RunStats& facts, std::string_view metric) {
+double total(const guide::LabState& facts, std::string_view metric) {
   double sum = 0;
   if (const auto* all = facts.latest_values(metric))
     for (const auto& [node, value] : *all) sum += value;
@@ -58,7 +58,7 @@ struct Seen {
 };
 Seen seen(const std::string& on_write) {
   world::LoopbackWorld world(cached_path(on_write), 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   for (int i = 0; i < 1000 && total(facts, "service_cache_hits_total") < 200; ++i)
     world.run_for(10ms);

@@ -3,7 +3,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/loopback/loopback.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/support/real_time.h"
 
 namespace {
@@ -22,7 +22,7 @@ world::System path() {
   return system;
 }
 
-double sum_of(const guide::RunStats& facts, std::string_view metric) {
+double sum_of(const guide::LabState& facts, std::string_view metric) {
   double sum = 0;
   if (const auto* all = facts.latest_values(metric))
     for (const auto& [node, value] : *all) sum += value;
@@ -31,7 +31,7 @@ double sum_of(const guide::RunStats& facts, std::string_view metric) {
 
 TEST(LoopbackPath, UsersAreServedThroughAProxyEvenWhenAServerIsLost) {
   world::LoopbackWorld world(path(), 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   EXPECT_TRUE(eventually_in(world, [&] { return sum_of(facts, "user_answers_total") > 200; }));
   EXPECT_TRUE(eventually_in(world, [&] { return sum_of(facts, "upstream_healthy") == 3; }));

@@ -12,7 +12,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/loopback/loopback.h"
 #include "labs/guide/condition.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/support/real_time.h"
 
 namespace {
@@ -36,7 +36,7 @@ struct StalledHost : testing::Test {
   static constexpr auto kStall = 600ms;  // Twice the longest election timeout.
 
   world::LoopbackWorld world{catalog::load_lab("raft-elections").system, 1, "", {.work = 100us}};
-  guide::RunStats stats{world.nodes()};
+  guide::LabState stats{world.nodes()};
 
   void SetUp() override {
     world.add_listener(&stats);

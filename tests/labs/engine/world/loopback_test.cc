@@ -16,7 +16,7 @@
 #include "labs/engine/world/loopback/sockets.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/condition.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/labs/engine/world/tally_log.h"
 #include "tests/support/real_time.h"
 
@@ -411,7 +411,7 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
                             {"deadline", "5s"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&log);
   world.add_listener(&facts);
   world.run_for(1s);
@@ -461,7 +461,7 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
                             {"to.nodes.read_first", "false"}}});
   world::LoopbackWorld world(system, 7);
   Log log;
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&log);
   world.add_listener(&facts);
   const auto holds = [&](const char* condition) {
@@ -512,7 +512,7 @@ TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {
                             {"to.nodes.attempt_timeout", "500ms"},
                             {"to.nodes.read_first", "false"}}});
   world::LoopbackWorld world(system, 7);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   const auto comes = [&](const char* condition) {
     const auto read = guide::parse_condition_line(condition, 1);

@@ -33,7 +33,7 @@ TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
   load.insert(load.end(), {{"rate", "0"}, {"sessions", "1"}, {"think", "5ms"}, {"deadline", "5s"}});
   system.groups.push_back({"clients", catalog::find_kind("users"), 2, {"servers"}, load});
   world::LoopbackWorld world(system, 1);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   const auto holds = [&](const char* condition) {
     return guide::evaluate(guide::parse_condition_line(condition, 1), facts).holds;

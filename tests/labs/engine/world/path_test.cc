@@ -48,7 +48,7 @@ struct Path {
   }
 
   world::SimulatedWorld world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 
 TEST(QuorumPath, IsLinearizableThroughCrashesAndPartitions) {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "labs/analysis/check/linearizability.h"
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 #include "tests/labs/gateways/resp/resp_client.h"
 
 namespace {
@@ -347,7 +347,7 @@ TEST(RespFaults, ARequestPendingInAClientNodeCrashHasAnUnknownOutcome) {
 // The gateway's operations during leader crashes are recorded, and the recorded history is checked.
 TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
   Cluster cluster(raft_of_three({{"give_up", "2s"}}), 4);
-  guide::RunStats facts(cluster.world.nodes());
+  guide::LabState facts(cluster.world.nodes());
   cluster.world.add_listener(&facts);
   std::vector<std::unique_ptr<Client>> clients;
   for (int i = 0; i < 8; ++i)

@@ -13,7 +13,7 @@ inline std::unique_ptr<record::Recording> lab_run(
     const char* name, std::uint64_t seed, record::DetailLevel level = record::DetailLevel::bodies) {
   const guide::Lab lab = catalog::load_lab(name);
   world::SimulatedWorld world(lab.system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   record::RunHeader header;
   header.program = "faultline";

@@ -56,7 +56,7 @@ struct RangedStore {
   }
 
   world::SimulatedWorld world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 
 TEST(RangedStore, SplitsMergesAndMovesWhileItServes) {

@@ -48,7 +48,7 @@ struct Databases {
   }
 
   world::SimulatedWorld world;
-  guide::RunStats facts;
+  guide::LabState facts;
 };
 
 TEST(Spanner, IsStrictlySerializableThroughCrashesAndPartitions) {

@@ -1,5 +1,5 @@
-// The state of a recording up to some time, as a fold over its events. Used to evaluate conditions
-// and build summaries.
+// What a lab's conditions and figures ask of a run up to some time: roles, metrics, notes and the
+// history. It counts no requests itself: those are in its account.
 #pragma once
 #include <map>
 #include <optional>
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "labs/analysis/check/history.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/engine/record/event.h"
 
 namespace guide {
@@ -19,15 +20,17 @@ struct Retention {
   std::set<std::string> phrases{};  // For log_contains().
 };
 
-class RunStats : public record::Listener {
+class LabState : public record::Listener {
  public:
-  explicit RunStats(std::vector<record::NodeInfo> nodes)
-      : nodes_(std::move(nodes)), roles_(nodes_.size()) {}
+  explicit LabState(std::vector<record::NodeInfo> nodes)
+      : nodes_(std::move(nodes)),
+        roles_(nodes_.size()),
+        account_(nodes_, {.measures_nodes = false}) {}
 
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& event, core::BytesView body) override;
   // Advances time, even if there are no events.
-  void advance_time(core::Time now) { now_ = now > now_ ? now : now_; }
+  void advance_time(core::Time now);
   // Keeps only this, so that its memory does not grow with the run. Older samples of timings are
   // rounded to 0.4 %, and count only in percentiles of the whole run.
   void limit_retention(Retention retention = {}) { retention_ = std::move(retention); }
@@ -46,6 +49,7 @@ class RunStats : public record::Listener {
   const record::NodeInfo* find(std::string_view word) const;
   const NodeRole& node_role(core::NodeId id) const { return roles_[id - 1]; }
   const std::vector<record::NodeInfo>& nodes() const { return nodes_; }
+  const outcome::Account& account() const { return account_; }
   core::Time now() const { return now_; }
   core::Duration elapsed_in_step() const { return now_ - step_began_; }
 
@@ -64,10 +68,14 @@ class RunStats : public record::Listener {
   // The number of samples of a timing since the step began, and in total.
   std::size_t sample_count(std::string_view metric) const;
   std::size_t total_sample_count(std::string_view metric) const;
+  // Since `earlier`, a copy of this state. For a timing, the mean of its samples. For a gauge, the mean
+  // over time at each node, averaged over the nodes. Nullopt if it has not been measured.
+  std::optional<double> mean_since(std::string_view metric, const LabState& earlier) const;
   std::uint64_t sent_count(std::string_view message) const;
   std::uint64_t dropped_count(std::string_view reason) const;
   std::uint64_t operation_count(core::Outcome outcome) const {
-    return step_operations_[static_cast<std::size_t>(outcome)];
+    return account_.operation_count(outcome) -
+           operations_before_step_[static_cast<std::size_t>(outcome)];
   }
   bool log_contains(std::string_view text) const;
   // Empty if no read has returned a value since the step began.
@@ -80,9 +88,14 @@ class RunStats : public record::Listener {
   // For the whole run, for a summary.
   std::uint64_t events = 0, all_sent = 0, all_delivered = 0, all_dropped = 0, crashes = 0,
                 commands = 0;
-  std::uint64_t all_operations[3] = {};
 
  private:
+  // Of a gauge at one node, over the time in which it has had a value.
+  struct Integral {
+    double value = 0, area = 0, seconds = 0;
+    core::Time until{};
+    Integral extended_to(core::Time now) const;
+  };
   struct Series {
     bool is_counter = false, is_timing = false;
     std::map<core::NodeId, double> last{};
@@ -91,7 +104,9 @@ class RunStats : public record::Listener {
     std::map<std::uint16_t, std::size_t> histogram{};  // which are counted here.
     std::size_t step_samples = 0;                      // How many there were when the step began.
     double step_sum = 0;                               // The sum of `last` when the step began.
-    double restarted = 0;  // What counters had reached before their nodes restarted.
+    double restarted = 0;   // What counters had reached before their nodes restarted.
+    double sample_sum = 0;  // Of all samples of a timing.
+    std::map<core::NodeId, Integral> integrals{};
     double sum() const;
     void forget_samples(std::size_t count);
     double rounded_percentile(double part) const;
@@ -106,12 +121,13 @@ class RunStats : public record::Listener {
 
   std::vector<record::NodeInfo> nodes_;
   std::vector<NodeRole> roles_;
+  outcome::Account account_;
   std::vector<std::string> names_{""};
   core::Time now_{}, step_began_{};
   std::map<std::string, record::NameId, std::less<>> metrics_;
   std::vector<Series> series_;  // By name, whether or not that is a metric's.
   std::map<record::NameId, std::uint64_t> sent_, dropped_;  // Since the step began.
-  std::uint64_t step_operations_[3] = {};
+  std::uint64_t operations_before_step_[3] = {};
   std::set<std::string> notes_;  // Since the step began.
   std::string last_read_, violation_;
   check::History history_;

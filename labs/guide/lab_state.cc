@@ -1,4 +1,4 @@
-#include "labs/guide/run_stats.h"
+#include "labs/guide/lab_state.h"
 
 #include <algorithm>
 #include <cmath>
@@ -16,19 +16,24 @@ using record::EventKind;
 
 constexpr std::size_t kRecentSamples = 1000, kExactSamples = 10'000;
 
-double RunStats::Series::sum() const {
+LabState::Integral LabState::Integral::extended_to(core::Time now) const {
+  const double passed = std::chrono::duration<double>(now - until).count();
+  return {.value = value, .area = area + value * passed, .seconds = seconds + passed, .until = now};
+}
+
+double LabState::Series::sum() const {
   double total = restarted;
   for (const auto& [node, value] : last) total += value;
   return total;
 }
 
-void RunStats::Series::forget_samples(std::size_t count) {
+void LabState::Series::forget_samples(std::size_t count) {
   for (std::size_t i = 0; i < count; ++i) ++histogram[timeline::QuantileIndex::key_of(samples[i])];
   samples.erase(samples.begin(), samples.begin() + static_cast<std::ptrdiff_t>(count));
   forgotten += count;
 }
 
-double RunStats::Series::rounded_percentile(double part) const {
+double LabState::Series::rounded_percentile(double part) const {
   Series all = *this;
   all.forget_samples(samples.size());
   std::size_t rank = timeline::percentile_index(part, all.forgotten);
@@ -37,27 +42,35 @@ double RunStats::Series::rounded_percentile(double part) const {
   return timeline::QuantileIndex::value_of(bucket->first);
 }
 
-void RunStats::on_name(record::NameId id, std::string_view name) {
+void LabState::on_name(record::NameId id, std::string_view name) {
   if (names_.size() <= id) names_.resize(id + 1);
   names_[id] = name;
+  account_.on_name(id, name);
 }
 
-void RunStats::begin_step() {
+void LabState::advance_time(core::Time now) {
+  now_ = std::max(now_, now);
+  account_.advance_time(now);
+}
+
+void LabState::begin_step() {
   step_began_ = now_;
   sent_.clear();
   dropped_.clear();
   notes_.clear();
   last_read_.clear();
-  for (auto& count : step_operations_) count = 0;
+  for (const auto outcome : {core::Outcome::ok, core::Outcome::failed, core::Outcome::unknown})
+    operations_before_step_[static_cast<std::size_t>(outcome)] = account_.operation_count(outcome);
   for (Series& series : series_) {
     series.step_samples = series.total_sample_count();
     series.step_sum = series.sum();
   }
 }
 
-void RunStats::on_event(const record::Event& e, core::BytesView body) {
+void LabState::on_event(const record::Event& e, core::BytesView body) {
   ++events;
-  advance_time(e.at);
+  now_ = std::max(now_, e.at);
+  account_.on_event(e, body);
   switch (e.kind) {
     case EventKind::command:
       ++commands;
@@ -103,8 +116,6 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
       if (keeps_history()) history_.end(completion);
       if (completion.value && completion.outcome == core::Outcome::ok)
         last_read_ = *completion.value;
-      ++step_operations_[static_cast<std::size_t>(completion.outcome)];
-      ++all_operations[static_cast<std::size_t>(completion.outcome)];
       break;
     }
     case EventKind::timer:
@@ -112,6 +123,7 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::fact:
     case EventKind::child:
     case EventKind::capture:
+    case EventKind::topic:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:
@@ -123,7 +135,7 @@ void RunStats::on_event(const record::Event& e, core::BytesView body) {
   }
 }
 
-void RunStats::on_note(std::string_view text) {
+void LabState::on_note(std::string_view text) {
   if (!retention_) {
     notes_.emplace(text);
     return;
@@ -134,7 +146,7 @@ void RunStats::on_note(std::string_view text) {
 
 // A restarted node counts from 0 again. Its earlier count must be set aside now, because the first
 // value after the restart may be equal to or higher than the last one before.
-void RunStats::on_restart(core::NodeId node) {
+void LabState::on_restart(core::NodeId node) {
   roles_[node - 1].up = true;
   for (Series& series : series_) {
     if (!series.is_counter) continue;
@@ -144,7 +156,7 @@ void RunStats::on_restart(core::NodeId node) {
 }
 
 // A counter that decreases has also been reset.
-void RunStats::on_metric(const record::Event& e) {
+void LabState::on_metric(const record::Event& e) {
   if (series_.size() <= e.type) series_.resize(e.type + 1);
   Series& series = series_[e.type];
   if (series.last.empty()) {
@@ -161,17 +173,26 @@ void RunStats::on_metric(const record::Event& e) {
     series.last[e.node] = e.value;
   }
   // NaN is unordered, and could make std::nth_element run past the end.
-  if (series.is_timing && !std::isnan(e.value)) series.samples.push_back(e.value);
+  if (std::isnan(e.value) || series.is_counter) return;
+  if (!series.is_timing) {
+    Integral& integral =
+        series.integrals.try_emplace(e.node, Integral{.until = now_}).first->second;
+    integral = integral.extended_to(now_);
+    integral.value = e.value;
+    return;
+  }
+  series.samples.push_back(e.value);
+  series.sample_sum += e.value;
   if (retention_ && series.samples.size() > kExactSamples)
     series.forget_samples(series.samples.size() - kRecentSamples);
 }
 
-const RunStats::Series* RunStats::find_series(std::string_view metric) const {
+const LabState::Series* LabState::find_series(std::string_view metric) const {
   const auto it = metrics_.find(metric);
   return it == metrics_.end() ? nullptr : &series_[it->second];
 }
 
-const record::NodeInfo* RunStats::find(std::string_view word) const {
+const record::NodeInfo* LabState::find(std::string_view word) const {
   const record::NodeInfo* best = nullptr;
   for (const auto& info : nodes_) {
     if (info.name == word || std::to_string(info.id) == word) return &info;
@@ -183,36 +204,36 @@ const record::NodeInfo* RunStats::find(std::string_view word) const {
   return best;
 }
 
-std::size_t RunStats::count_role(std::string_view role) const {
+std::size_t LabState::count_role(std::string_view role) const {
   return static_cast<std::size_t>(
       std::count_if(roles_.begin(), roles_.end(), [&](const NodeRole& node_role) {
         return role == "down" ? !node_role.up : node_role.up && node_role.role == role;
       }));
 }
 
-const std::map<core::NodeId, double>* RunStats::latest_values(std::string_view name) const {
+const std::map<core::NodeId, double>* LabState::latest_values(std::string_view name) const {
   const Series* const found = find_series(name);
   return found == nullptr ? nullptr : &found->last;
 }
 
-double RunStats::counter_increase(std::string_view metric) const {
+double LabState::counter_increase(std::string_view metric) const {
   const Series* const found = find_series(metric);
   return found == nullptr ? 0 : found->sum() - found->step_sum;
 }
 
-double RunStats::counter_total(std::string_view metric) const {
+double LabState::counter_total(std::string_view metric) const {
   const Series* const found = find_series(metric);
   return found == nullptr ? 0 : found->sum();
 }
 
-std::vector<std::string> RunStats::metric_names() const {
+std::vector<std::string> LabState::metric_names() const {
   std::vector<std::string> names;
   for (const auto& [name, id] : metrics_)
     if (!core::is_part_name(name)) names.push_back(name);
   return names;
 }
 
-double RunStats::percentile(std::string_view metric, double part) const {
+double LabState::percentile(std::string_view metric, double part) const {
   const Series* const found = find_series(metric);
   if (found == nullptr) return 0;
   // Ignore old samples: otherwise a user who reads for a minute before acting would wait another
@@ -222,7 +243,7 @@ double RunStats::percentile(std::string_view metric, double part) const {
       metric, part, std::max(found->step_samples, total - std::min(total, kRecentSamples)));
 }
 
-double RunStats::percentile_skipping_first(std::string_view metric, double part,
+double LabState::percentile_skipping_first(std::string_view metric, double part,
                                            std::size_t samples) const {
   const Series* const found = find_series(metric);
   if (found == nullptr || samples >= found->total_sample_count()) return 0;
@@ -234,17 +255,38 @@ double RunStats::percentile_skipping_first(std::string_view metric, double part,
   return timeline::percentile(counted, part);
 }
 
-std::size_t RunStats::sample_count(std::string_view metric) const {
+std::size_t LabState::sample_count(std::string_view metric) const {
   const Series* const found = find_series(metric);
   return found == nullptr ? 0 : found->total_sample_count() - found->step_samples;
 }
 
-std::size_t RunStats::total_sample_count(std::string_view metric) const {
+std::size_t LabState::total_sample_count(std::string_view metric) const {
   const Series* const found = find_series(metric);
   return found == nullptr ? 0 : found->total_sample_count();
 }
 
-std::uint64_t RunStats::sent_count(std::string_view message) const {
+std::optional<double> LabState::mean_since(std::string_view metric, const LabState& earlier) const {
+  const Series none;
+  const Series* const series = find_series(metric);
+  if (series == nullptr) return std::nullopt;
+  const Series* before = earlier.find_series(metric);
+  if (before == nullptr) before = &none;
+  double sum = series->sample_sum - before->sample_sum;
+  std::size_t count = series->total_sample_count() - before->total_sample_count();
+  for (const auto& [node, integral] : series->integrals) {
+    const auto old = before->integrals.find(node);
+    const Integral last = integral.extended_to(now_);
+    const Integral first =
+        old == before->integrals.end() ? Integral{} : old->second.extended_to(earlier.now_);
+    if (last.seconds <= first.seconds) continue;
+    sum += (last.area - first.area) / (last.seconds - first.seconds);
+    ++count;
+  }
+  if (count == 0) return std::nullopt;
+  return sum / static_cast<double>(count);
+}
+
+std::uint64_t LabState::sent_count(std::string_view message) const {
   std::uint64_t total = 0;
   const std::string of_a_part = std::string(core::kInside).append(message);
   for (const auto& [type, count] : sent_)
@@ -254,14 +296,14 @@ std::uint64_t RunStats::sent_count(std::string_view message) const {
   return total;
 }
 
-std::uint64_t RunStats::dropped_count(std::string_view reason) const {
+std::uint64_t LabState::dropped_count(std::string_view reason) const {
   std::uint64_t total = 0;
   for (const auto& [type, count] : dropped_)
     if (reason == "any" || name(type) == reason) total += count;
   return total;
 }
 
-bool RunStats::log_contains(std::string_view text) const {
+bool LabState::log_contains(std::string_view text) const {
   return std::any_of(notes_.begin(), notes_.end(),
                      [&](const auto& note) { return note.find(text) != std::string::npos; });
 }
