@@ -5,7 +5,7 @@
 
 #include "labs/analysis/compare/parallel_for.h"
 #include "labs/analysis/reference/claim.h"
-#include "labs/analysis/reference/meter.h"
+#include "labs/analysis/reference/measurement.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/text/format.h"
@@ -53,8 +53,8 @@ std::string figure_text(double value, std::string_view unit) {
 Figure measure_run(const review::Evidence& run, const std::string& measure) {
   const world::System system = guide::parse_system_toml(*run.system, catalog::kind_resolver());
   world::SimulatedWorld world(system, run.seed);
-  const std::unique_ptr<Meter> meter = make_meter(measure, system, world.nodes());
-  world.add_listener(meter.get());
+  Measurement measurement(measure, system, world.nodes());
+  world.add_listener(&measurement);
   auto next = run.commands.begin();
   const auto play_until = [&](core::Time end) {
     for (; next != run.commands.end() && next->first < end; ++next) {
@@ -64,10 +64,10 @@ Figure measure_run(const review::Evidence& run, const std::string& measure) {
     world.run_until(end);
   };
   play_until(run.focus);
-  meter->begin(run.focus);
+  measurement.begin(run.focus);
   play_until(run.end);
-  const double value = meter->finish(run.end);
-  return {.value = value, .text = figure_text(value, meter->unit()), .run = run};
+  const double value = measurement.finish(run.end);
+  return {.value = value, .text = figure_text(value, measurement.unit()), .run = run};
 }
 
 // The first run is the one without the mechanism.

@@ -8,7 +8,7 @@
 namespace reference {
 
 struct Figure {
-  double value = 0;  // May be kNever or kNotMeasured (meter.h).
+  double value = 0;  // May be kNever or kNotMeasured (measurement.h).
   std::string text;  // "12.5 ms"
   review::Evidence run;
 };

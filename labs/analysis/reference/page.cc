@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "labs/analysis/reference/meter.h"
+#include "labs/analysis/reference/measurement.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"

@@ -49,7 +49,7 @@ struct Experiment {
   Section section{};
   std::string title;        // The claim in words.
   std::string claim;        // See claim.h.
-  std::string measure;      // See meter.h.
+  std::string measure;      // See measurement.h.
   std::string caption;      // The measure in words.
   core::Duration length{};  // Of the measurement.
   std::string partner{};    // Another page. The experiment is on both.

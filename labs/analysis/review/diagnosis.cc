@@ -83,8 +83,7 @@ std::string group_to_blame(const Baseline& baseline, const Fault& fault) {
 }
 
 std::string failures_of(const Impact& impact) {
-  return wording::percent(impact.recovery ? impact.outcomes.all.failed_share()
-                                          : impact.lasting_share) +
+  return wording::percent(impact.recovery ? impact.requests.failed_share() : impact.lasting_share) +
          " of the requests fail";
 }
 
@@ -93,7 +92,7 @@ Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const Fault& fault = trial.fault;
   const std::string group = group_to_blame(baseline, fault);
   const bool is_partition = fault.type == FaultType::partition;
-  std::string reason = trial.impact.outcomes.reason;
+  std::string reason = trial.impact.requests.reason;
   if (!group.empty()) {
     const double share = share_lost(system, *system.find(group), fault.victims);
     reason = std::string(share == 1    ? "all"
@@ -115,7 +114,7 @@ Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
 
 Cause diagnose_overload(const LoadResult& load) {
   const Busiest busiest = busiest_of(load.system, load.usage);
-  const double failed = load.outcomes.all.failed_share();
+  const double failed = load.requests.failed_share();
   const std::string at = "At " + wording::rate(load.point.rate) + ", ",
                     name = wording::group(busiest.group);
   if (!load.over_limit.empty())
@@ -126,7 +125,7 @@ Cause diagnose_overload(const LoadResult& load) {
     return {.weakness = {Type::errors, "",
                          failed == 0 ? at + "requests pile up, although no node is saturated."
                                      : at + wording::percent(failed) + " of the requests fail" +
-                                           wording::because(load.outcomes.reason),
+                                           wording::because(load.requests.reason),
                          load.point.load_run},
             .suspects = all_groups(load.system)};
   const world::Group& group = *load.system.find(busiest.group);
@@ -160,8 +159,8 @@ Cause diagnose_latency(const LoadResult& load) {
                          point.run},
             .growth = point.utilization / 0.45};
   const world::Group& users = *std::ranges::find_if(load.system.groups, is_users);
-  const world::Group& hop =
-      slowest_hop(load, users, load.outcomes.all.total_ms / load.outcomes.all.requests);
+  const world::Group& hop = slowest_hop(
+      load, users, load.requests.waited_ms / static_cast<double>(load.requests.ended()));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
@@ -192,7 +191,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
         .weakness = {Type::slow_failover, is_node ? fault.target : "",
                      fault.title + ", and requests " +
                          (impact.recovery > impact.stall ? "fail" : "fail or wait") + " for " +
-                         wording::time(*impact.outage()) + wording::because(impact.outcomes.reason),
+                         wording::time(*impact.outage()) + wording::because(impact.requests.reason),
                      impact.run},
         .suspects = is_node ? std::vector<std::string>() : all_groups(system),
         .severity = (seconds(*impact.outage()) + 1) / (seconds(*impact.outage()) + 10)};

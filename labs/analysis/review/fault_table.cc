@@ -14,13 +14,13 @@ using Harm = FaultResult::Harm;
 std::string lasting_errors(const Impact& impact) {
   if (impact.lasting_share > 0.97) return "all down";
   std::vector<std::string> down;
-  double explained = 0;  // Failures.
-  for (const auto& [endpoint, tally] : impact.outcomes.endpoints) {
+  std::uint64_t explained = 0;  // Failures.
+  for (const auto& [endpoint, tally] : impact.endpoints) {
     if (tally.failed_share() < 0.75) continue;
     down.push_back(endpoint);
     explained += tally.failed;
   }
-  return explained <= 0.8 * impact.outcomes.all.failed || down.size() > 2
+  return 5 * explained <= 4 * impact.requests.failed || down.size() > 2
              ? wording::percent(impact.lasting_share) + " errors"
              : "no " + strings::join_list(down, "or");
 }
@@ -49,8 +49,8 @@ std::pair<Harm, std::string> notice_of(const Baseline& baseline, const Trial& tr
     return {Harm::severe, strings::format_count(lost_in_full(*trial.loss), "write") + " lost"};
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
-  const double p99 = impact.outcomes.percentile(0.99);
-  if (std::isfinite(p99) && p99 > 1.5 * baseline.calm.outcomes.percentile(0.99) + 20)
+  const double p99 = latency_ms(impact.requests, 0.99);
+  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(baseline.calm.requests, 0.99) + 20)
     return {Harm::some, "p99 " + wording::milliseconds(p99)};
   const std::string late = late_subscriber(baseline, impact);
   return {Harm::none, late.empty() ? "nothing" : late + " is late"};
@@ -63,13 +63,13 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
                            : "No node reports it. ";
   if (!impact.recovery)
     text += wording::percent(impact.lasting_share) + " of the requests go on failing" +
-            wording::because(impact.outcomes.reason);
+            wording::because(impact.requests.reason);
   else if (impact.recovery > core::Duration{})
     text += "Requests fail for " + wording::time(*impact.recovery) +
-            wording::because(impact.outcomes.reason);
+            wording::because(impact.requests.reason);
   else
     text += "It causes no errors in " + wording::time(impact.usage.length) + ", and p99 is " +
-            wording::milliseconds(impact.outcomes.percentile(0.99)) + ".";
+            wording::milliseconds(latency_ms(impact.requests, 0.99)) + ".";
   if (result.lost_writes)
     text += " Acknowledged writes lost: " +
             (result.lost_writes == 0u ? "none" : strings::format_integer(*result.lost_writes)) +

@@ -55,9 +55,7 @@ Handbook read_handbook() {
       std::ranges::find(catalog::design_files(), "review.toml", &catalog::LabFile::name);
   const toml::table root = guide::parse_toml(file->text, 1, "review");
   const TomlView metrics = root["metrics"], users = root["users"], scaling = root["scaling"];
-  return {.metrics = {.utilization = text_in(metrics["utilization"]),
-                      .duration = text_in(metrics["duration"]),
-                      .detection = words_in(metrics["detection"])},
+  return {.metrics = {.detection = words_in(metrics["detection"])},
           .users = {.read_share = text_in(users["read_share"]),
                     .weights = text_in(users["weights"]),
                     .steady = settings_in(users["steady"]),

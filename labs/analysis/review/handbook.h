@@ -39,7 +39,6 @@ constexpr auto names(Remedy::Action) {
 
 struct Handbook {
   struct {
-    std::string utilization, duration;
     std::vector<std::string> detection;
   } metrics;
   struct {

@@ -45,7 +45,7 @@ Judgment judge_load(Examination& examination) {
     return missed_for(
         {overload_at(examination, load)},
         point.served < 0.99 * point.rate ? wording::rate(point.served) + " served" : "overloaded",
-        1 + load.outcomes.all.failed_share());
+        1 + load.requests.failed_share());
   return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
@@ -71,7 +71,7 @@ Judgment judge_latency(Examination& examination) {
     return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
   Judgment missed = missed_for(
       {load.point.holds ? diagnose_latency(load) : overload_at(examination, load)}, figure,
-      std::isinf(tail_ms) ? kFarOff * (1 + load.outcomes.all.failed_share()) : tail_ms);
+      std::isinf(tail_ms) ? kFarOff * (1 + load.requests.failed_share()) : tail_ms);
   if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
   return missed;
 }
@@ -88,7 +88,7 @@ Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
   const auto& [figures, worst, calm] = examination.availability();
-  const double calm_requests = calm.outcomes.all.requests;
+  const auto calm_requests = static_cast<double>(calm.requests.ended());
   std::size_t runs = 0;
   for (const Availability::Cause& cause : figures.causes) runs += cause.runs;
   const Status status = figures.low >= required       ? Status::met

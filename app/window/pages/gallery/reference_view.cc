@@ -6,7 +6,7 @@
 #include "app/window/pages/gallery/tiles.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
-#include "labs/analysis/reference/meter.h"
+#include "labs/analysis/reference/measurement.h"
 #include "labs/engine/catalog/labs.h"
 
 namespace window {

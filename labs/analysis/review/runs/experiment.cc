@@ -1,5 +1,6 @@
 #include "labs/analysis/review/runs/experiment.h"
 
+#include <limits>
 #include <utility>
 
 #include "labs/analysis/review/runs/groups.h"
@@ -17,16 +18,30 @@ std::shared_ptr<const std::string> text_with_users_off(world::System system) {
 
 }  // namespace
 
+double latency_ms(const outcome::Requests& requests, double share) {
+  const auto rank = static_cast<std::uint64_t>(share * static_cast<double>(requests.ended()));
+  return requests.latency_ms_at(rank).value_or(std::numeric_limits<double>::infinity());
+}
+
+outcome::Account make_account(const world::World& world) {
+  outcome::AccountOptions options{.max_rows = 1 << 24, .max_latency = std::chrono::seconds(10)};
+  for (const record::NodeInfo& node : world.nodes())
+    options.step_times.push_back(
+        world.system().step_time_of(*world.system().find(node.group)->kind));
+  return outcome::Account(world.nodes(), options);
+}
+
 // The world is built from the text, as it will be when the run is shown.
 Experiment::Experiment(Runner& runner, const world::System& system, double scale,
                        std::uint64_t seed)
     : runner_(runner),
       evidence_{.system = text_with_users_off(system), .seed = seed, .scale = scale},
       world_(guide::parse_system_toml(*evidence_.system, catalog::kind_resolver()), seed),
-      monitor_(world_) {
+      account_(make_account(world_)) {
   for (const world::Group& group : system.groups)
     if (is_active(group)) users_.push_back(group.name);
-  world_.add_listener(&monitor_);
+  world_.add_listener(&account_);
+  world_.add_listener(&detections_);
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }
 
@@ -35,8 +50,10 @@ Experiment::Experiment(const Experiment& other)
       users_(other.users_),
       evidence_(other.evidence_),
       world_(other.world_),
-      monitor_(other.monitor_) {
-  world_.add_listener(&monitor_);
+      account_(other.account_),
+      detections_(other.detections_) {
+  world_.add_listener(&account_);
+  world_.add_listener(&detections_);
 }
 
 void Experiment::start_users() {
@@ -67,8 +84,25 @@ void Experiment::run_for(core::Duration time) try {
     return events++ % 4096 == 0 && !runner_.go_on();
   };
   if (!world_.run_until(now() + time, is_cancelled)) throw Cancelled{};
+  account_.advance_time(now());
 } catch (const world::BadCommand& stuck) {
   throw guide::BadLab(stuck.what());
+}
+
+outcome::Requests Experiment::requests(core::Time from, core::Time until,
+                                       Requirements::Latency::Of of) const {
+  using Of = Requirements::Latency::Of;
+  if (of != Of::reads && of != Of::writes) return account_.requests(from, until);
+  outcome::RequestFilter filter{
+      .endpoints = {std::string(of == Of::writes ? outcome::kWrites : outcome::kReads)}};
+  for (const std::string& endpoint : account_.endpoint_names()) {
+    if (endpoint == outcome::kReads || endpoint == outcome::kWrites) continue;
+    const bool writes = std::ranges::any_of(system().groups, [&](const world::Group& group) {
+      return is_users(group) && is_writing_endpoint(group, endpoint);
+    });
+    if (writes == (of == Of::writes)) filter.endpoints.push_back(endpoint);
+  }
+  return account_.requests(from, until, filter);
 }
 
 Evidence Experiment::evidence(std::string title, core::Time focus) {

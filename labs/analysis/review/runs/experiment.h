@@ -5,10 +5,21 @@
 
 #include "labs/analysis/compare/parallel_for.h"
 #include "labs/analysis/review/evidence.h"
-#include "labs/analysis/review/runs/monitor.h"
+#include "labs/analysis/review/requirements.h"
+#include "labs/analysis/review/runs/detections.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/engine/world/simulated.h"
 
 namespace review {
+
+using outcome::Usage;
+
+inline double seconds(core::Duration length) { return core::to_ms(length) / 1000; }
+
+// Of the requests that have ended, in ms. A failed one counts as infinitely slow.
+double latency_ms(const outcome::Requests& requests, double share);
+// A review keeps each request, and gives up on it after ten seconds.
+outcome::Account make_account(const world::World& world);
 
 struct Cancelled {};
 
@@ -46,11 +57,11 @@ class Experiment {
   double scale() const { return evidence_.scale; }
   const world::World& world() const { return world_; }
   const world::System& system() const { return world_.system(); }
-  const Monitor& monitor() const { return monitor_; }
-  Usage usage() const { return monitor_.usage(now()); }
-  Outcomes outcomes(core::Time from, core::Time until) const {
-    return monitor_.outcomes(from, until, now());
-  }
+  const outcome::Account& account() const { return account_; }
+  const Detections& detections() const { return detections_; }
+  Usage usage() const { return account_.usage(); }
+  outcome::Requests requests(core::Time from, core::Time until,
+                             Requirements::Latency::Of of = {}) const;
   Evidence evidence(std::string title, core::Time focus);
 
  private:
@@ -58,7 +69,8 @@ class Experiment {
   std::vector<std::string> users_;  // The groups that were active.
   Evidence evidence_;
   world::SimulatedWorld world_;
-  Monitor monitor_;
+  outcome::Account account_;
+  Detections detections_;
   bool is_counted_ = false;  // Among the runs: once it is evidence for anything.
 };
 

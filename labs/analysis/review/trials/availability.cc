@@ -115,7 +115,7 @@ LoadResult measure_calm(Runner& runner, const Design& design, const Baseline& ba
                         const LoadResult& usual) {
   const double needed = std::min(3 / (1 - design.requirements.availability.value_or(0)),
                                  8 * design.assumptions.simulated_rate);
-  if (needed <= usual.outcomes.all.requests) return usual;
+  if (needed <= static_cast<double>(usual.requests.ended())) return usual;
   const double scale = usual.point.load_run.scale;
   Experiment experiment(runner, system_under_load(design, baseline.rate, scale), scale);
   measure_when_warm(experiment, design, baseline.rate, 1000);
@@ -123,12 +123,12 @@ LoadResult measure_calm(Runner& runner, const Design& design, const Baseline& ba
 }
 
 // With Satterthwaite's degrees of freedom (Cochran, section 5.4).
-Availability interval_of(const std::vector<Stratum>& strata, const Outcomes::Tally& calm,
+Availability interval_of(const std::vector<Stratum>& strata, const outcome::Requests& calm,
                          double left_out) {
-  const double failed = calm.failed_share();
+  const double failed = calm.failed_share(), requests = static_cast<double>(calm.ended());
   double downtime = failed * kSecondsInYear;
-  double variance = failed * (1 - failed) / calm.requests * kSecondsInYear * kSecondsInYear;
-  double weights = variance * variance / calm.requests;
+  double variance = failed * (1 - failed) / requests * kSecondsInYear * kSecondsInYear;
+  double weights = variance * variance / requests;
   for (const Stratum& stratum : strata) {
     downtime += stratum.yearly_downtime();
     variance += stratum.variance();
@@ -160,7 +160,7 @@ AvailabilityResult estimate_availability(Runner& runner, const Design& design,
       return draw_incident(design, baseline, strata[i / 2], strata[i / 2].sample.size() + i % 2);
     });
     for (const std::size_t i : draws) strata[i / 2].sample.push_back(std::move(incidents[i]));
-    return interval_of(strata, calm.outcomes.all, left_out);
+    return interval_of(strata, calm.requests, left_out);
   };
   AvailabilityResult result{.figures = draw_two_of_first(strata.size()), .worst = {}, .calm = calm};
   const double required = design.requirements.availability.value_or(0);
@@ -169,11 +169,11 @@ AvailabilityResult estimate_availability(Runner& runner, const Design& design,
     std::ranges::stable_sort(strata, std::greater(), &Stratum::variance);
     result.figures = draw_two_of_first(2);
   }
-  if (calm.outcomes.all.failed > 0) {
+  if (calm.requests.failed > 0) {
     const Fault none{.title = "Requests fail without any fault"};
     const Incident always{.fault = none,
                           .impact = {.run = calm.point.load_run},
-                          .downtime_seconds = calm.outcomes.all.failed_share() * kSecondsInYear};
+                          .downtime_seconds = calm.requests.failed_share() * kSecondsInYear};
     strata.push_back({.fault = none, .per_year = 1, .sample = {always}});
   }
   std::ranges::stable_sort(strata, std::greater(), &Stratum::yearly_downtime);

@@ -220,11 +220,11 @@ ConsistencyResult try_episodes(Experiment experiment, Promise promise,
     return {.is_broken = true,
             .sentence = "An invariant is violated: " + ledger.violation() + ".",
             .run = result.run};
-  const Outcomes outcomes = experiment.outcomes(core::kStart, experiment.now());
-  if (promise == Promise::serializable && episodes.empty() && outcomes.all.failed > 0 &&
+  const outcome::Requests requests = experiment.requests(core::kStart, experiment.now());
+  if (promise == Promise::serializable && episodes.empty() && requests.failed > 0 &&
       has_separate_shards(experiment.system()))
     return {.is_broken = true,
-            .sentence = "Transactions are refused" + wording::because(outcomes.reason),
+            .sentence = "Transactions are refused" + wording::because(requests.reason),
             .run = result.run};
   Accesses accesses = ledger.accesses();
   keep_read_keys(accesses);

@@ -129,24 +129,22 @@ bool asks_for_writes(const world::Group& users) {
 
 std::optional<core::Duration> detection_time(const Experiment& experiment, const Fault& fault,
                                              core::Time began) {
-  for (const Monitor::Reaction& reaction : experiment.monitor().reactions())
-    if (reaction.at > began && std::ranges::count(fault.victims, reaction.node) == 0)
-      return reaction.at - began;
-  return std::nullopt;
+  const std::optional<core::Time> noticed =
+      experiment.detections().first_after(began, fault.victims);
+  return noticed ? std::optional(*noticed - began) : std::nullopt;
 }
 
 // More failures than the calm system has, beyond what chance explains.
-bool is_worse(const Outcomes& outcomes, const Outcomes& calm) {
-  const double expected = calm.all.failed_share() * outcomes.all.requests;
-  return outcomes.all.failed > expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0);
+bool is_worse(const outcome::Requests& requests, const outcome::Requests& calm) {
+  const double expected = calm.failed_share() * static_cast<double>(requests.ended());
+  return static_cast<double>(requests.failed) >
+         expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0);
 }
 
-core::Duration stall_of(const Outcomes& outcomes, const Outcomes& calm) {
-  double longest_ms = 0;
-  for (const double ms : outcomes.latencies_ms)
-    if (std::isfinite(ms) && ms > 2 * calm.percentile(0.99) + 50)
-      longest_ms = ms - calm.percentile(0.5);
-  return std::chrono::milliseconds(std::lround(longest_ms));
+core::Duration stall_of(const outcome::Requests& requests, const outcome::Requests& calm) {
+  const double longest_ms = requests.percentile_ms(1).value_or(0);
+  if (longest_ms <= 2 * latency_ms(calm, 0.99) + 50) return {};
+  return std::chrono::milliseconds(std::lround(longest_ms - latency_ms(calm, 0.5)));
 }
 
 // Until the users have recovered, or the patience is over.
@@ -166,26 +164,28 @@ Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
           (judged - began < 2 * patience && recent_busiest().utilization >= kSaturated))) {
     experiment.run_for(slice);
     usages.push_back(experiment.usage());
-    for (; judged + slice <= experiment.monitor().settled_until(experiment.now()); judged += slice)
-      if (const Outcomes outcomes = experiment.outcomes(judged, judged + slice);
-          is_worse(outcomes, baseline.calm.outcomes))
-        last_failure = outcomes.last_failure;
+    for (; judged + slice <= experiment.account().settled_until(); judged += slice)
+      if (const outcome::Requests requests = experiment.requests(judged, judged + slice);
+          is_worse(requests, baseline.calm.requests))
+        last_failure = *requests.last_failure;
   }
-  const auto excess_share = [&](const Outcomes& outcomes) {
-    return std::max(0.0, outcomes.all.failed_share() - baseline.calm.outcomes.all.failed_share());
+  const auto excess_share = [&](const outcome::Requests& requests) {
+    return std::max(0.0, requests.failed_share() - baseline.calm.requests.failed_share());
   };
-  Impact impact{.outcomes = experiment.outcomes(began, judged),
+  const outcome::Outcome watched = experiment.account().between(began, judged);
+  Impact impact{.requests = watched.all,
+                .endpoints = watched.endpoints,
                 .usage = usages.back().since(usages.front()),
                 .busiest = recent_busiest()};
-  impact.downtime_seconds = excess_share(impact.outcomes) * seconds(judged - began);
+  impact.downtime_seconds = excess_share(impact.requests) * seconds(judged - began);
   impact.stall =
-      stall_of(experiment.outcomes(last_failure, last_failure + slice), baseline.calm.outcomes);
+      stall_of(experiment.requests(last_failure, last_failure + slice), baseline.calm.requests);
   // A wait that goes on is not that of a failover.
-  if (stall_of(experiment.outcomes(judged - slice, judged), baseline.calm.outcomes) >
+  if (stall_of(experiment.requests(judged - slice, judged), baseline.calm.requests) >
       impact.stall / 2)
     impact.stall = {};
   if (last_failure - began <= patience) impact.recovery = last_failure - began;
-  else impact.lasting_share = excess_share(experiment.outcomes(began + patience * 2 / 3, judged));
+  else impact.lasting_share = excess_share(experiment.requests(began + patience * 2 / 3, judged));
   return impact;
 }
 
@@ -227,8 +227,8 @@ Baseline::Baseline(Runner& runner, const Design& design, const LoadResult& usual
     rate = real_rate;
     warm.emplace(runner, system_under_load(design, rate, scale), scale);
     calm = measure_when_warm(*warm, design, rate, 1000);
-    return !is_worse(calm.outcomes, usual.outcomes) &&
-           calm.outcomes.percentile(0.99) <= 2 * usual.outcomes.percentile(0.99) + 50 &&
+    return !is_worse(calm.requests, usual.requests) &&
+           latency_ms(calm.requests, 0.99) <= 2 * latency_ms(usual.requests, 0.99) + 50 &&
            calm.point.utilization <= usual.point.utilization + 0.15;
   };
   // A short outage can pass between two requests of a very light load.
@@ -240,10 +240,10 @@ Baseline::Baseline(Runner& runner, const Design& design, const LoadResult& usual
     while (!try_faithful(load, scale) && usual.point.holds && scale > usual.point.load_run.scale)
       scale /= 2;
   const core::Time now = warm->now();
-  const Outcomes writes =
-      warm->monitor().outcomes(core::kStart, now, now, Requirements::Latency::Of::writes);
-  write_rate =
-      rate / warm->scale() * writes.all.requests / warm->outcomes(core::kStart, now).all.requests;
+  const std::uint64_t writes =
+      warm->requests(core::kStart, now, Requirements::Latency::Of::writes).ended();
+  write_rate = rate / warm->scale() * static_cast<double>(writes) /
+               static_cast<double>(warm->requests(core::kStart, now).ended());
   has_writes = write_rate > 0 || std::ranges::any_of(warm->system().groups, asks_for_writes);
   quiet = std::chrono::seconds(static_cast<int>(std::clamp(300 * warm->scale() / rate, 2.0, 60.0)));
   const core::Duration within =
@@ -264,7 +264,7 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
   experiment.multiply_load(1);
   if (!watch(experiment, baseline, experiment.now(), 2 * baseline.quiet).recovery) return impact;
   const core::Time recovered =
-      std::max(waited, experiment.outcomes(began, experiment.now()).last_failure);
+      std::max(waited, experiment.requests(began, experiment.now()).last_failure.value_or(waited));
   impact.recovery = recovered - began;
   impact.downtime_seconds += impact.lasting_share * seconds(recovered - waited);
   impact.lasting_share = 0;

@@ -33,7 +33,8 @@ struct Baseline {
 };
 
 struct Impact {
-  Outcomes outcomes{};
+  outcome::Requests requests{};
+  std::vector<outcome::Endpoint> endpoints{};
   std::optional<core::Duration> detection{};
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
   core::Duration stall{};       // but the first of them have waited this much longer than usual.

@@ -41,8 +41,7 @@ void ramp_up(Experiment& experiment, core::Duration stage) {
 }
 
 void await_answers(Experiment& experiment, core::Duration step) {
-  for (const core::Time until = experiment.now();
-       experiment.monitor().settled_until(experiment.now()) < until;)
+  for (const core::Time until = experiment.now(); experiment.account().settled_until() < until;)
     experiment.run_for(step);
 }
 
@@ -67,10 +66,10 @@ bool time_with_less_scaling(Runner& runner, const Design& design, LoadPoint& poi
   burst.give("load off");
   await_answers(burst, length);
   const auto latency = design.requirements.latency.value_or(Requirements::Latency{});
-  const Outcomes timed = burst.monitor().outcomes(until - length, until, burst.now(), latency.of);
-  if (timed.percentile(latency.share) >= point.tail_ms) return false;
-  point.median_ms = timed.percentile(0.5);
-  point.tail_ms = timed.percentile(latency.share);
+  const outcome::Requests timed = burst.requests(until - length, until, latency.of);
+  if (latency_ms(timed, latency.share) >= point.tail_ms) return false;
+  point.median_ms = latency_ms(timed, 0.5);
+  point.tail_ms = latency_ms(timed, latency.share);
   point.run = burst.evidence("A burst of " + wording::rate(point.rate), until);
   return true;
 }
@@ -85,8 +84,8 @@ LoadResult measure_load(Runner& runner, const Design& design, double rate, doubl
 
 // A queue that no worker shows, such as that of a client library, shows in the latency.
 bool falls_behind(const Experiment& experiment, core::Time from, core::Duration length) {
-  const double early = experiment.outcomes(from, from + length / 4).percentile(0.5);
-  const double late = experiment.outcomes(from + length * 3 / 4, from + length).percentile(0.25);
+  const double early = latency_ms(experiment.requests(from, from + length / 4), 0.5);
+  const double late = latency_ms(experiment.requests(from + length * 3 / 4, from + length), 0.25);
   return late > early + 0.05 * core::to_ms(length);
 }
 
@@ -145,22 +144,22 @@ LoadResult measure_window(Experiment& experiment, const Design& design, double r
   experiment.run_for(length);
   LoadResult result{.usage = experiment.usage().since(before), .system = experiment.system()};
   await_answers(experiment, 50ms);
-  result.outcomes = experiment.outcomes(from, until);
-  if (result.outcomes.all.requests == 0)
+  result.requests = experiment.requests(from, until);
+  if (result.requests.ended() == 0)
     throw guide::BadLab(
         "The users send nothing that a review can time. Let them get, put or call an endpoint.");
 
   const Requirements::Latency latency =
       design.requirements.latency.value_or(Requirements::Latency{});
-  const Outcomes timed = experiment.monitor().outcomes(from, until, experiment.now(), latency.of);
+  const outcome::Requests timed = experiment.requests(from, until, latency.of);
   const Busiest busiest = busiest_of(result.system, result.usage);
-  const double failed = result.outcomes.all.failed_share();
+  const double failed = result.requests.failed_share();
   result.over_limit = group_over_its_limit(result.system, result.usage);
-  result.latency_samples = timed.latencies_ms.size();
+  result.latency_samples = timed.ended();
   result.point = {.rate = rate,
                   .served = rate * (1 - failed),
-                  .median_ms = timed.percentile(0.5),
-                  .tail_ms = timed.percentile(latency.share),
+                  .median_ms = latency_ms(timed, 0.5),
+                  .tail_ms = latency_ms(timed, latency.share),
                   .holds = failed < kMaxFailedShare && result.over_limit.empty() &&
                            busiest.utilization < kSaturated &&
                            !falls_behind(experiment, from, length),
@@ -180,14 +179,13 @@ LoadResult measure_when_warm(Experiment& experiment, const Design& design, doubl
   experiment.run_for(design.assumptions.warm_up + (spans_regions(experiment.system()) ? 2s : 0s));
   LoadResult result = measure_window(experiment, design, rate, requests);
   for (int windows = 1; windows < 8; ++windows) {
-    const double failed = result.outcomes.all.failed_share(), busy = result.point.utilization;
+    const double failed = result.requests.failed_share(), busy = result.point.utilization;
     // Failures without overload may be those of a late first election.
     const bool may_improve =
         has_cache ? !is_good(result.point, design) || failed > 0 : failed > 0 && busy < kSaturated;
     if (!may_improve) break;
     result = measure_window(experiment, design, rate, requests);
-    if (result.outcomes.all.failed_share() >= 0.9 * failed &&
-        result.point.utilization >= 0.9 * busy)
+    if (result.requests.failed_share() >= 0.9 * failed && result.point.utilization >= 0.9 * busy)
       break;
   }
   return result;

@@ -19,7 +19,7 @@ Busiest busiest_of(const world::System& system, const Usage& usage);
 
 struct LoadResult {
   LoadPoint point{};
-  Outcomes outcomes{};
+  outcome::Requests requests{};
   std::size_t latency_samples = 0;  // Of the requests that the tail is about.
   std::string
       over_limit{};  // A group that admits more than its rate limit, until its burst is used up.

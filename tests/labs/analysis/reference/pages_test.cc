@@ -6,7 +6,7 @@
 #include "labs/analysis/reference/claim.h"
 #include "labs/analysis/reference/experiment.h"
 #include "labs/analysis/reference/facts.h"
-#include "labs/analysis/reference/meter.h"
+#include "labs/analysis/reference/measurement.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/recipe.h"
 #include "labs/text/strings.h"
@@ -111,12 +111,12 @@ TEST(Reference, TheRunThatAFigureOpensHasThatFigure) {
   const Figure figure = on_one_server("wait", {"jitter all 5ms", "wait 1s"}).figures[0];
   const replay::Recipe recipe = review::recipe_of(figure.run, "test");
   replay::RecipeRunner runner(recipe);
-  const auto meter = make_meter("wait", recipe.lab.system, runner.world().nodes());
-  runner.world().add_listener(meter.get());
+  Measurement measurement("wait", recipe.lab.system, runner.world().nodes());
+  runner.world().add_listener(&measurement);
   runner.advance_to(figure.run.focus, [] { return false; });
-  meter->begin(figure.run.focus);
+  measurement.begin(figure.run.focus);
   runner.advance_to(recipe.end, [] { return false; });
-  EXPECT_EQ(meter->finish(recipe.end), figure.value);
+  EXPECT_EQ(measurement.finish(recipe.end), figure.value);
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ TEST(Presets, EachMeetsItsRequirements) {
 // From the crash of the leader until the next one has committed an entry.
 double failover_ms(const world::System& system, std::uint64_t seed) {
   world::SimulatedWorld world(system, seed);
-  guide::RunStats stats(world.nodes());
+  guide::LabState stats(world.nodes());
   world.add_listener(&stats);
   world.run_for(5s);
   const guide::Condition commit =

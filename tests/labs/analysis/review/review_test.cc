@@ -2,7 +2,7 @@
 #include <regex>
 
 #include "labs/analysis/review/handbook.h"
-#include "labs/analysis/review/runs/monitor.h"
+#include "labs/analysis/review/runs/experiment.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/recipe.h"
@@ -74,20 +74,20 @@ TEST(Review, AFigureComesBackWhenItsRunIsShown) {
 
   const replay::Recipe recipe = recipe_of(fault.run, "test");
   replay::RecipeRunner again(recipe);
-  Monitor replayed(again.world());
+  outcome::Account replayed = make_account(again.world());
   again.world().add_listener(&replayed);
   again.advance_to(recipe.end, [] { return false; });
 
   const guide::Lab lab = guide::read_lab("shown", lab_file_of(fault.run), catalog::kind_resolver());
   world::SimulatedWorld world(lab.system, lab.seed);
-  guide::RunStats stats(world.nodes());
-  Monitor played(world);
+  guide::LabState stats(world.nodes());
+  outcome::Account played = make_account(world);
   world.add_listener(&stats);
   world.add_listener(&played);
   EXPECT_TRUE(guide::run_lab(lab, world, stats, {}).passed());
 
-  for (const Monitor* monitor : {&replayed, &played})
-    EXPECT_EQ(monitor->outcomes(core::kStart, recipe.end, recipe.end).last_failure -
+  for (const outcome::Account* account : {&replayed, &played})
+    EXPECT_EQ(account->requests(core::kStart, recipe.end).last_failure.value() -
                   fault.run.commands.back().first,
               fault.recovery);
 }
