@@ -32,7 +32,8 @@ class RequestMix {
       core::AdminCommand{"scan FROM UNTIL", "Read all keys in a range."},
       core::AdminCommand{"surge RATE KEY ..",
                          "Make RATE more requests per second, for these keys or else the usual "
-                         "ones. With `put` before the keys, all are writes. `surge off` stops."},
+                         "ones. With `put` before the keys, all are writes. `on NODE` at the end "
+                         "marks that node as overloaded. `surge off` stops."},
       core::AdminCommand{
           "flood NODE RATE",
           "Send one node RATE requests per second, ignoring its answers. `flood off` stops."});

@@ -425,7 +425,9 @@ std::string Users::set_surge(Step& step, const std::vector<std::string>& words) 
     return "expected `surge RATE KEY ..` with a rate from 1 to 1000000, or `surge off`";
   surge_.rate = rate;
   surge_.only_puts = words.size() > 2 && words[2] == "put";
-  surge_.keys.assign(words.begin() + (surge_.only_puts ? 3 : 2), words.end());
+  // What follows `on` says what the surge is aimed at, for those who read the run.
+  const auto first_key = words.begin() + (surge_.only_puts ? 3 : 2);
+  surge_.keys.assign(first_key, std::find(first_key, words.end(), "on"));
   step.set_timer(TimerKind::arrival, kSurging, core::Duration{});
   return "";
 }
