@@ -11,7 +11,7 @@
 namespace cli {
 namespace {
 
-constexpr int kWidth = 1600, kLanesHead = 130, kOneLane = 72, kPlotHead = 60, kOnePlot = 125,
+constexpr int kWidth = 1600, kLanesHead = 130, kOneLane = 72, kPlotHead = 150, kOnePlot = 140,
               kMax = 4000;
 
 // In the format that the window uses to save a lab's plots.

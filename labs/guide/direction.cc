@@ -44,11 +44,18 @@ void validate_plot(const Direction::Item& plot, const world::System& system) {
   for (const core::Metric* metric : system.metrics()) metrics.emplace_back(metric->name);
   if (words[0] == "roles")
     return require_one_of(words.size() == 2 ? words[1] : "", groups, "group", plot.line);
+  metrics.insert(metrics.end(), kOutcomePlots.begin(), kOutcomePlots.end());
   require_one_of(words[0], metrics, "metric", plot.line);
-  for (std::size_t i = 1; i < words.size(); ++i)
-    if (!words[i].starts_with("node="))
-      require_one_of(words[i], {"nodes=sum", "nodes=max", "total", "log", "samples"}, "plot option",
-                     plot.line);
+  const bool is_outcome = is_outcome_plot(words[0]);
+  std::vector<std::string> options{"nodes=sum", "nodes=max", "total", "log", "samples"};
+  if (is_outcome) options = {"groups", "log"};
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const std::string& option = words[i];
+    if (option.starts_with("group=") || (option.starts_with("to=") && !is_outcome))
+      require_one_of(option.substr(option.find('=') + 1), groups, "group", plot.line);
+    else if (is_outcome || !option.starts_with("node="))
+      require_one_of(option, options, "plot option", plot.line);
+  }
 }
 
 void validate_subject(const Direction::Item& item, const world::System& system) {

@@ -1,6 +1,7 @@
 // What a step wants the person to look at. Its `show` block has one of these on each line:
 //
 //   plot METRIC OPTION.. # TITLE   or `plot roles GROUP # TITLE`; one or two, or up to four for a dashboard
+//   plot success # TITLE           or another of kOutcomePlots
 //   subject WORD GROUP.. # TITLE   a board on the stage (labs/analysis/subject); at most two
 //   view NAME                      a panel below the stage
 //   control SETTING # LABEL        GROUP.NAME or NODE.NAME; at most four
@@ -9,6 +10,7 @@
 // A step keeps what the step before it had, for each of the five words that it does not use. The
 // argument `none` clears one.
 #pragma once
+#include <algorithm>
 #include <array>
 #include <string>
 #include <string_view>
@@ -23,6 +25,13 @@ namespace guide {
 
 inline constexpr std::array<std::string_view, 5> kViews{"space-time", "requests", "events",
                                                         "checks", "editors"};
+
+// The plots that come from the run's Outcome, and not from a metric.
+inline constexpr std::array<std::string_view, 4> kOutcomePlots{"success", "latency", "backlog",
+                                                               "backlog_age"};
+inline bool is_outcome_plot(std::string_view name) {
+  return std::ranges::count(kOutcomePlots, name) > 0;
+}
 
 struct Direction {
   struct Item {

@@ -13,7 +13,7 @@
 namespace window {
 namespace {
 
-constexpr float kName = 58, kBar = 4.5f, kMarkReach = 5, kBranch = 16;
+constexpr float kLabels = 14, kBar = 4.5f, kMarkReach = 5, kBranch = 16;
 constexpr std::size_t kMaxBranches = 5;  // The top bar lists all of them.
 
 }  // namespace
@@ -22,23 +22,20 @@ void Scrubber::draw(const RunView& view, Selection& selection, ActionQueue& acti
   if (view.line.rows() == 0) return empty("Nothing has happened yet.");
   follow_playhead(view, selection);
   faults_.catch_up(view.line);
+  log_.catch_up(view.line);
   const ImVec2 at = ImGui::GetCursorScreenPos(), room = ImGui::GetContentRegionAvail();
-  const bool named = room.x > px(320);
-  const Area strip{
-      std::floor(at.x + (named ? px(kName) : 0)), std::floor(at.y + px(4)),
-      std::floor(at.x + room.x),
-      std::floor(at.y + std::min(px(30), std::max(px(16), room.y - branches_height(view))))};
-  area_without_text = {strip.left, strip.top - px(5), strip.right, strip.bottom + px(2)};
-  if (named)
-    draw_text(*ImGui::GetWindowDrawList(),
-              {at.x - px(7), (strip.top + strip.bottom - ui().fonts.small->FontSize) / 2},
-              "whole run", theme().faint, ui().fonts.small);
+  const float bottom =
+      std::floor(at.y + std::clamp(room.y - branches_height(view), px(28), px(34)));
+  const Area strip{std::floor(at.x), std::floor(at.y + px(kLabels)), std::floor(at.x + room.x),
+                   bottom};
+  area_without_text = {strip.left, strip.top - px(2), strip.right, strip.bottom + px(3)};
   core::Time end = view.end;
   for (const BranchInfo& branch : view.branches) end = std::max(end, branch.end);
   const core::Duration length = strip_duration(end, view.status.live);
   TimeAxis time{
       {core::kStart, core::kStart + length}, strip.left, std::max(strip.left + 8, strip.right)};
   if (grip_ != DragHandle::none) time.shown = pressed_time_.shown;
+  marks_ = charts::place_marks(log_.actions(), time, px(kActionDotDistance));
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled({strip.left, strip.top}, {strip.right, strip.bottom}, theme().sunken, px(4));
   list.AddRect({strip.left - 1, strip.top - 1}, {strip.right + 1, strip.bottom + 1}, theme().line,
@@ -53,6 +50,7 @@ void Scrubber::draw(const RunView& view, Selection& selection, ActionQueue& acti
   draw_visible_range(view, selection, time, strip);
   draw_bookmarks(view, time, strip);
   list.PopClipRect();
+  draw_actions(view, time, strip);
   if (view.branches.size() > 1) draw_branches(view, time, strip, actions);
 }
 
@@ -111,7 +109,7 @@ void Scrubber::draw_activity_bars(const RunView& view, const TimeAxis& time, con
   const std::uint32_t most = std::max(1u, *std::max_element(bars.begin(), bars.end()));
   const float width = (strip.right - strip.left) / static_cast<float>(count),
               low = strip.bottom - px(2), high = strip.top + px(3);
-  const Color past = faded(theme().accent, 0.5f), future = faded(theme().accent, 0.25f);
+  const Color past = faded(theme().accent, 0.22f), future = faded(theme().accent, 0.1f);
   const float now = time.x(view.at);
   for (std::size_t i = 0; i < bars.size(); ++i) {
     if (bars[i] == 0) continue;
@@ -129,13 +127,20 @@ void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area&
   const auto bands = faults_.bands(view.line, time, view.end);
   const float mouse = ImGui::GetIO().MousePos.x;
   DrawListPainter painter(list);
-  charts::paint_bands(painter, bands, time, view.end, strip, 0.10f);
+  charts::paint_bands(painter, bands, time, view.end,
+                      {strip.left, strip.bottom - px(2), strip.right, strip.bottom}, 0.55f);
   bool tooltip_shown = grip_ != DragHandle::none || !hovered_ || flag_ != timeline::kNone;
+  if (const charts::ActionMark* const mark = action_mark_at(marks_, mouse);
+      mark && !tooltip_shown) {
+    tooltip(charts::mark_tooltip(view.line, log_.actions(), *mark));
+    tooltip_shown = true;
+  }
   for (const MarkGlyph& glyph : merge_marks_into_glyphs(view.line.marks(), time, px(4))) {
     using Kind = timeline::Mark::Kind;
     const float x = std::floor(glyph.x);
-    // Violations, alerts and failures span the full height, commands half of it.
-    const bool bad = glyph.kind != Kind::command && glyph.kind != Kind::restart;
+    if (glyph.kind == Kind::command) continue;
+    // Violations, alerts and failures span the full height, restarts half of it.
+    const bool bad = glyph.kind != Kind::restart;
     list.AddRectFilled(
         {x, strip.top},
         {x + std::max(1.0f, px(1.5f)), bad ? strip.bottom : (strip.top + strip.bottom) / 2},
@@ -162,6 +167,13 @@ void Scrubber::draw_marks(const RunView& view, const TimeAxis& time, const Area&
   if (!tooltip_shown)
     tooltip(strings::format_time(time.time_at(mouse)) +
             wall_time_tooltip(view.run, time.time_at(mouse)));
+}
+
+void Scrubber::draw_actions(const RunView& view, const TimeAxis& time, const Area& strip) {
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  paint_action_dots(list, marks_, std::floor((strip.top + strip.bottom) / 2));
+  paint_action_labels(list, view.line, log_.actions(), marks_, time,
+                      strip.top - px(3) - ui().fonts.small->FontSize);
 }
 
 // Marks gaps in the recording, so that they are not mistaken for quiet periods.
@@ -204,13 +216,13 @@ void Scrubber::draw_visible_range(const RunView& view, const Selection& selectio
               right = safe_clamp(time.x(selection.to), strip.left, strip.right);
   const float wide = std::max(right, left + px(4));
   list.AddRectFilled({left, strip.top - px(1)}, {wide, strip.bottom + px(1)},
-                     faded(theme().text, 0.07f), px(4));
-  list.AddRect({left, strip.top - px(1)}, {wide, strip.bottom + px(1)}, faded(theme().text, 0.85f),
-               px(4), 0, std::max(1.0f, px(1.2f)));
+                     faded(theme().text, 0.04f), px(4));
+  list.AddRect({left, strip.top - px(1)}, {wide, strip.bottom + px(1)}, theme().strong_line, px(4),
+               0, std::max(1.0f, px(1.2f)));
   for (const float x : {left, wide}) {
     const float middle = (strip.top + strip.bottom) / 2;
-    list.AddRectFilled({x - px(1.5f), middle - px(5)}, {x + px(1.5f), middle + px(5)}, theme().text,
-                       px(1.5f));
+    list.AddRectFilled({x - px(1.5f), middle - px(5)}, {x + px(1.5f), middle + px(5)},
+                       theme().muted, px(1.5f));
   }
   add_test_probe("frame", {left, strip.top}, {wide, strip.bottom});
   const float x = std::floor(time.x(view.at));

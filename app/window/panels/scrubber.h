@@ -1,4 +1,4 @@
-// The whole run in one strip: activity, commands, the visible range and the current time. Click or
+// The whole run in one strip: activity, what was done, the visible range and the current time. Click or
 // drag to seek. The frame marks the range shown by the plots and the diagram, and can be moved and
 // resized. Branches appear below as forking lines.
 #pragma once
@@ -24,6 +24,7 @@ struct Scrubber {
   void draw_activity_bars(const RunView& view, const TimeAxis& time, const Area& strip);
   void draw_recording_gaps(const RunView& view, const TimeAxis& time, const Area& strip);
   void draw_marks(const RunView& view, const TimeAxis& time, const Area& strip);
+  void draw_actions(const RunView& view, const TimeAxis& time, const Area& strip);
   void draw_bookmarks(const RunView& view, const TimeAxis& time, const Area& strip);
   void draw_branches(const RunView& view, const TimeAxis& time, const Area& strip,
                      ActionQueue& actions);
@@ -32,6 +33,8 @@ struct Scrubber {
 
   ActivityHistogram activity_;
   FaultTracker faults_;
+  charts::ActionLog log_;
+  std::vector<charts::ActionMark> marks_;  // In this frame.
   DragHandle grip_ = DragHandle::none;
   bool moved_ = false;
   float pressed_x_ = 0;

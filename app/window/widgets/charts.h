@@ -4,8 +4,8 @@
 #include "labs/output/charts/axis.h"
 #include "labs/output/charts/buckets.h"
 #include "labs/output/charts/close_up_range.h"
-#include "labs/output/charts/fault_tracker.h"
 #include "labs/output/charts/line_geometry.h"
+#include "labs/output/charts/marks/fault_tracker.h"
 #include "labs/output/charts/message_style.h"
 #include "labs/output/charts/overloaded.h"
 #include "labs/output/charts/plot_data.h"
@@ -70,7 +70,6 @@ using charts::counter_increase;
 using charts::dash_for_run;
 using charts::dash_of_message;
 using charts::dashed;
-using charts::default_plots;
 using charts::downtimes_of;
 using charts::epoch_noun;
 using charts::find_metric;
@@ -87,7 +86,6 @@ using charts::kNoCell;
 using charts::kNoRow;
 using charts::layout_space_time;
 using charts::make_lanes;
-using charts::mentioned_metrics;
 using charts::merge_bands;
 using charts::merge_marks_into_glyphs;
 using charts::metrics_of;
@@ -104,7 +102,6 @@ using charts::role_text;
 using charts::round_up_coarse;
 using charts::round_up_nice;
 using charts::scrolled_to_follow;
-using charts::state_gauge_rows;
 using charts::style_of_message;
 using charts::text_of;
 using charts::time_ticks;

@@ -4,8 +4,7 @@
 #include <cmath>
 #include <iterator>
 #include <limits>
-
-#include "labs/output/charts/plot_spec.h"
+#include <optional>
 
 namespace charts {
 
@@ -34,8 +33,8 @@ BucketGrid grid_of(Time from, Time to, Duration step) {
 
 // Reuses the grid's cached pieces and reads the rest: the earlier ones, and those from the first
 // open piece on.
-template <class T, class Read>
-const T* ColumnCache::get_or_read(std::map<Key, CacheEntry<T>>& cache, const Key& key,
+template <class K, class T, class Read>
+const T* ColumnCache::get_or_read(std::map<K, CacheEntry<T>>& cache, const K& key,
                                   const timeline::Timeline& line, const BucketGrid& grid,
                                   const Read& read) {
   CacheEntry<T>& entry = cache[key];
@@ -114,10 +113,21 @@ double ColumnCache::percentile(const timeline::Timeline& line, record::NameId me
   return of.value;
 }
 
-record::NameId ColumnCache::metric_id(const timeline::Timeline& line, const std::string& metric) {
-  record::NameId& id = names_[{line.unique_id(), metric}];
-  if (id == 0) id = name_id(line.recording(), metric);
-  return id;
+const OutcomePiece* ColumnCache::outcomes(const timeline::Timeline& line, const std::string& name,
+                                          const BucketGrid& grid, const ReadOutcomes& read) {
+  const OutcomeKey key{line.unique_id(), name, grid.step.count()};
+  const OutcomePiece* const result = get_or_read(
+      outcomes_, key, line, grid,
+      [&](std::int64_t begin, std::int64_t end, std::vector<OutcomePiece>& pieces, auto where) {
+        const auto fresh =
+            read(grid.bucket_start_time(begin), static_cast<std::size_t>(end - begin));
+        pieces.insert(where, fresh.begin(), fresh.end());
+      });
+  // A request belongs to the moment when it was made, so its timeout changes the past.
+  CacheEntry<OutcomePiece>& entry = outcomes_[key];
+  const auto open = std::ranges::find_if(entry.pieces, &OutcomePiece::is_open);
+  entry.closed = std::min(entry.closed, entry.first + (open - entry.pieces.begin()));
+  return result;
 }
 
 void ColumnCache::end_frame() {
@@ -128,6 +138,7 @@ void ColumnCache::end_frame() {
   forget(columns_);
   forget(percentiles_);
   forget(stretches_);
+  forget(outcomes_);
 }
 
 std::vector<Downtime> downtimes_of(const timeline::Timeline& line, core::NodeId node, Time from,
@@ -196,6 +207,16 @@ void rate_buckets(const timeline::Series& series, const ColumnSummary* columns,
       before = columns[i].last;
     }
     out[i] = {rate, rate, rate};
+  }
+}
+
+void bridge_gaps(std::vector<Bucket>& cells, std::size_t longest) {
+  std::optional<std::size_t> last;
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    if (std::isnan(cells[i].last)) continue;
+    if (last && i - *last - 1 <= longest)
+      std::fill_n(&cells[*last + 1], i - *last - 1, cells[*last]);
+    last = i;
   }
 }
 

@@ -3,6 +3,7 @@
 // nothing flickers, and only new data must be read. Columns caches them across frames.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <tuple>
@@ -18,6 +19,11 @@ struct Bucket {
   double last;  // The value at its end.
 };
 extern const Bucket kNoCell;
+
+struct OutcomePiece {
+  double value = 0;      // NaN: no data.
+  bool is_open = false;  // Some of its requests have not ended, so it may still change.
+};
 
 struct BucketGrid {
   core::Duration step{1};
@@ -43,13 +49,15 @@ class ColumnCache {
   // recomputed only when the run grows.
   double percentile(const timeline::Timeline& line, record::NameId metric, core::NodeId node,
                     double part, core::Time from, core::Time to);
-  // The id of a metric's name in a run; 0: it does not occur.
-  record::NameId metric_id(const timeline::Timeline& line, const std::string& metric);
+  // What `read(from, count)` says about each piece. `name` tells it from the run's other outcomes.
+  using ReadOutcomes = std::function<std::vector<OutcomePiece>(core::Time from, std::size_t count)>;
+  const OutcomePiece* outcomes(const timeline::Timeline& line, const std::string& name,
+                               const BucketGrid& grid, const ReadOutcomes& read);
   // Call once per frame. Evicts entries unused for about a second; the delay helps because users
   // often zoom back out.
   void end_frame();
   std::size_t entry_count() const {
-    return columns_.size() + percentiles_.size() + stretches_.size();
+    return columns_.size() + percentiles_.size() + stretches_.size() + outcomes_.size();
   }
   std::uint64_t buckets_read() const { return pieces_read_; }  // The total so far, for tests.
 
@@ -72,14 +80,15 @@ class ColumnCache {
     std::size_t rows = timeline::kNone;  // The row count when it was computed.
     int idle = 0;
   };
-  template <class T, class Read>
-  const T* get_or_read(std::map<Key, CacheEntry<T>>& cache, const Key& key,
+  using OutcomeKey = std::tuple<std::uint64_t, std::string, std::int64_t>;
+  template <class K, class T, class Read>
+  const T* get_or_read(std::map<K, CacheEntry<T>>& cache, const K& key,
                        const timeline::Timeline& line, const BucketGrid& grid, const Read& read);
 
   std::map<Key, CacheEntry<timeline::ColumnSummary>> columns_;
   std::map<Key, CacheEntry<double>> percentiles_;
   std::map<RangeKey, RangeEntry> stretches_;
-  std::map<std::pair<std::uint64_t, std::string>, record::NameId> names_;
+  std::map<OutcomeKey, CacheEntry<OutcomePiece>> outcomes_;
   std::vector<timeline::ColumnSummary> some_columns_;
   std::vector<double> some_numbers_;
   std::uint64_t pieces_read_ = 0;
@@ -102,6 +111,8 @@ void rate_buckets(const timeline::Series& series, const timeline::ColumnSummary*
                   const BucketGrid& grid, core::Time until, std::vector<Bucket>& out);
 // How much a counter rose during a column, starting from `before`.
 double counter_increase(const timeline::ColumnSummary& column, double before);
+// Joins the samples of a rare event into a line. A gap of more pieces is an outage, and stays.
+void bridge_gaps(std::vector<Bucket>& cells, std::size_t longest);
 // Raw samples: the minimum and maximum of each non-empty piece.
 void min_max_buckets(const timeline::ColumnSummary* columns, const BucketGrid& grid,
                      std::vector<Bucket>& out);

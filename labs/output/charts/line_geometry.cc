@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace charts {
 namespace {
@@ -66,17 +67,39 @@ void build_ribbon(const PlotLine& line, const TimeAxis& time, const ValueAxis& v
 void build_polyline(const PlotLine& line, const TimeAxis& time, const ValueAxis& values,
                     Polyline& out) {
   out.clear();
+  const std::vector<Bucket>& cells = line.drawn();
   bool open = false;
-  for (std::size_t i = 0; i < line.cells.size(); ++i) {
-    const Bucket& cell = line.cells[i];
-    if (std::isnan(cell.last)) {
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    const double value = cells[i].last;
+    if (std::isnan(value)) {
       open = false;
       continue;
     }
+    if (open && i + 1 < cells.size() && cells[i - 1].last == value && cells[i + 1].last == value)
+      continue;
     if (!open) out.begins.push_back(static_cast<std::uint32_t>(out.corners.size()));
     open = true;
     const core::Time middle = bucket_start(line, i) + line.grid.step / 2;
-    out.corners.push_back({time.x(middle), values.y(cell.last)});
+    out.corners.push_back({time.x(middle), values.y(value)});
+  }
+}
+
+void build_envelope(const PlotLine& line, const TimeAxis& time, const ValueAxis& values,
+                    Ribbon& out) {
+  out.clear();
+  bool open = false;
+  for (std::size_t i = 0; i < line.trend.size(); ++i) {
+    const Bucket& cell = line.trend[i];
+    const bool was_open = std::exchange(open, cell.least < cell.greatest);
+    if (!open) continue;
+    if (!was_open) out.begins.push_back(static_cast<std::uint32_t>(out.ribs.size()));
+    const auto is_same = [&](std::size_t k) {
+      return k < line.trend.size() && line.trend[k].least == cell.least &&
+             line.trend[k].greatest == cell.greatest;
+    };
+    if (was_open && is_same(i - 1) && is_same(i + 1)) continue;
+    out.ribs.push_back({time.x(bucket_start(line, i) + line.grid.step / 2), values.y(cell.greatest),
+                        values.y(cell.least)});
   }
 }
 
@@ -161,8 +184,9 @@ void build_difference_area(const PlotLine& line, const PlotLine& other, const Ti
   bool open = false;
   for (std::size_t i = 0; i < other.cells.size(); ++i) {
     const core::Time begin = bucket_start(other, i);
-    const Bucket* const mine = line.at(begin + other.grid.step / 2);
-    const Bucket& yours = other.cells[i];
+    const Bucket* mine = line.at(begin + other.grid.step / 2);
+    if (mine != nullptr) mine = line.drawn().data() + (mine - line.cells.data());
+    const Bucket& yours = other.drawn()[i];
     const bool both = mine != nullptr && !std::isnan(mine->last) && !std::isnan(yours.last);
     const float a = both ? values.y(mine->last) : 0, b = both ? values.y(yours.last) : 0;
     if (!both || std::abs(a - b) <= 1) {

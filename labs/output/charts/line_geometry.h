@@ -35,6 +35,9 @@ void build_ribbon(const PlotLine& line, const TimeAxis& time, const ValueAxis& v
                   float thickness, Ribbon& out);
 void build_polyline(const PlotLine& line, const TimeAxis& time, const ValueAxis& values,
                     Polyline& out);
+// The extremes around a line's trend.
+void build_envelope(const PlotLine& line, const TimeAxis& time, const ValueAxis& values,
+                    Ribbon& out);
 // Each overlaid run gets a different dash pattern, so that six can be told apart without color.
 struct DashPattern {
   float on = 1, off = 0;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/output/charts/key_figure.h"
+
 namespace charts {
 namespace {
 
@@ -18,6 +20,39 @@ Color band_color(const Theme& theme, FaultBand::Kind kind) {
       return theme.series[3];
   }
   return theme.warn;
+}
+
+Color color_in(const Painter& p, const PlotChart& chart, const PlotLine& line) {
+  return chart.color != 0 ? chart.color : line_color(p.theme, line, chart.hues);
+}
+
+void paint_value_axis(Painter& p, const PlotChart& chart, const ValueScale& scale) {
+  const Area& area = chart.area;
+  const bool has_values = !std::isnan(chart.data.least);
+  const float label_height = p.measure_text("0", Font::small_mono).y;
+  const auto grid_line = [&](double value) {
+    const float y = std::floor(scale.axis.y(value));
+    p.rect({area.left, y, area.right, y + 1}, p.theme.line);
+    return y;
+  };
+  if (chart.is_compact) {
+    grid_line(scale.axis.least);
+    const float top = grid_line(scale.axis.greatest);
+    std::string text = figure_text(scale.axis.greatest, chart.data.unit);
+    if (scale.axis.least != 0)
+      text = figure_text(scale.axis.least, chart.data.unit) + " to " + text;
+    if (chart.data.rate) text += "/s";
+    if (has_values) p.text({area.left, top - label_height - p.px(2)}, text, p.theme.faint);
+    return;
+  }
+  const bool in_seconds = chart.data.unit == "ms" && scale.axis.greatest >= 2000;
+  for (const ValueTick& tick : scale.ticks) {
+    const float y = grid_line(tick.value);
+    const std::string text =
+        in_seconds && tick.value != 0 ? value_text(tick.value / 1000) + " s" : tick.text;
+    if (has_values)
+      p.text({area.left - p.px(7), y - label_height / 2}, text, p.theme.faint, Font::small_mono, 1);
+  }
 }
 
 // A line's marker positions: evenly spaced, and staggered relative to other lines.
@@ -38,7 +73,8 @@ std::vector<Vertex> marker_positions(const PlotLine& line, const TimeAxis& time,
     const auto k = static_cast<std::int64_t>(cell - line.cells.data()) + line.grid.first;
     const core::Time place = line.grid.bucket_start_time(k) +
                              (line.stepped ? core::Duration{} : line.grid.step / 2) + line.shift;
-    places.push_back({time.x(place), values.y(cell->last)});
+    places.push_back({time.x(place),
+                      values.y(line.drawn()[static_cast<std::size_t>(k - line.grid.first)].last)});
   }
   return places;
 }
@@ -66,9 +102,7 @@ void paint_fills(Painter& p, const PlotChart& chart, const ValueAxis& values) {
     fill(lines[i], lines[i + 1]);
 }
 
-// The more lines, the fainter each, so that together they are no darker than one.
 void paint_areas_below(Painter& p, const PlotChart& chart, const ValueAxis& values) {
-  const float strength = 0.14f / static_cast<float>(std::max<std::size_t>(chart.data.looks, 1));
   Polyline polyline;
   for (const PlotLine& line : chart.data.lines) {
     if (line.source > 0 || is_hidden(line, chart.sources, chart.hidden)) continue;
@@ -76,7 +110,7 @@ void paint_areas_below(Painter& p, const PlotChart& chart, const ValueAxis& valu
     Ribbon area{.ribs = {}, .begins = polyline.begins};
     const float zero = chart.data.least < 0 ? values.y(0) : chart.area.bottom;
     for (const Vertex& corner : polyline.corners) area.ribs.push_back({corner.x, corner.y, zero});
-    p.fill_ribbon(area, faded(line_color(p.theme, line, chart.hues), strength));
+    p.fill_ribbon(area, faded(color_in(p, chart, line), 0.14f));
   }
 }
 
@@ -90,9 +124,13 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
       continue;
     const ScopedGroup group(p, "curve", [&] { return line.name; });
     const bool over = line.source > 0;
-    const Color color = faded(line_color(p.theme, line, chart.hues), over ? 0.85f : 1);
+    const Color color = faded(color_in(p, chart, line), over ? 0.85f : 1);
     const float on = p.px(dash_for_run(line.source).on), off = p.px(dash_for_run(line.source).off);
-    if (line.stepped || line.band) {
+    if (!line.trend.empty() && !over) {
+      build_envelope(line, chart.time, values, ribbon);
+      p.fill_ribbon(ribbon, faded(color, 0.22f));
+    }
+    if (line.trend.empty() && (line.stepped || line.band)) {
       build_ribbon(line, chart.time, values, over ? std::max(1.0f, p.px(1)) : p.px(1.6f), ribbon);
       if (over) ribbon = dashed(ribbon, on, off);
       p.fill_ribbon(ribbon, line.band ? faded(color, 0.8f) : color);
@@ -101,7 +139,7 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
       if (over) polyline = dashed(polyline, on, off);
       p.polyline(polyline, color, p.px(over ? 1.1f : 1.6f));
     }
-    if (chart.data.looks > 1 && (!over || !chart.hues.empty()) && !line.band)
+    if (chart.data.looks > 1 && (!over || !chart.hues.empty()) && !line.band && !chart.is_compact)
       for (const Vertex& place :
            marker_positions(line, chart.time, values, p.px(110), chart.data.looks))
         paint_marker(p, line.look, place, p.px(2.8f), color);
@@ -113,25 +151,21 @@ void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
 void paint_plot(Painter& p, const PlotChart& chart) {
   const Area& area = chart.area;
   const auto max_ticks = static_cast<std::size_t>(
-      std::max(2.0f, (area.bottom - area.top) / p.px(chart.shade_below ? 44 : 30)));
-  ValueScale scale = value_scale(chart.data.least, chart.data.greatest, chart.log,
-                                 chart.data.from_zero, max_ticks);
+      std::max(chart.is_compact ? 5.0f : 2.0f,
+               (area.bottom - area.top) / p.px(chart.shade_below ? 44 : 30)));
+  const PlotData& data = chart.data;
+  const double greatest =
+      data.axis_floor > 0 && !chart.log ? std::max(data.greatest, data.axis_floor) : data.greatest;
+  ValueScale scale = value_scale(data.least, greatest, chart.log, data.from_zero, max_ticks);
   scale.axis.top = area.top + p.px(4);
   scale.axis.bottom = area.bottom - p.px(1);
-  const float label_height = p.measure_text("0", Font::small_mono).y;
-  for (const ValueTick& tick : scale.ticks) {
-    const float y = std::floor(scale.axis.y(tick.value));
-    p.rect({area.left, y, area.right, y + 1}, p.theme.line);
-    if (!std::isnan(chart.data.least))
-      p.text({area.left - p.px(7), y - label_height / 2}, tick.text, p.theme.faint,
-             Font::small_mono, 1);
-  }
+  paint_value_axis(p, chart, scale);
+  paint_fault_line(p, chart.bands, chart.time, chart.end, area);
   p.push_clip({area.left, area.top, area.right, area.bottom + p.px(1)});
-  paint_bands(p, chart.bands, chart.time, chart.end, area, 0.07f);
-  if (chart.shade_below) paint_areas_below(p, chart, scale.axis);
+  if (chart.shade_below && data.looks == 1) paint_areas_below(p, chart, scale.axis);
   paint_fills(p, chart, scale.axis);
-  paint_series(p, chart, scale.axis);
   paint_mark_lines(p, *chart.sources.front().line, chart.marks, area);
+  paint_series(p, chart, scale.axis);
   p.pop_clip();
 }
 
@@ -160,7 +194,8 @@ void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_wo
   using Kind = RoleBar::Kind;
   const Theme& t = p.theme;
   Color back = t.raised, front = t.muted;
-  const float round = std::min(p.px(2), (at.right - at.left) / 2);
+  const float round =
+      std::min(p.px(at.bottom - at.top > p.px(20) ? 4 : 2), (at.right - at.left) / 2);
   switch (bar.kind) {
     case Kind::usual:
       break;
@@ -193,6 +228,7 @@ void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_wo
       front = t.faint;
       break;
   }
+  if (bar.hue) back = t.series[*bar.hue % t.series.size()];
   const float middle = std::floor((at.top + at.bottom) / 2);
   if (bar.kind == Kind::down) {
     // Absent: draw only a thin dashed line.
@@ -211,12 +247,18 @@ void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_wo
                            : bar.kind == Kind::paused   ? ""
                            : bar.kind == Kind::outdated ? "outdated " + bar.role
                                                         : bar.role;
-  if (!with_words || bar.kind == Kind::usual || text.empty()) return;
-  const Vertex size = p.measure_text(text, Font::small_mono);
+  if (!with_words || (bar.kind == Kind::usual && !bar.is_named) || text.empty()) return;
+  const Vertex size = p.measure_text(text);
   if (size.x + p.px(8) > at.right - at.left || size.y > at.bottom - at.top + p.px(3)) return;
   if (bar.kind == Kind::down)
     p.rect({at.left + p.px(2), at.top, at.left + size.x + p.px(7), at.bottom}, t.ground);
-  p.text({at.left + p.px(4), middle - size.y / 2}, text, front, Font::small_mono);
+  p.text({at.left + p.px(5), middle - size.y / 2}, text, front);
+}
+
+void paint_fault_line(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                      core::Time end, const Area& plot) {
+  paint_bands(p, bands, time, end,
+              {plot.left, plot.bottom + p.px(1), plot.right, plot.bottom + p.px(3)}, 0.4f);
 }
 
 void paint_bands(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
@@ -247,7 +289,7 @@ void paint_mark_lines(Painter& p, const timeline::Timeline& line,
   for (const MarkGlyph& mark : marks) {
     const ScopedGroup group(p, "mark", [&] { return glyph_text(line, mark, 12); });
     p.dotted_vertical_line(mark.x, area.top, area.bottom,
-                           faded(mark_color(p.theme, mark.kind), 0.75f));
+                           faded(mark_color(p.theme, mark.kind), 0.45f));
   }
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/output/charts/fault_tracker.h"
+#include "labs/output/charts/marks/fault_tracker.h"
 #include "labs/output/charts/painter.h"
 #include "labs/output/charts/role_bars.h"
 
@@ -24,6 +24,8 @@ struct PlotChart {
   std::span<const std::size_t> hues{};  // One per run. If empty, hues identify lines.
   bool shade_percentiles = false;       // Lines come in pairs (p50, p99); fill between them.
   bool shade_below = false;             // Fill the area below each line.
+  bool is_compact = false;              // Only the top of the axis is labeled, above the area.
+  Color color = 0;                      // If set, of all lines.
 };
 void paint_plot(Painter& p, const PlotChart& chart);
 Color line_color(const Theme& theme, const PlotLine& line, std::span<const std::size_t> hues = {});
@@ -34,6 +36,9 @@ void paint_role_strip(Painter& p, const RoleRow& row, const TimeAxis& time, cons
 Area role_bar_rect(const RoleBar& bar, const TimeAxis& time, const Area& strip);
 void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_words);
 
+// Conditions that last over a time range, as a thin line below a plot, where they hide nothing.
+void paint_fault_line(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
+                      core::Time end, const Area& plot);
 // Faint bands for conditions that last over a time range.
 void paint_bands(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,
                  core::Time end, const Area& area, float strength);

@@ -44,6 +44,9 @@ class Painter {
   virtual void text(Vertex at, std::string_view content, Color color, Font font = Font::small,
                     float align = 0) = 0;
   virtual Vertex measure_text(std::string_view content, Font font = Font::small) const = 0;
+  // One of icons.h. Returns false if the back end has no icon font, as a file for elsewhere has not.
+  virtual bool icon(Vertex /*center*/, char32_t /*icon*/, Color /*color*/) { return false; }
+
   virtual void push_clip(const Area& area) = 0;
   virtual void pop_clip() = 0;
   virtual float clip_width() const = 0;

@@ -3,6 +3,11 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <span>
+
+#include "labs/output/charts/dashboard/outcome_plots.h"
+#include "labs/output/charts/dashboard/smoothing.h"
+#include "labs/output/charts/metric_alerts.h"
 
 namespace charts {
 namespace {
@@ -10,6 +15,7 @@ namespace {
 using core::Duration;
 using core::Time;
 using MetricKind = core::Metric::Kind;
+using Aggregation = core::KeyMetric::Aggregation;
 using NodeAggregation = PlotSpec::NodeAggregation;
 
 constexpr double kNoValue = std::numeric_limits<double>::quiet_NaN();
@@ -19,7 +25,6 @@ struct PlotContext {
   const PlotSpec& spec;
   const MetricInfo& info;
   const PlotSource& source;
-  std::size_t number;  // The source's index.
   record::NameId name;
   BucketGrid grid;
   Time until;  // The run is known up to here.
@@ -29,13 +34,6 @@ struct PlotContext {
 std::string node_name(const record::Recording& run, core::NodeId id) {
   const record::NodeInfo* const node = run.node(id);
   return node != nullptr ? node->name : "node " + std::to_string(id);
-}
-
-std::vector<core::NodeId> nodes_of(const PlotContext& m) {
-  if (m.spec.nodes != NodeAggregation::one) return m.info.nodes;
-  for (const core::NodeId id : m.info.nodes)
-    if (node_name(m.source.line->recording(), id) == m.spec.node) return {id};
-  return {};
 }
 
 bool is_rate(const PlotSpec& spec, const MetricInfo& info) {
@@ -88,17 +86,28 @@ std::vector<Bucket> node_buckets(const PlotContext& m, core::NodeId node) {
   return cells;
 }
 
-void combine(std::vector<Bucket>& combined, const std::vector<Bucket>& more, NodeAggregation how) {
+void combine(std::vector<Bucket>& combined, const std::vector<Bucket>& more, Aggregation how) {
   if (combined.empty()) return void(combined = more);
+  const auto of = [how](double a, double b) {
+    if (how == Aggregation::highest) return std::max(a, b);
+    return how == Aggregation::lowest ? std::min(a, b) : a + b;
+  };
   for (std::size_t i = 0; i < std::min(combined.size(), more.size()); ++i) {
     Bucket& a = combined[i];
     const Bucket& b = more[i];
     if (std::isnan(b.last)) continue;
     if (std::isnan(a.last)) a = b;
-    else if (how == NodeAggregation::sum)
-      a = {a.least + b.least, a.greatest + b.greatest, a.last + b.last};
-    else
-      a = {std::max(a.least, b.least), std::max(a.greatest, b.greatest), std::max(a.last, b.last)};
+    else a = {of(a.least, b.least), of(a.greatest, b.greatest), of(a.last, b.last)};
+  }
+}
+
+void divide_by_line_count(std::vector<Bucket>& sums, std::span<const PlotLine> lines) {
+  for (std::size_t i = 0; i < sums.size(); ++i) {
+    const auto count = static_cast<double>(std::ranges::count_if(lines, [i](const PlotLine& line) {
+      return i < line.cells.size() && !std::isnan(line.cells[i].last);
+    }));
+    if (count > 0)
+      sums[i] = {sums[i].least / count, sums[i].greatest / count, sums[i].last / count};
   }
 }
 
@@ -115,15 +124,12 @@ PlotLine& add_line(PlotData& plot, const PlotContext& m, std::string name, std::
                    core::NodeId node, std::vector<Bucket> cells) {
   PlotLine& line = plot.lines.emplace_back();
   line.name = std::move(name);
-  line.source = m.number;
   line.look = look;
   line.node = node;
   line.grid = m.grid;
-  line.shift = m.source.shift;
   line.cells = std::move(cells);
   line.stepped = !is_rate(m.spec, m.info) && m.info.kind != MetricKind::timing;
   line.band = m.info.kind == MetricKind::timing;
-  if (m.number > 0) clear_before(line.cells, m.grid, m.source.from - m.source.shift);
   plot.looks = std::max(plot.looks, look + 1);
   return line;
 }
@@ -142,7 +148,7 @@ void add_percentiles(PlotData& plot, const PlotContext& m, std::size_t look, cor
 }
 
 void add_lines(PlotData& plot, const PlotContext& m) {
-  const auto nodes = nodes_of(m);
+  const auto nodes = plotted_nodes(*m.source.line, m.spec, m.info);
   const record::Recording& run = m.source.line->recording();
   const bool percentiles = m.info.kind == MetricKind::timing && !m.spec.samples;
   if (percentiles && (m.spec.nodes != NodeAggregation::one || nodes.size() != 1)) {
@@ -167,7 +173,9 @@ void add_lines(PlotData& plot, const PlotContext& m) {
                                std::max(combined[i].greatest, cells[i].greatest), cells[i].last};
       }
     } else {
-      for (const core::NodeId node : nodes) combine(combined, node_buckets(m, node), m.spec.nodes);
+      const auto how =
+          m.spec.nodes == NodeAggregation::sum ? Aggregation::sum : Aggregation::highest;
+      for (const core::NodeId node : nodes) combine(combined, node_buckets(m, node), how);
     }
     add_line(plot, m,
              m.info.kind == MetricKind::timing      ? "all samples"
@@ -194,10 +202,38 @@ void compute_value_range(PlotData& plot, const std::vector<PlotSource>& sources,
   }
 }
 
+Duration pixel_duration(const TimeRange& shown, float pixels) {
+  const double length = static_cast<double>(shown.length().count());
+  const double each = std::ceil(length / std::max(1.0, static_cast<double>(pixels)));
+  return Duration(std::max<Duration::rep>(1, static_cast<Duration::rep>(each)));
+}
+
+// A fraction of the value at which a gauge means trouble, so that trouble is seen long before.
+double axis_floor_of(const MetricInfo& info) {
+  if (info.declared == nullptr || info.kind != MetricKind::gauge) return 0;
+  if (info.key != nullptr && info.key->limit > 0)
+    return info.declared->better == core::BetterDirection::higher ? 2 * info.key->limit
+                                                                  : std::ceil(info.key->limit / 5);
+  return info.declared->trouble.empty() ? 0 : std::ceil(alert_threshold(*info.declared) / 5);
+}
+
+PlotData empty_metric_plot(const PlotSpec& spec, const MetricInfo& info, Duration piece) {
+  PlotData plot;
+  plot.kind = info.kind;
+  plot.help = info.help;
+  plot.rate = is_rate(spec, info);
+  plot.unit = plot.rate ? (info.unit.empty() ? "per second" : info.unit + "/s") : info.unit;
+  plot.axis_floor = axis_floor_of(info);
+  plot.from_zero = (info.kind != MetricKind::gauge && !spec.total) || plot.axis_floor > 0;
+  if (plot.rate || (info.kind == MetricKind::timing && !spec.samples)) plot.piece = piece;
+  return plot;
+}
+
 }  // namespace
 
 bool is_hidden(const PlotLine& line, const std::vector<PlotSource>& sources,
                const std::vector<std::string>& hidden) {
+  if (hidden.empty()) return false;
   const auto has = [&](const std::string& name) {
     return std::find(hidden.begin(), hidden.end(), name) != hidden.end();
   };
@@ -217,43 +253,66 @@ const Bucket* PlotLine::at(Time at) const {
 PlotData plot_data(const PlotSpec& spec, const std::vector<MetricInfo>& metrics,
                    const std::vector<PlotSource>& sources, const TimeRange& shown, float pixels,
                    float piece, const std::vector<std::string>& hidden, ColumnCache& columns) {
-  PlotData plot;
-  plot.title = title_of(spec, metrics);
-  const MetricInfo* const info = find_metric(metrics, spec.name);
-  compute_value_range(plot, sources, hidden);
-  if (info == nullptr) return plot;
-  plot.kind = info->kind;
-  plot.help = info->help;
-  plot.rate = is_rate(spec, *info);
-  plot.unit = plot.rate ? (info->unit.empty() ? "per second" : info->unit + "/s") : info->unit;
-  plot.from_zero = info->kind != MetricKind::gauge && !spec.total;
-  const bool pieces = plot.rate || (info->kind == MetricKind::timing && !spec.samples);
-  const Duration pixel(std::max<Duration::rep>(
-      1, static_cast<Duration::rep>(std::ceil(static_cast<double>(shown.length().count()) /
-                                              std::max(1.0, static_cast<double>(pixels))))));
+  const MetricInfo* const info = metric_of(spec, metrics);
+  const Duration pixel = pixel_duration(shown, pixels);
   // Pieces are 1 to 1.5 pixels wide, so they mostly stay the same during a zoom and need not be
   // reread.
-  const Duration step = pieces
-                            ? round_up_nice(Duration(static_cast<Duration::rep>(
-                                  static_cast<double>(pixel.count()) * static_cast<double>(piece))))
-                            : round_up_coarse(pixel);
-  if (pieces) plot.piece = step;
+  Duration step = round_up_coarse(pixel);
+  const Duration wide = round_up_nice(Duration(
+      static_cast<Duration::rep>(static_cast<double>(pixel.count()) * static_cast<double>(piece))));
+  PlotData plot;
+  if (spec.what == PlotSpec::Kind::outcome) plot = empty_outcome_plot(spec, wide);
+  else if (info != nullptr) plot = empty_metric_plot(spec, *info, wide);
+  plot.title = title_of(spec, metrics);
+  const bool pieces = plot.piece > Duration{};
+  if (pieces) step = plot.piece;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const PlotSource& source = sources[i];
-    const record::NameId name = columns.metric_id(*source.line, spec.name);
-    if (name == 0) continue;
     const Time end = std::max(source.line->end(), source.quiet_until);
     BucketGrid grid =
         grid_of(shown.from - source.shift, std::min(shown.to - source.shift, end), step);
     // One extra piece on the left, so that the line enters from the edge.
     if (pieces && grid.first > 0) --grid.first;
-    add_lines(plot, {spec, *info, source, i, name, grid, end, columns});
+    const std::size_t first = plot.lines.size();
+    if (spec.what == PlotSpec::Kind::outcome)
+      add_outcome_lines(plot, spec, *source.line, grid, columns);
+    else if (const record::NameId name = series_id(*source.line, spec);
+             name != 0 && info != nullptr)
+      add_lines(plot, {spec, *info, source, name, grid, end, columns});
+    for (PlotLine& line : std::span(plot.lines).subspan(first)) {
+      line.source = i;
+      line.shift = source.shift;
+      if (i > 0) clear_before(line.cells, grid, source.from - source.shift);
+      smooth(line, pixel);
+    }
   }
   compute_value_range(plot, sources, hidden);
   // For a percentage that is always 0, use an axis up to 100: one that ends at 1 would make 1 %
   // look like everything.
   if (plot.unit == "percent" && plot.least == 0 && plot.greatest == 0) plot.greatest = 100;
   return plot;
+}
+
+void combine_node_lines(PlotData& plot, Aggregation how, const TimeRange& shown, float pixels) {
+  constexpr std::array<std::string_view, 4> kNames{"highest", "lowest", "sum", "mean"};
+  std::vector<PlotLine> combined;
+  for (auto first = plot.lines.begin(); first != plot.lines.end();) {
+    const auto end = std::find_if(first, plot.lines.end(), [&](const PlotLine& line) {
+      return line.source != first->source;
+    });
+    PlotLine& all = combined.emplace_back();
+    all.name = kNames[static_cast<std::size_t>(how)];
+    all.source = first->source;
+    all.grid = first->grid;
+    all.shift = first->shift;
+    for (auto line = first; line != end; ++line) combine(all.cells, line->cells, how);
+    if (how == Aggregation::mean) divide_by_line_count(all.cells, {first, end});
+    smooth(all, pixel_duration(shown, pixels));
+    first = end;
+  }
+  plot.lines = std::move(combined);
+  plot.looks = 1;
+  compute_value_range(plot, {}, {});
 }
 
 std::string value_text_at(const PlotData& plot, const PlotLine& line, const PlotSource& source,
@@ -283,7 +342,7 @@ std::string range_summary_text(const PlotSpec& spec, const MetricInfo& info,
                                const PlotSource& source, core::NodeId node, double part, Time from,
                                Time to, ColumnCache& columns) {
   const timeline::Timeline& line = *source.line;
-  const record::NameId name = columns.metric_id(line, spec.name);
+  const record::NameId name = series_id(line, spec);
   from -= source.shift;
   to -= source.shift;
   const double seconds = static_cast<double>((to - from).count()) / 1e9;

@@ -31,7 +31,10 @@ struct PlotLine {
   BucketGrid grid;    // In its own run's time.
   core::Duration shift{};
   std::vector<Bucket> cells;
+  // Empty unless the line is too restless to read: smoothing.h. It is drawn instead of the cells.
+  std::vector<Bucket> trend;
 
+  const std::vector<Bucket>& drawn() const { return trend.empty() ? cells : trend; }
   // The cell at a plot time; null if out of range.
   const Bucket* at(core::Time at) const;
 };
@@ -41,6 +44,8 @@ struct PlotData {
   core::Metric::Kind kind = core::Metric::Kind::gauge;
   bool rate = false;
   bool from_zero = false;
+  double axis_floor =
+      0;  // The axis reaches at least this value, so that harmless noise stays small.
   core::Duration piece{};  // For rates and percentiles: the time that each value covers.
   std::vector<PlotLine> lines;
   std::size_t looks = 0;           // The number of distinct line styles.
@@ -57,6 +62,10 @@ bool is_hidden(const PlotLine& line, const std::vector<PlotSource>& sources,
 PlotData plot_data(const PlotSpec& spec, const std::vector<MetricInfo>& metrics,
                    const std::vector<PlotSource>& sources, const TimeRange& shown, float pixels,
                    float piece, const std::vector<std::string>& hidden, ColumnCache& columns);
+
+// Turns the lines of the nodes of each run into one, as a key metric's figure does.
+void combine_node_lines(PlotData& plot, core::KeyMetric::Aggregation how, const TimeRange& shown,
+                        float pixels);
 
 // A line's value at a time, formatted for display: exact for stepped lines, otherwise from the
 // surrounding piece.

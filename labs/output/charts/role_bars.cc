@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <span>
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/charts/plot_data.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace charts {
 namespace {
@@ -109,6 +111,27 @@ StateSequence state_sequence(const timeline::MinMaxPyramid& samples,
             bar.kind = state == 0                  ? RoleBar::Kind::usual
                        : state + 1 < states.size() ? RoleBar::Kind::other
                                                    : RoleBar::Kind::worst;
+            return bar;
+          }};
+}
+
+StateSequence state_sequence(const timeline::Timeline& line,
+                             const std::vector<LeaderHistory::Tenure>& tenures) {
+  return {tenures.size(), [&tenures](std::size_t i) { return tenures[i].since; },
+          [&tenures](Time at) {
+            const auto later =
+                std::ranges::upper_bound(tenures, at, {}, &LeaderHistory::Tenure::since);
+            return static_cast<std::size_t>(later - tenures.begin());
+          },
+          [&line, &tenures](std::size_t i, Time to) {
+            // Amber and red are left out, since they mean trouble.
+            constexpr std::array<std::size_t, 6> kHues{0, 2, 3, 5, 7, 4};
+            RoleBar bar{.from = tenures[i].since, .to = to, .role = "", .epoch = tenures[i].epoch};
+            if (const record::NodeInfo* const leader = line.recording().node(tenures[i].leader)) {
+              bar.kind = RoleBar::Kind::leading;
+              bar.role = leader->name;
+              bar.hue = kHues[(leader->id - line.first_peer(leader->id)) % kHues.size()];
+            }
             return bar;
           }};
 }
@@ -220,22 +243,68 @@ std::vector<RoleRow> role_rows(const timeline::Timeline& line, const std::string
   return rows;
 }
 
-std::vector<RoleRow> state_gauge_rows(const timeline::Timeline& line, const MetricInfo& info,
-                                      const TimeAxis& time, Time until) {
+std::vector<RoleRow> state_gauge_rows(const timeline::Timeline& line, const PlotSpec& spec,
+                                      const MetricInfo& info, const TimeAxis& time, Time until) {
   std::vector<RoleRow> rows;
-  const record::NameId name = name_id(line.recording(), info.name);
-  for (const auto& node : line.recording().header().nodes)
-    if (const timeline::Series* const series = name == 0 ? nullptr : line.find(node.id, name);
-        series != nullptr)
-      rows.push_back({node.id, node.name,
+  const record::NameId name = series_id(line, spec);
+  for (const core::NodeId node : plotted_nodes(line, spec, info))
+    if (const timeline::Series* const series = line.find(node, name))
+      rows.push_back({node, line.recording().node(node)->name,
                       bars_of(time, until, state_sequence(series->samples, info.states)), ""});
+  return rows;
+}
+
+RoleRow worst_state_row(const timeline::Timeline& line, const std::vector<RoleRow>& rows) {
+  struct Edge {
+    Time at;
+    const RoleBar* bar;
+    int change;  // 1 where the bar begins, -1 where it ends.
+  };
+  std::vector<Edge> edges;
+  for (const RoleRow& row : rows)
+    for (const RoleBar& bar : row.bars) {
+      // A crash ends a state, though only the next sample replaces it.
+      const auto downs = downtimes_of(line, row.node, bar.from, bar.to);
+      const Time to = downs.empty() ? bar.to : downs.front().from;
+      if (to > bar.from) edges.insert(edges.end(), {{bar.from, &bar, 1}, {to, &bar, -1}});
+    }
+  std::ranges::sort(edges, {}, &Edge::at);
+  RoleRow worst{.node = core::kNobody, .name = "", .bars = {}, .epoch_word = ""};
+  std::map<std::pair<RoleBar::Kind, std::string>, int> current;  // The worst comes last.
+  for (std::size_t i = 0; i + 1 < edges.size(); ++i) {
+    const std::pair state(edges[i].bar->kind, edges[i].bar->role);
+    if ((current[state] += edges[i].change) == 0) current.erase(state);
+    const Time from = edges[i].at, to = edges[i + 1].at;
+    if (current.empty() || from == to) continue;
+    const auto& [kind, role] = current.rbegin()->first;
+    if (!worst.bars.empty() && worst.bars.back().role == role && worst.bars.back().to == from)
+      worst.bars.back().to = to;
+    else
+      worst.bars.push_back({.kind = kind, .from = from, .to = to, .role = role, .is_named = true});
+  }
+  return worst;
+}
+
+std::vector<RoleRow> leader_rows(const timeline::Timeline& line, const LeaderHistory& leaders,
+                                 const TimeAxis& time, Time until) {
+  std::vector<RoleRow> rows;
+  for (const LeaderHistory::Shard& shard : leaders.shards())
+    rows.push_back({.node = core::kNobody,
+                    .name = shard.label,
+                    .bars = bars_of(time, until, state_sequence(line, shard.tenures)),
+                    .epoch_word = leaders.epoch_word(),
+                    .shard = shard.name});
   return rows;
 }
 
 std::string role_text(const RoleRow& row, const RoleBar& bar) {
   using Kind = RoleBar::Kind;
-  std::string text = row.name + (bar.kind == Kind::changing ? " goes through " : " is ");
-  if (bar.kind == Kind::down) text += "down";
+  std::string subject = row.shard.empty() ? row.name : strings::capitalize(row.shard);
+  if (subject.empty()) subject = "The state";
+  std::string text = subject + (bar.kind == Kind::changing ? " goes through " : " is ");
+  if (!row.shard.empty() && bar.kind == Kind::leading) text = bar.role + " leads " + row.shard;
+  else if (!row.shard.empty() && bar.kind == Kind::usual) text += "without a leader";
+  else if (bar.kind == Kind::down) text += "down";
   else if (bar.kind == Kind::paused) text += "paused" + (bar.role.empty() ? "" : " as " + bar.role);
   else text += bar.role.empty() ? "starting" : bar.role;
   if (bar.epoch > 0 && bar.kind != Kind::down && bar.kind != Kind::changing)

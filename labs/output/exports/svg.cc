@@ -242,17 +242,31 @@ MarkLabelLayout::MarkLabelLayout(const SvgPainter& svg, const timeline::Timeline
                                  const charts::TimeAxis& time)
     : line_(line), marks_(charts::labeled_marks(line, time, 3)) {
   using Kind = timeline::Mark::Kind;
+  log_.catch_up(line);
+  const auto& all = actions();
   for (const auto& [glyph, label] : marks_) {
+    const auto first = std::ranges::lower_bound(all, glyph.first, {}, &charts::Action::first);
+    const auto end =
+        std::ranges::lower_bound(all, glyph.first + glyph.count, {}, &charts::Action::first);
+    const charts::ActionMark mark{glyph.x, static_cast<std::size_t>(first - all.begin()),
+                                  static_cast<std::size_t>(end - first)};
+    const bool is_trouble = glyph.kind == Kind::violation || glyph.kind == Kind::alert;
+    // The later commands of a gesture have no label of their own.
+    if (mark.count == 0 && !is_trouble) continue;
     std::string text = ellipsize(label, 40);
-    const auto commands =
-        std::ranges::count(std::span(line.marks()).subspan(glyph.first, glyph.count), Kind::command,
-                           &timeline::Mark::kind);
-    if (glyph.kind != Kind::violation && commands > 1) text += " +" + std::to_string(commands - 1);
+    if (mark.count > 0) {
+      const std::string action = charts::mark_number(mark) + " " +
+                                 ellipsize(charts::label_of(all, mark).texts.front(), 70);
+      text = glyph.kind == Kind::violation ? action + ": " + text : action;
+    }
     const float width = svg.measure_text(text).x + 8;
     const float x = std::max(time.left, std::min(glyph.x, time.right - width));
     std::size_t row = 0;
     while (row < row_ends_.size() && row_ends_[row] > x) ++row;
-    if (row == kMaxRows) continue;
+    if (row == kMaxRows) {
+      ++omitted_;
+      continue;
+    }
     if (row == row_ends_.size()) row_ends_.emplace_back();
     row_ends_[row] = x + width;
     labels_.push_back({glyph, std::move(text), x, row});
@@ -260,9 +274,8 @@ MarkLabelLayout::MarkLabelLayout(const SvgPainter& svg, const timeline::Timeline
 }
 
 std::string MarkLabelLayout::overflow_note() const {
-  const std::size_t omitted = marks_.size() - labels_.size();
-  if (omitted == 0) return "";
-  return std::to_string(omitted) + (omitted == 1 ? " command has" : " commands have") +
+  if (omitted_ == 0) return "";
+  return std::to_string(omitted_) + (omitted_ == 1 ? " command has" : " commands have") +
          " no room for a label.";
 }
 

@@ -6,8 +6,9 @@
 #include <string_view>
 
 #include "labs/engine/timeline/timeline.h"
+#include "labs/output/charts/dashboard/dashboard.h"
+#include "labs/output/charts/marks/action_marks.h"
 #include "labs/output/charts/paint_space_time.h"
-#include "labs/output/charts/plot_spec.h"
 #include "labs/output/exports/value_format.h"
 
 namespace exports {
@@ -79,17 +80,20 @@ Picture space_time_picture(const ExportContext& e, const timeline::Timeline& lin
 Picture plots_picture(const timeline::Timeline& line, const std::vector<charts::PlotSpec>& plots,
                       const charts::TimeRange& shown, bool alone);
 
-// Parses a comma-separated list of metrics. Throws NotThis, which suggests the closest match.
+// The lab's plots and the default ones, as far as they have samples.
+std::vector<charts::PlotSpec> exported_plots(const timeline::Timeline& line);
+// Parses a comma-separated list of metrics and of guide::kOutcomePlots. Throws NotThis, which suggests the closest match.
 std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
                                               const timeline::Timeline& line);
 
-// The labels of commands and violations, stacked in rows, since a picture cannot show them on
+// The numbered labels of actions, and those of alerts and violations, stacked in rows, since a picture cannot show them on
 // hover.
 class MarkLabelLayout {
  public:
   MarkLabelLayout(const SvgPainter& svg, const timeline::Timeline& line,
                   const charts::TimeAxis& time);
   const std::vector<charts::LabeledMark>& marks() const { return marks_; }
+  const std::vector<charts::Action>& actions() const { return log_.actions(); }
   float height() const { return static_cast<float>(row_ends_.size()) * kRow; }
   // Says how many labels did not fit; empty if all did.
   std::string overflow_note() const;
@@ -107,7 +111,9 @@ class MarkLabelLayout {
   };
   const timeline::Timeline& line_;
   std::vector<charts::LabeledMark> marks_;
+  charts::ActionLog log_;
   std::vector<Label> labels_;
+  std::size_t omitted_ = 0;
   std::vector<float> row_ends_;
 };
 

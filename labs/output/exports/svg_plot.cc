@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/engine/catalog/labs.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
 #include "mechanisms/core/text.h"
@@ -12,7 +13,8 @@ namespace {
 
 using MetricKind = core::Metric::Kind;
 constexpr float kPlotLeft = 70, kPlotRight = 16, kPlotHeight = 175, kStripHeight = 24,
-                kBelowPlot = 24;
+                kBelowPlot = 38;
+constexpr std::size_t kMaxStripRows = 100;
 constexpr float kRateOver = 12;         // Pixels covered by each rate or percentile value.
 constexpr std::size_t kBandsApart = 3;  // More percentile bands than this would hide each other.
 
@@ -46,14 +48,12 @@ class PlotRenderer {
 
  private:
   void draw_plot(const charts::PlotSpec& spec) {
-    const auto* info = charts::find_metric(metrics_, spec.name);
-    if (spec.what == charts::PlotSpec::Kind::roles)
-      return draw_state_strip(spec, charts::role_rows(line_, spec.name, time_, line_.end()),
-                              "node roles");
-    if (info != nullptr && !info->states.empty())
-      return draw_state_strip(spec, charts::state_gauge_rows(line_, *info, time_, line_.end()),
-                              info->help);
-    draw_line_plot(spec, info);
+    const auto* info = charts::metric_of(spec, metrics_);
+    if (!charts::is_strip(spec, metrics_)) return draw_line_plot(spec, info);
+    charts::LeaderHistory leaders;
+    const auto rows =
+        charts::strip_rows(line_, spec, metrics_, time_, line_.end(), kMaxStripRows, leaders);
+    draw_state_strip(spec, rows, info != nullptr ? info->help : "");
   }
 
   void draw_heading(const std::string& title, const std::string& explained) {
@@ -67,6 +67,8 @@ class PlotRenderer {
   charts::Area begin_plot_area(float height) {
     const charts::Area area{time_.left, y_, time_.right, y_ + height};
     charts::paint_time_grid(svg_, time_, area.top, area.bottom);
+    charts::paint_mark_numbers(svg_, charts::place_marks(labels_.actions(), time_, 16),
+                               area.bottom + 18);
     y_ = area.bottom + kBelowPlot;
     return area;
   }
@@ -74,10 +76,10 @@ class PlotRenderer {
   // Nodes as rows of bars.
   void draw_state_strip(const charts::PlotSpec& spec, const std::vector<charts::RoleRow>& rows,
                         std::string_view help) {
-    draw_heading(charts::title_of(spec, metrics_), std::string(help));
+    draw_heading(charts::plot_title(line_, spec, metrics_), std::string(help));
     const charts::Area area =
         begin_plot_area(kStripHeight * static_cast<float>(std::max<std::size_t>(1, rows.size())));
-    charts::paint_bands(svg_, bands_, time_, line_.end(), area, 0.07f);
+    charts::paint_fault_line(svg_, bands_, time_, line_.end(), area);
     float y = area.top;
     for (const auto& row : rows) {
       svg_.text({area.left - 8, y + 5}, ellipsize(row.name, 9), svg_.theme.muted,
@@ -90,6 +92,7 @@ class PlotRenderer {
   }
 
   static const char* kind_label(const charts::PlotData& plot, const charts::PlotSpec& spec) {
+    if (spec.what == charts::PlotSpec::Kind::outcome) return "outcome";
     if (plot.kind == MetricKind::timing) return "timing, p50 to p99";
     if (plot.kind == MetricKind::counter)
       return spec.total ? "counter, total since its node started" : "counter, as a rate";
@@ -137,7 +140,8 @@ class PlotRenderer {
     if (spec.nodes == charts::PlotSpec::NodeAggregation::sum) explained += ", sum of all nodes";
     if (spec.nodes == charts::PlotSpec::NodeAggregation::max)
       explained += ", maximum across all nodes";
-    draw_heading(plot.title, explained + (plot.help.empty() ? "" : ". " + plot.help));
+    draw_heading(charts::plot_title(line_, spec, metrics_),
+                 explained + (plot.help.empty() ? "" : ". " + plot.help));
     draw_legend(plot);
     const charts::Area area = begin_plot_area(kPlotHeight);
     svg_.text({area.right, area.top - 14}, plot.unit, svg_.theme.muted, charts::Font::small, 1);
@@ -190,10 +194,21 @@ class PlotRenderer {
 
 }  // namespace
 
+std::vector<charts::PlotSpec> exported_plots(const timeline::Timeline& line) {
+  const record::RunHeader& header = line.recording().header();
+  guide::Lab lab;
+  try {
+    lab = guide::read_lab(header.lab, header.lab_text, catalog::kind_resolver());
+  } catch (const guide::BadLab&) {  // The run's kinds still say what to plot.
+  }
+  const auto metrics = charts::metrics_of(line);
+  return charts::plots_with_samples(line, metrics, charts::default_plots(line, metrics, lab));
+}
+
 std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
                                               const timeline::Timeline& line) {
   const auto metrics = charts::metrics_of(line);
-  std::vector<std::string> valid_names;
+  std::vector<std::string> valid_names(guide::kOutcomePlots.begin(), guide::kOutcomePlots.end());
   for (const auto& info : metrics)
     if (charts::name_id(line.recording(), info.name) != 0) valid_names.push_back(info.name);
   std::vector<charts::PlotSpec> plots;
@@ -209,8 +224,9 @@ std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
     charts::PlotSpec spec;
     spec.name = name;
     const auto* info = charts::find_metric(metrics, name);
+    if (guide::is_outcome_plot(name)) spec.what = charts::PlotSpec::Kind::outcome;
     // More lines than this cannot be told apart.
-    if (info->nodes.size() > 8)
+    else if (info->nodes.size() > 8)
       spec.nodes = info->kind == MetricKind::counter ? charts::PlotSpec::NodeAggregation::sum
                                                      : charts::PlotSpec::NodeAggregation::max;
     plots.push_back(std::move(spec));
@@ -225,9 +241,8 @@ Picture plots_picture(const timeline::Timeline& line, const std::vector<charts::
 
 void write_plot(ExportContext& e) {
   const auto line = e.build_timeline();
-  const auto plots = e.request.metric.empty()
-                         ? charts::default_plots(*line, charts::metrics_of(*line))
-                         : parse_plot_list(e.request.metric, *line);
+  const auto plots =
+      e.request.metric.empty() ? exported_plots(*line) : parse_plot_list(e.request.metric, *line);
   if (plots.empty())
     throw UnsupportedExport("nothing was measured in this run: there is no metric to plot");
   const Picture picture = plots_picture(*line, plots, e.export_time_range(), true);

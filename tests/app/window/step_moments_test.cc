@@ -231,6 +231,7 @@ TEST(StepMoments, PlotsAndChecksWaitForThePrediction) {
   whole.want(ShowPanel{"checks"});
   whole.want(AddPlot{"user_latency_ms"});
   whole.want(AddPlot{"user_errors_total"});
+  whole.want(AddPlot{"requests_total"});
   save_picture(whole.window().stage(), "step-predict");
   EXPECT_TRUE(whole.sees("veiled:user_latency_ms")) << whole.all();
   EXPECT_TRUE(make_spoiler_mask(whole.view().lab, whole.view().status.guide, {}, {})

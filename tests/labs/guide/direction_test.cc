@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/runner.h"
 
@@ -40,6 +41,8 @@ TEST(Direction, AMistakeIsRefusedWithItsLine) {
            {"plot consensus_trem # Term", "line 12: there is no metric `consensus_trem`, did you"},
            {"plot consensus_term", "needs its words"},
            {"plot consensus_term nodes=all # Term", "no plot option `nodes=all`"},
+           {"plot success total # Success", "no plot option `total`"},
+           {"plot success group=nobody # Success", "no group `nobody`"},
            {"plot roles # Roles", "no group"},
            {term + term + term + term + term, "line 16: a step has at most 4 plots"},
            {"plot", "needs an argument"},
@@ -76,10 +79,12 @@ TEST(Direction, EveryStepOfTheCourseHasAPlotAndNoneStaysEmpty) {
   for (const auto& file : catalog::lab_files()) {
     const Lab lab = catalog::load_lab(std::string(file.name));
     world::SimulatedWorld world(lab.system, lab.seed);
-    RunStats stats(world.nodes());
+    LabState stats(world.nodes());
     FirstSamples samples(world);
     world.add_listener(&stats);
+    outcome::Account account(world.nodes());
     world.add_listener(&samples);
+    world.add_listener(&account);
     const LabResult result = run_lab(lab, world, stats, {});
     for (std::size_t i = 0; i < result.steps.size(); ++i) {
       const Direction& show = lab.is_incident() ? lab.challenges[i].show : lab.steps[i].show;
@@ -87,6 +92,11 @@ TEST(Direction, EveryStepOfTheCourseHasAPlotAndNoneStaysEmpty) {
       for (const Direction::Item& plot : show.plots) {
         const std::vector<std::string> words = core::split_words(plot.what);
         if (words[0] == "roles") continue;
+        if (is_outcome_plot(words[0])) {
+          EXPECT_GT(account.requests(core::kStart, result.steps[i].ended).ended(), 0u)
+              << lab.name << ", step " << i + 1 << ": " << plot.what;
+          continue;
+        }
         std::string node;
         for (const std::string& option : words)
           if (option.starts_with("node=")) node = option.substr(5);

@@ -21,8 +21,11 @@ void PlotsPanel::handle_input(FrameContext& frame, const char* id, const Area& a
   invisible_button(id, {area.right - area.left, area.bottom - area.top},
                    ImGuiButtonFlags_MouseButtonLeft | ImGuiButtonFlags_MouseButtonRight);
   const bool hovered = ImGui::IsItemHovered(), active = ImGui::IsItemActive();
-  over_area_ = over_area_ || hovered || (active && drag_ != Drag::none);
   const core::Time under = frame.time.time_at(io.MousePos.x);
+  if (hovered || (active && drag_ != Drag::none)) {
+    over_area_ = true;
+    under_mouse_ = under;
+  }
   if (ImGui::IsItemActivated() && ImGui::IsMouseClicked(0)) {
     drag_ = io.KeyCtrl ? Drag::range : Drag::press;
     pressed_x_ = io.MousePos.x;
@@ -80,9 +83,7 @@ void PlotsPanel::handle_wheel(FrameContext& frame) {
   if ((io.MouseWheel == 0 && io.MouseWheelH == 0) ||
       !ImGui::IsWindowHovered(ImGuiHoveredFlags_ChildWindows))
     return;
-  if (over_area_)
-    scroll_ +=
-        handle_time_wheel(frame.view, frame.selection, frame.time.time_at(io.MousePos.x), true);
+  if (over_area_) scroll_ += handle_time_wheel(frame.view, frame.selection, under_mouse_, true);
   else scroll_ -= io.MouseWheel * px(48);
 }
 

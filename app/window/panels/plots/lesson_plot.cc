@@ -1,112 +1,22 @@
-// What sets a lesson's plot apart: its value beside the title, its times below, and each fault and
-// command named where it begins.
+// What sets a plot apart that has no time axis above it, as in a lesson: its value beside the title,
+// and its times below.
 #include <algorithm>
 #include <cmath>
 
 #include "app/window/panels/plots/plots.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/strings.h"
 
 namespace window {
-namespace {
-
-// Whether the lines spend most of their time in the upper half of the plot.
-bool runs_high(const PlotData& data) {
-  const double middle = (data.greatest + (data.from_zero ? 0 : data.least)) / 2;
-  int balance = 0;
-  for (const PlotLine& line : data.lines)
-    for (const Bucket& cell : line.cells)
-      if (!std::isnan(cell.last)) balance += cell.last > middle ? 1 : -1;
-  return balance > 0;
-}
-
-struct Annotation {
-  core::Time at{};
-  std::string text;
-  Color color{};
-};
-
-// A mark changes nothing, and matters only in an incident, where it stands for an action.
-std::string command_label(const RunView& view, const std::string& text) try {
-  const world::Command command = world::parse_command(text);
-  const auto* const mark = std::get_if<world::MarkCommand>(&command);
-  return mark == nullptr ? text : view.status.attempt ? mark->text : "";
-} catch (const world::BadCommand&) {
-  return "";
-}
-
-// The faults, the alerts, and the commands that no fault names. The latest come first.
-std::vector<Annotation> annotations_of(const RunView& view, const std::vector<FaultBand>& bands,
-                                       const std::vector<MarkGlyph>& glyphs) {
-  using enum timeline::Mark::Kind;
-  constexpr std::size_t kMostAtOnce = 6;
-  std::vector<Annotation> all;
-  for (const FaultBand& band : bands)
-    all.push_back({band.from, band.text,
-                   band.what == FaultBand::Kind::disturbed ? theme().warn : theme().bad});
-  const std::vector<timeline::Mark>& marks = view.line.marks();
-  for (const MarkGlyph& glyph : glyphs)
-    for (std::size_t i = glyph.first; i < glyph.first + std::min(glyph.count, kMostAtOnce); ++i) {
-      const bool crashes =
-          i + 1 < marks.size() && marks[i + 1].kind == crash && marks[i + 1].at == marks[i].at;
-      const record::Row row = view.run.at(marks[i].row);
-      if (marks[i].kind == alert)
-        all.push_back({marks[i].at, {row.body.begin(), row.body.end()}, theme().bad});
-      if (marks[i].kind != command || crashes) continue;
-      const std::string text = command_label(view, {row.body.begin(), row.body.end()});
-      if (row.event.type == 0 && !text.empty() &&
-          std::ranges::count(bands, text, &FaultBand::text) == 0)
-        all.push_back({marks[i].at, text, theme().text});
-    }
-  std::ranges::stable_sort(all, std::greater<>(), &Annotation::at);
-  return all;
-}
-
-// Each goes on the first line that has room for it. Most of the plot stays free.
-void draw_annotations(const std::vector<Annotation>& all, const TimeAxis& time, const Area& area,
-                      bool from_below) {
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  ImFont* const font = ui().fonts.small;
-  const float lines = std::clamp((area.bottom - area.top) / px(38), 1.0f, 3.0f);
-  std::vector<float> free_until(static_cast<std::size_t>(lines), area.right);
-  for (const Annotation& annotation : all) {
-    const std::string label =
-        ellipsize_to_width(annotation.text, (area.right - area.left) * 0.7f, font);
-    const ImVec2 size = text_size(label, font);
-    const float left =
-        safe_clamp(time.x(annotation.at) + px(5), area.left + px(5), area.right - size.x - px(1));
-    const auto line =
-        std::ranges::find_if(free_until, [&](float right) { return left + size.x <= right; });
-    if (line == free_until.end()) continue;
-    const float inset = px(8) + px(16) * static_cast<float>(line - free_until.begin());
-    const ImVec2 at{left, from_below ? area.bottom - inset - size.y : area.top + inset};
-    list.AddRectFilled({at.x - px(2), at.y}, {at.x + size.x + px(2), at.y + size.y},
-                       faded(theme().ground, 0.8f), px(3));
-    draw_text(list, at, label, annotation.color, font);
-    add_test_probe("annotation:" + annotation.text, at, {at.x + size.x, at.y + size.y});
-    *line = left - px(8);
-  }
-}
-
-// Joins the samples of a rare event into a line. A longer gap is an outage, and stays.
-void bridge_short_gaps(std::vector<charts::Bucket>& cells) {
-  constexpr std::size_t kLongestGap = 3;
-  std::optional<std::size_t> last;
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    if (std::isnan(cells[i].last)) continue;
-    if (last && i - *last <= kLongestGap)
-      std::fill_n(&cells[*last + 1], i - *last - 1, cells[*last]);
-    last = i;
-  }
-}
-
-}  // namespace
-
 // Leaves out the nodes that have never reported the metric. Shares and times begin at zero, so
 // that their noise stays small.
 void PlotsPanel::simplify_for_lesson(PlotData& data) {
   std::erase_if(data.lines, [](const PlotLine& line) { return line.cells.empty(); });
   if (data.kind == core::Metric::Kind::timing)
-    for (PlotLine& line : data.lines) bridge_short_gaps(line.cells);
+    for (PlotLine& line : data.lines) {
+      charts::bridge_gaps(line.cells, 2);
+      charts::bridge_gaps(line.trend, 2);
+    }
   if (data.lines.size() == 1) {
     data.lines[0].look = 0;
     data.looks = 1;
@@ -124,20 +34,51 @@ std::string PlotsPanel::headline_value(const FrameContext& frame, const PlotStat
   return data.unit.empty() ? value : value + " " + (data.unit == "percent" ? "%" : data.unit);
 }
 
-void PlotsPanel::draw_lesson_marks(FrameContext& frame, const Area& area) {
+// The numbers of what was done. A lesson's plot has its times between them.
+void PlotsPanel::draw_below_axis(FrameContext& frame, const Area& area) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
+  DrawListPainter painter(list);
+  const float top = area.bottom + px(3);
+  const bool has_times = is_single() && !is_compact_;
+  std::vector<Area> numbers;
+  if (has_times) {
+    // Among times, a bare number would be read as one of them.
+    paint_action_dots(list, frame.action_marks, top + px(8));
+    for (const charts::ActionMark& mark : frame.action_marks)
+      numbers.push_back({mark.x - px(6), top, mark.x + px(6), top + px(15)});
+  } else {
+    numbers = charts::paint_mark_numbers(painter, frame.action_marks, top);
+  }
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
+    ImGui::SetCursorScreenPos({numbers[i].left - px(3), top});
+    ImGui::PushID(static_cast<int>(i));
+    invisible_button("number", {numbers[i].right - numbers[i].left + px(6), px(12)});
+    ImGui::PopID();
+    if (ImGui::IsItemHovered())
+      tooltip(charts::mark_tooltip(frame.view.line, log_.actions(), frame.action_marks[i]));
+  }
+  if (!has_times) return;
   ImFont* const font = ui().fonts.small;
   const auto count = static_cast<std::size_t>(std::max(2.0f, (area.right - area.left) / px(70)));
   for (const TimeTick& tick : time_ticks(frame.time.shown, count)) {
     const float half = text_size(tick.text, font).x / 2;
     const float x = safe_clamp(frame.time.x(tick.at), area.left + half, area.right + px(12) - half);
-    draw_text(list, {x, area.bottom + px(3)}, tick.text, theme().faint, font, 0.5f);
+    const auto is_in_the_way = [&](const Area& number) {
+      return number.left < x + half + px(8) && number.right > x - half - px(8);
+    };
+    if (std::ranges::none_of(numbers, is_in_the_way))
+      draw_text(list, {x, top}, tick.text, theme().faint, font, 0.5f);
   }
-  // Strips have words of their own.
-  const MetricInfo* const info = find_metric(metrics_, plots[0].spec.name);
-  if (info == nullptr || !info->states.empty() || std::isnan(plots[0].folded.least)) return;
-  draw_annotations(annotations_of(frame.view, frame.bands, frame.marks), frame.time, area,
-                   runs_high(plots[0].folded));
+}
+
+// For a plot whose legend does not follow the mouse.
+void PlotsPanel::show_values_tooltip(const FrameContext& frame, const PlotState& plot_state) {
+  if (!ImGui::IsItemHovered() || drag_ != Drag::none) return;
+  const std::string& unit = plot_state.folded.unit;
+  std::vector<std::string> lines;
+  for (const LegendItem& entry : legend_items(frame, plot_state))
+    lines.push_back(entry.name + "  " + entry.value + " " + (unit == "percent" ? "%" : unit));
+  if (!lines.empty()) tooltip(strings::join(lines, "\n"));
 }
 
 }  // namespace window

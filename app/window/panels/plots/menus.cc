@@ -52,7 +52,10 @@ void PlotsPanel::draw_add_menu(FrameContext& frame) {
     ImGui::OpenPopup("add plot");
   }
   const float width = px(380);
-  ImGui::SetNextWindowPos({region_max().x - px(12), region_min().y + px(44)}, ImGuiCond_Appearing,
+  // A low panel is at the bottom of the window, so its list opens upward.
+  const float height = px(400);
+  const float top = is_compact_ ? std::max(0.0f, region_max().y - height) : region_min().y + px(44);
+  ImGui::SetNextWindowPos({region_max().x - px(is_compact_ ? 44 : 12), top}, ImGuiCond_Appearing,
                           {1, 0});
   ImGui::SetNextWindowSize({width, 0});
   if (!ImGui::BeginPopup("add plot")) return;
@@ -90,12 +93,24 @@ void PlotsPanel::draw_add_menu(FrameContext& frame) {
            strings::to_lower(b).find(strings::to_lower(search_)) != std::string::npos;
   };
   const auto add = [&](PlotSpec spec) {
-    plots.push_back({std::move(spec), {}, 0, {}, {}, {}});
+    plots.push_back({std::move(spec)});
     is_customized();
     scroll_ = 1e6f;  // Scroll to the new plot.
     ImGui::CloseCurrentPopup();
   };
   const float list_width = ImGui::GetContentRegionAvail().x - px(4);
+  for (const std::string_view name : guide::kOutcomePlots) {
+    PlotSpec spec;
+    spec.what = PlotSpec::Kind::outcome;
+    spec.name = name;
+    if (!matches(spec.name, title_of(spec, metrics_)) ||
+        !charts::has_samples(frame.view.line, spec))
+      continue;
+    any = true;
+    if (draw_menu_row(spec.name, title_of(spec, metrics_), "outcome", list_width) ||
+        std::exchange(entered, false))
+      add(spec);
+  }
   for (const MetricInfo& info : metrics_) {
     PlotSpec spec = adding_;
     spec.name = info.name;
@@ -139,8 +154,8 @@ void PlotsPanel::draw_menu(FrameContext& frame) {
   const bool open = ImGui::BeginPopup("plot menu");
   if (open && menu_plot_ < plots.size()) {
     PlotState& plot_state = plots[menu_plot_];
-    const bool metric = plot_state.spec.what == PlotSpec::Kind::metric;
-    const MetricInfo* const info = metric ? find_metric(metrics_, plot_state.spec.name) : nullptr;
+    const bool metric = plot_state.spec.what != PlotSpec::Kind::roles;
+    const MetricInfo* const info = charts::metric_of(plot_state.spec, metrics_);
     const float width = px(250);
     bool done = false;
     const auto item = [&](const std::string& text, bool on = false, bool enabled = true) {
@@ -157,7 +172,7 @@ void PlotsPanel::draw_menu(FrameContext& frame) {
         const PlotSource& source = frame.sources[std::min(line.source, frame.sources.size() - 1)];
         text += (line.source > 0 ? source.name + " " : "") + line.name + "\t" +
                 value_text_at(plot_state.folded, line, source,
-                              columns_.metric_id(*source.line, plot_state.spec.name), menu_at_) +
+                              charts::series_id(*source.line, plot_state.spec), menu_at_) +
                 "\n";
       }
       frame.actions.enqueue(CopyText{text});
@@ -184,18 +199,19 @@ void PlotsPanel::draw_menu(FrameContext& frame) {
       is_customized();
     }
     if (!plot_state.hidden.empty() && item("Show hidden lines")) plot_state.hidden.clear();
-    if (item("Taller", false, plot_state.spec.tall < 4)) {
+    if (!is_compact_ && item("Taller", false, plot_state.spec.tall < 4)) {
       ++plot_state.spec.tall;
       is_customized();
     }
-    if (item("Lower", false, plot_state.spec.tall > 1)) {
+    if (!is_compact_ && item("Lower", false, plot_state.spec.tall > 1)) {
       --plot_state.spec.tall;
       is_customized();
     }
-    if (item("Move up", false, menu_plot_ > 0)) {
+    if (item(is_compact_ ? "Move left" : "Move up", false, menu_plot_ > 0)) {
       std::swap(plots[menu_plot_], plots[menu_plot_ - 1]);
       is_customized();
-    } else if (item("Move down", false, menu_plot_ + 1 < plots.size())) {
+    } else if (item(is_compact_ ? "Move right" : "Move down", false,
+                    menu_plot_ + 1 < plots.size())) {
       std::swap(plots[menu_plot_], plots[menu_plot_ + 1]);
       is_customized();
     }

@@ -7,6 +7,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -14,36 +15,44 @@ namespace {
 
 constexpr float kGutter = 52;  // Space for the value labels.
 constexpr float kRightEdge = 18;
-constexpr float kPlotHead = 40, kLane = 30;
+constexpr float kPlotHead = 40, kLane = 32, kLaneMarks = 23;
+// Below these heights, a list of plots or a single one becomes compact.
+constexpr float kLowList = 280, kLowPlot = 160;
 
 TimeRange visible_range(const Selection& selection) { return {selection.from, selection.to}; }
 
 // The names of a strip's rows stand where other plots have their values.
-float row_names_width(const RunView& view, const PlotSpec& spec,
+float row_names_width(const RunView& view, const PlotsPanel::PlotState& plot,
                       const std::vector<MetricInfo>& metrics) {
-  const MetricInfo* const info = find_metric(metrics, spec.name);
-  if (info != nullptr && info->states.empty()) return 0;
+  const PlotSpec& spec = plot.spec;
+  if (!charts::is_strip(spec, metrics) || !spec.to.empty()) return 0;
+  const MetricInfo* const info = charts::metric_of(spec, metrics);
   float width = 0;
   for (const record::NodeInfo& node : view.run.header().nodes)
     if (info == nullptr ? node.group == spec.name : std::ranges::count(info->nodes, node.id) > 0)
       width = std::max(width, text_size(node.name, ui().fonts.small).x);
+  if (!plot.leaders.empty() && plot.leaders[0].shards().size() > 1)
+    width = text_size(plot.leaders[0].shards().back().label, ui().fonts.small).x;
   return std::min(width, px(88));
 }
 
-// The plots that the lab's steps show, and then others that change in this run.
-std::vector<PlotSpec> plots_for_lab(const RunView& view, const std::vector<MetricInfo>& metrics) {
-  std::vector<PlotSpec> specs;
-  const auto add = [&](const PlotSpec& spec) {
-    if (std::ranges::count(specs, spec.name, &PlotSpec::name) == 0) specs.push_back(spec);
-  };
-  for (const guide::LabStep& step : view.lab.steps)
-    for (const guide::Direction::Item& plot : step.show.plots) add(charts::plot_spec_of(plot));
-  for (const PlotSpec& spec : default_plots(view.line, metrics, mentioned_metrics(view.lab)))
-    add(spec);
-  return specs;
+// A step with more than two plots is read at a glance, and not studied.
+bool shows_dashboard(const RunView& view) {
+  const std::vector<guide::LabStep>& steps = view.lab.steps;
+  return !steps.empty() &&
+         steps[std::min(view.status.guide.step, steps.size() - 1)].show.plots.size() > 2;
 }
 
+// Without the scrubber below it, as in a comparison or an exported picture, a wide list has to say
+// itself what was done.
+float lane_labels_height() { return region_max().x - region_min().x > px(900) ? px(16) : 0; }
+
 }  // namespace
+
+Color health_color(outcome::Health health) {
+  if (health == outcome::Health::normal) return theme().accent;
+  return health == outcome::Health::degraded ? theme().warn : theme().bad;
+}
 
 void follow_playhead(const RunView& view, Selection& selection) {
   if (!selection.follow) return;
@@ -67,7 +76,7 @@ void PlotsPanel::add_plot(const std::string& metric) {
     return plot_state.spec.what == spec.what && plot_state.spec.name == metric;
   });
   if (there) return;
-  plots.push_back({std::move(spec), {}, 0, {}, {}, {}});
+  plots.push_back({std::move(spec)});
   by_hand_ = true;
   scroll_ = 1e6f;  // Scroll to the new plot.
 }
@@ -77,40 +86,33 @@ void PlotsPanel::set_plot_spec_lines(const std::vector<std::string>& lines) {
   by_hand_ = !lines.empty();
   chosen_at_ = static_cast<std::size_t>(-1);
   for (const auto& line : lines)
-    if (const auto spec = parse_plot_spec(line)) plots.push_back({*spec, {}, 0, {}, {}, {}});
+    if (const auto spec = parse_plot_spec(line)) plots.push_back({*spec});
   // None that this version can read.
   if (plots.empty() && !(lines.size() == 1 && lines[0] == "none")) by_hand_ = false;
 }
 
-// The best plots for a lab become clear only as its metrics arrive. The choice is fixed from the
-// fourth second on.
+// A plot that the person has not asked for appears with its first sample, and then stays.
 void PlotsPanel::choose_default_plots(const RunView& view) {
-  const std::size_t series = view.line.series().size();
-  const int seconds = static_cast<int>(
-      std::min<std::int64_t>(4, view.line.end().time_since_epoch().count() / 1'000'000'000));
-  if (line_ == view.line.unique_id() && series == chosen_at_ && seconds == chosen_seconds_) return;
-  const bool first = plots.empty() || chosen_at_ == static_cast<std::size_t>(-1);
-  const bool early = chosen_seconds_ < 4;
+  const outcome::Account& account = view.line.account();
+  const std::size_t known = view.line.series().size() + account.endpoint_names().size() +
+                            account.subscriptions().size() + (view.line.end() > core::kStart);
+  if (line_ == view.line.unique_id() && known == chosen_at_) return;
   line_ = view.line.unique_id();
-  chosen_at_ = series;
-  chosen_seconds_ = seconds;
+  chosen_at_ = known;
   metrics_ = metrics_of(view.line);
-  if (by_hand_ || !(first || early)) return;
+  if (by_hand_) return;
   std::vector<PlotState> wanted;
-  for (auto& spec : plots_for_lab(view, metrics_)) {
-    const auto had = std::find_if(plots.begin(), plots.end(), [&](const PlotState& plot_state) {
-      return plot_state.spec == spec;
-    });
-    wanted.push_back(had != plots.end() ? std::move(*had)
-                                        : PlotState{std::move(spec), {}, 0, {}, {}, {}});
+  for (const PlotSpec& spec : charts::default_plots(view.line, metrics_, view.lab)) {
+    const auto had = std::ranges::find(plots, spec, &PlotState::spec);
+    if (had != plots.end()) wanted.push_back(std::move(*had));
+    else if (charts::has_samples(view.line, spec)) wanted.push_back({spec});
   }
   plots = std::move(wanted);
 }
 
 PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection& selection,
                                                  ActionQueue& actions) {
-  const ImVec2 least = region_min(), greatest = region_max();
-  FrameContext frame{view, selection, actions, {}, {}, {}, {}, {}, view.at};
+  FrameContext frame{view, selection, actions, {}, {}, {}, {}, {}, {}, view.at};
   frame.sources.push_back(
       {&view.line, hues.empty() ? "this run" : view.branches[view.branch].name, {}, {}});
   if (view.status.live && view.line.rows() == view.run.size())
@@ -118,18 +120,26 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
   for (const OverlaidRun& overlay : view.overlays)
     if (overlay.line != nullptr)
       frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
-  frame.area = {std::floor(least.x + px(kGutter)),
-                std::floor(least.y + px(is_single() ? 8 : kPlotHead)),
-                std::floor(greatest.x - px(kRightEdge)), greatest.y};
+  if (hovers_) frame.at = hovered_;
+  if (is_compact_) return frame;
+  const ImVec2 least = region_min(), greatest = region_max();
+  Area area{std::floor(least.x + px(kGutter)),
+            std::floor(least.y + px(is_single() ? 8 : kPlotHead)),
+            std::floor(greatest.x - px(kRightEdge)), greatest.y};
   for (const PlotState& plot : plots)
-    frame.area.left = std::max(
-        frame.area.left, std::floor(least.x + px(22) + row_names_width(view, plot.spec, metrics_)));
-  frame.time = {visible_range(selection), frame.area.left,
-                std::max(frame.area.left + 8, frame.area.right)};
+    area.left =
+        std::max(area.left, std::floor(least.x + px(22) + row_names_width(view, plot, metrics_)));
+  set_time_area(frame, area);
   frame.bands = faults_.bands(view.line, frame.time, view.end);
   frame.marks = merge_marks_into_glyphs(view.line.marks(), frame.time, px(3));
-  if (hovers_) frame.at = hovered_;
   return frame;
+}
+
+void PlotsPanel::set_time_area(FrameContext& frame, const Area& area) {
+  frame.area = area;
+  frame.time = {visible_range(frame.selection), area.left, std::max(area.left + 8, area.right)};
+  frame.action_marks =
+      charts::place_marks(log_.actions(), frame.time, px(is_compact_ ? 14 : kActionDotDistance));
 }
 
 void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
@@ -138,13 +148,20 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
     return empty("Nothing has happened yet. Press Play to see the metrics of this run.");
   follow_playhead(view, selection);
   faults_.catch_up(view.line);
+  log_.catch_up(view.line);
+  const ImVec2 least = region_min(), greatest = region_max();
+  const float width = greatest.x - least.x, height = greatest.y - least.y;
+  is_compact_ = is_single() ? height < px(shows_dashboard(view) ? kLowList : kLowPlot)
+                            : height < px(kLowList) && width > 2 * height && hues.empty();
   FrameContext frame = begin_frame(view, selection, actions);
   over_area_ = false;
-  if (!is_single()) {
-    draw_header(frame);
-    draw_time_axis(frame);
+  if (is_compact_) {
+    draw_side_by_side(frame);
+  } else {
+    if (!is_single()) draw_header(frame);
+    if (!is_single()) draw_time_axis(frame);
+    draw_list(frame);
   }
-  draw_list(frame);
   handle_wheel(frame);
   const bool writes =
       ImGui::GetIO().WantTextInput ||
@@ -153,14 +170,15 @@ void PlotsPanel::draw(const RunView& view, Selection& selection, ActionQueue& ac
   draw_add_menu(frame);
   draw_menu(frame);
   hovers_ = over_area_;
-  if (hovers_) hovered_ = frame.time.time_at(ImGui::GetIO().MousePos.x);
+  if (hovers_) hovered_ = under_mouse_;
   columns_.end_frame();
 }
 
 void PlotsPanel::draw_one(const PlotSpec& spec, const std::string& title, const RunView& view,
                           Selection& selection, ActionQueue& actions) {
-  if (plots.size() != 1 || plots[0].spec.name != spec.name || title != single_title_)
-    plots = {{spec, {}, 0, {}, {}, {}}};
+  if (plots.size() != 1 || plots[0].spec.name != spec.name || plots[0].spec.group != spec.group ||
+      title != single_title_)
+    plots = {{spec}};
   by_hand_ = true;
   single_title_ = title;
   draw(view, selection, actions);
@@ -208,7 +226,7 @@ void PlotsPanel::draw_header(FrameContext& frame) {
 void PlotsPanel::draw_time_axis(FrameContext& frame) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const Area lane{frame.area.left, frame.area.top, frame.area.right, frame.area.top + px(kLane)};
-  const float middle = std::floor(lane.top + px(23));
+  const float middle = std::floor(lane.top + px(kLaneMarks));
   handle_input(frame, "time axis", lane, kNoPlot);
   ImFont* const font = ui().fonts.small_mono;
   list.PushClipRect({lane.left - px(8), lane.top - px(4)}, {lane.right + px(14), lane.bottom},
@@ -228,10 +246,31 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
     if (std::abs(center - now) < half + pill) continue;  // The current time's label is there.
     draw_text(list, {center, lane.top - px(1)}, tick.text, theme().faint, font, 0.5f);
   }
+  draw_lane_marks(frame, lane, ImGui::IsItemHovered());
+  if (frame.selection.range) {
+    const auto [from, to] = *frame.selection.range;
+    const float left = std::max(lane.left, frame.time.x(from)),
+                right = std::min(lane.right, frame.time.x(to));
+    if (right > left)
+      list.AddRectFilled({left, lane.bottom - px(2)}, {right, lane.bottom}, theme().accent);
+    add_test_probe("range", {left, lane.top}, {right, lane.bottom});
+  }
+  list.PopClipRect();
+  if (lane_labels_height() > 0)
+    paint_action_labels(list, frame.view.line, log_.actions(), frame.action_marks, frame.time,
+                        lane.bottom + px(2));
+}
+
+void PlotsPanel::draw_lane_marks(FrameContext& frame, const Area& lane, bool hovered) {
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  const float middle = std::floor(lane.top + px(kLaneMarks));
   const ImVec2 mouse = ImGui::GetIO().MousePos;
-  const bool hovered = ImGui::IsItemHovered();
-  bool tooltip_shown = false;
+  const charts::ActionMark* const action =
+      hovered ? action_mark_at(frame.action_marks, mouse.x) : nullptr;
+  bool tooltip_shown = action != nullptr;
+  if (action != nullptr) tooltip(charts::mark_tooltip(frame.view.line, log_.actions(), *action));
   for (const MarkGlyph& glyph : frame.marks) {
+    if (glyph.kind == timeline::Mark::Kind::command) continue;
     const ImVec2 center{std::floor(glyph.x) + 0.5f, middle};
     paint_event_marker(list, glyph.kind, center, px(4));
     const std::string kind(core::name_of(glyph.kind));
@@ -254,20 +293,17 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
   if (hovered && !tooltip_shown && frame.time.time_at(mouse.x) <= frame.view.end)
     tooltip(strings::format_exact_time(frame.time.time_at(mouse.x)) +
             wall_time_tooltip(frame.view.run, frame.time.time_at(mouse.x)));
-  if (frame.selection.range) {
-    const auto [from, to] = *frame.selection.range;
-    const float left = std::max(lane.left, frame.time.x(from)),
-                right = std::min(lane.right, frame.time.x(to));
-    if (right > left)
-      list.AddRectFilled({left, lane.bottom - px(2)}, {right, lane.bottom}, theme().accent);
-    add_test_probe("range", {left, lane.top}, {right, lane.bottom});
-  }
-  list.PopClipRect();
+  paint_action_dots(list, frame.action_marks, middle);
+}
+
+std::string PlotsPanel::empty_list_text() const {
+  if (metrics_.empty()) return "This lab has no metrics.";
+  return by_hand_ ? "No plots. Add one with the + button." : "Nothing has been measured yet.";
 }
 
 void PlotsPanel::draw_list(FrameContext& frame) {
   const ImVec2 least = region_min(), greatest = region_max();
-  const float top = frame.area.top + (is_single() ? 0 : px(kLane));
+  const float top = frame.area.top + (is_single() ? 0 : px(kLane) + lane_labels_height());
   ImGui::SetCursorScreenPos({least.x, top});
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, ImVec2(0, 0));
   ImGui::BeginChild(
@@ -275,19 +311,10 @@ void PlotsPanel::draw_list(FrameContext& frame) {
       ImGuiWindowFlags_NoScrollWithMouse | (is_single() ? ImGuiWindowFlags_NoScrollbar : 0));
   ImGui::PopStyleVar();
   if (scroll_ != 0) ImGui::SetScrollY(ImGui::GetScrollY() + std::exchange(scroll_, 0.0f));
-  // A plot that the person has not asked for appears with its first sample.
-  const auto is_listed = [&](const PlotState& plot) {
-    return by_hand_ || plot.height > 0 || charts::has_samples(frame.view.line, plot.spec);
-  };
-  if (std::ranges::none_of(plots, is_listed)) {
-    empty(metrics_.empty() ? "This lab has no metrics."
-          : by_hand_       ? "No plots. Add one with + plot."
-                           : "No metric has changed yet. Plots appear as soon as one does.");
-  }
+  if (plots.empty()) window::empty(empty_list_text());
   frame.area.top = top;
   frame.area.bottom = greatest.y;
   for (std::size_t i = 0; i < plots.size(); ++i) {
-    if (!is_listed(plots[i])) continue;
     const ImVec2 at = ImGui::GetCursorScreenPos();
     // Skip plots that are scrolled out of view.
     const bool visible =
@@ -302,6 +329,13 @@ void PlotsPanel::draw_list(FrameContext& frame) {
   ImGui::EndChild();
 }
 
+// Only a list has a lane for the times. Other plots show them at their lower edge.
+float PlotsPanel::time_label_top(const Area& area) const {
+  if (is_compact_) return area.bottom - px(20);
+  if (is_single() && !plots.empty()) return plots[0].area.bottom - px(20);
+  return area.top - px(kLane) - lane_labels_height() - px(1);
+}
+
 // Draws the current time, the cursor and the marked range through all plots, skipping the text
 // between them.
 void PlotsPanel::draw_time_markers(FrameContext& frame) {
@@ -311,7 +345,8 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
     left = std::max(std::floor(left), area.left);
     right = std::min(std::max(std::floor(right), left + 1), area.right + 1);
     for (const PlotState& plot_state : plots)
-      if (right > left && plot_state.area.bottom > area.top && plot_state.area.top < area.bottom)
+      if (right > left && plot_state.area.left == area.left && plot_state.area.bottom > area.top &&
+          plot_state.area.top < area.bottom)
         list.AddRectFilled({left, plot_state.area.top - px(2)},
                            {right, plot_state.area.bottom + px(2)}, color);
   };
@@ -322,9 +357,7 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
     for (const float x : {left, right})
       if (x >= area.left && x <= area.right) through(x, x + 1, faded(theme().accent, 0.8f));
   }
-  const float top = is_single() && !plots.empty() ? plots[0].area.bottom - px(20)
-                                                  : area.top - px(kLane) - px(1),
-              left = area.left - px(40), right = area.right + px(10);
+  const float top = time_label_top(area), left = area.left - px(40), right = area.right + px(10);
   const auto pill = [&](float x, const std::string& text, Color back, Color front) {
     // It is drawn in the lane above.
     list.PushClipRect({left, top}, {right + px(4), area.bottom}, false);
@@ -335,8 +368,8 @@ void PlotsPanel::draw_time_markers(FrameContext& frame) {
   const float now = frame.time.x(frame.view.at);
   if (now >= area.left - 1 && now <= area.right + 1) {
     through(now, now + std::max(1.0f, std::round(px(1))),
-            faded(theme().text, is_single() ? 0.35f : 0.75f));
-    if (!is_single()) {
+            faded(theme().text, is_single() || is_compact_ ? 0.25f : 0.75f));
+    if (!is_single() && !is_compact_) {
       const Area box = pill(now, strings::format_time(frame.view.at), theme().text, theme().ground);
       add_test_probe("moment", {box.left, box.top}, {box.right, box.bottom});
     }

@@ -10,8 +10,9 @@
 namespace window {
 namespace {
 
-constexpr float kTitle = 24, kLines = 66, kEntry = 17, kBelow = 6, kRow = 15, kRowGap = 3;
-constexpr float kTimeLabels = 17;  // Below a lesson's plot.
+constexpr float kTitle = 24, kLines = 66, kEntry = 17, kBelow = 6;
+constexpr float kTimeLabels = 17;  // Below a plot, also for the numbers of what was done.
+constexpr float kSwatch = 14, kLegendSpace = 6;
 
 bool list_contains(const std::vector<std::string>& list, const std::string& word) {
   return std::find(list.begin(), list.end(), word) != list.end();
@@ -21,28 +22,30 @@ bool list_contains(const std::vector<std::string>& list, const std::string& word
 
 void PlotsPanel::draw_plot(FrameContext& frame, std::size_t i) {
   PlotState& plot_state = plots[i];
-  const ImVec2 at = ImGui::GetCursorScreenPos();
-  const float top = std::floor(at.y);
+  const float top = std::floor(ImGui::GetCursorScreenPos().y), bottom = region_max().y;
   plot_state.whole = {region_min().x, top, region_max().x, top};
-  const MetricInfo* const info = plot_state.spec.what == PlotSpec::Kind::metric
-                                     ? find_metric(metrics_, plot_state.spec.name)
-                                     : nullptr;
-  const float lines = is_single()
-                          ? std::max(px(30), region_max().y - top - px(kTitle) - legend_height_)
-                          : px(kLines) * static_cast<float>(plot_state.spec.tall);
-  if (info != nullptr && veiled.contains(info->name)) draw_spoiler_placeholder(frame, i);
-  else if (plot_state.spec.what == PlotSpec::Kind::roles ||
-           (info != nullptr && !info->states.empty()))
-    draw_role_strips(frame, i, top, info);
-  else
-    draw_metric(frame, i,
-                {frame.area.left, top + px(kTitle), frame.area.right,
-                 top + px(kTitle) + std::floor(lines)});
+  const float lines = is_single() ? std::max(px(30), bottom - top - px(kTitle) - legend_height_)
+                                  : px(kLines) * static_cast<float>(plot_state.spec.tall);
+  const Area area{frame.area.left, top + px(kTitle), frame.area.right,
+                  top + px(kTitle) + std::floor(lines)};
+  if (is_veiled(frame.view, plot_state.spec))
+    draw_spoiler_placeholder(frame, i, is_single() ? bottom - px(12) : area.bottom);
+  else if (charts::is_strip(plot_state.spec, metrics_))
+    draw_role_strips(frame, i, bottom - px(kTimeLabels + kBelow));
+  else draw_metric(frame, i, area);
   plot_state.height = plot_state.whole.bottom - top;
   legend_height_ = std::clamp(plot_state.whole.bottom - plot_state.area.bottom,
                               px(kTimeLabels + kBelow), px(kTimeLabels + 3 * kEntry + kBelow + 4));
-  if (is_single() && plot_state.area.bottom > plot_state.area.top)
-    draw_lesson_marks(frame, plot_state.area);
+  if (plot_state.area.bottom > plot_state.area.top) draw_below_axis(frame, plot_state.area);
+}
+
+bool PlotsPanel::is_veiled(const RunView& view, const PlotSpec& spec) const {
+  if (spec.what == PlotSpec::Kind::metric) return veiled.contains(spec.name);
+  if (spec.what != PlotSpec::Kind::outcome) return false;
+  return std::ranges::any_of(veiled, [&](const std::string& name) {
+    const MetricInfo* const info = find_metric(metrics_, name);
+    return info != nullptr && charts::tells_the_same(view.line, spec, *info);
+  });
 }
 
 // The lab's own title, if it has one. A single word of a metric's name, such as "Local", says too
@@ -53,22 +56,26 @@ std::string PlotsPanel::written_title(const RunView& view, const PlotSpec& spec,
   for (const guide::LabStep& step : view.lab.steps)
     for (const guide::Direction::Item& plot : step.show.plots) {
       const PlotSpec other = charts::plot_spec_of(plot);
-      if (other.name == spec.name && other.node == spec.node && other.total == spec.total)
+      if (other.name == spec.name && other.node == spec.node && other.group == spec.group &&
+          other.to == spec.to && other.total == spec.total)
         return plot.words;
     }
-  const MetricInfo* const info = find_metric(metrics_, spec.name);
-  if (info == nullptr || info->help.empty() || usual.find(' ') != usual.npos) return usual;
+  const MetricInfo* const info = charts::metric_of(spec, metrics_);
+  if (info == nullptr || info->key != nullptr || !info->states.empty() || info->help.empty() ||
+      usual.find(' ') != usual.npos)
+    return usual;
   return info->help.substr(0, info->help.size() - (info->help.ends_with('.') ? 1 : 0));
 }
 
 void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::string& usual_title,
-                            const std::string& unit, const std::string& tip, bool is_value) {
+                            const std::string& unit, const std::string& tip, Color value_color) {
+  const bool is_value = value_color != 0, has_menu = !is_single() && !is_compact_;
   const std::string title = written_title(frame.view, plots[i].spec, usual_title);
   ImFont* const unit_font = is_value ? ui().fonts.strong : ui().fonts.small;
   const PlotState& plot_state = plots[i];
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const float y = plot_state.whole.top + px(is_single() ? 1 : 5),
-              side = is_single() ? 0 : ImGui::GetFrameHeight();
+  const float y = plot_state.whole.top + px(has_menu ? 5 : 1),
+              side = has_menu ? ImGui::GetFrameHeight() : 0;
   const float right = frame.area.right, left = plot_state.whole.left + px(18);
   const float unit_width = text_size(unit, unit_font).x,
               lower = ui().fonts.strong->FontSize - unit_font->FontSize;
@@ -81,8 +88,8 @@ void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::strin
   if (!tip.empty()) tooltip(tip);
   if (unit_fits)
     draw_text(list, {right - side - px(2), y + std::round(lower * 0.75f)}, unit,
-              is_value ? theme().accent : theme().faint, unit_font, 1);
-  if (is_single()) return;
+              is_value ? value_color : theme().faint, unit_font, 1);
+  if (!has_menu) return;
   ImGui::SetCursorScreenPos({right - side + px(6), y - px(5)});
   if (icon_button(Icon::more, "more " + usual_title, {},
                   "Log scale, CSV, picture, size, remove\u2026")) {
@@ -93,14 +100,13 @@ void PlotsPanel::draw_title(FrameContext& frame, std::size_t i, const std::strin
 }
 
 // As high as a plot without its legend, so that little moves when it appears.
-void PlotsPanel::draw_spoiler_placeholder(FrameContext& frame, std::size_t i) {
+void PlotsPanel::draw_spoiler_placeholder(FrameContext& frame, std::size_t i, float bottom) {
   PlotState& plot_state = plots[i];
-  const std::string title = title_of(plot_state.spec, metrics_);
   plot_state.area = {};
   plot_state.folded = {};
-  draw_title(frame, i, title, "", "");
+  draw_title(frame, i, charts::plot_title(frame.view.line, plot_state.spec, metrics_), "", "");
   const ImVec2 least{plot_state.whole.left + px(18), plot_state.whole.top + px(kTitle)},
-      greatest{frame.area.right, is_single() ? region_max().y - px(12) : least.y + px(kLines)};
+      greatest{frame.area.right, bottom};
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.AddRectFilled(least, greatest, theme().sunken, px(6));
   draw_text(list,
@@ -110,20 +116,26 @@ void PlotsPanel::draw_spoiler_placeholder(FrameContext& frame, std::size_t i) {
   plot_state.whole.bottom = greatest.y + px(12);
 }
 
+void PlotsPanel::fold(FrameContext& frame, PlotState& plot_state) {
+  // An outcome has a shortest piece of its own, and must show where an outage begins.
+  const bool is_coarse =
+      (is_single() || is_compact_) && plot_state.spec.what != PlotSpec::Kind::outcome;
+  const float piece = is_coarse ? 10 : 4.5f;
+  plot_state.folded =
+      plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown,
+                frame.area.right - frame.area.left, px(piece), plot_state.hidden, columns_);
+  plot_state.folded.title = charts::plot_title(frame.view.line, plot_state.spec, metrics_);
+  if (is_single() || is_compact_) simplify_for_lesson(plot_state.folded);
+}
+
 void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& area) {
   PlotState& plot_state = plots[i];
-  ImDrawList& list = *ImGui::GetWindowDrawList();
   plot_state.area = area;
-  plot_state.folded =
-      plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown, area.right - area.left,
-                px(is_single() ? 10 : 4.5f), plot_state.hidden, columns_);
-  if (is_single()) simplify_for_lesson(plot_state.folded);
+  fold(frame, plot_state);
   const PlotData& folded = plot_state.folded;
-  const MetricInfo* const info = find_metric(metrics_, plot_state.spec.name);
   std::string unit = folded.unit;
   if (plot_state.spec.log) unit += unit.empty() ? "log" : " \u00b7 log";
-  if (info != nullptr && info->kind == core::Metric::Kind::timing && !plot_state.spec.samples &&
-      !is_single())
+  if (folded.kind == core::Metric::Kind::timing && !plot_state.spec.samples && !is_single())
     unit += " \u00b7 p50 p99";
   std::string tip = plot_state.spec.name + (folded.help.empty() ? "" : "\n" + folded.help);
   if (folded.piece > core::Duration{})
@@ -135,12 +147,31 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
     plot_state.whole.bottom = area.top + px(kBelow);
     return;
   }
-  const std::string value = is_single() ? headline_value(frame, plot_state) : "";
-  draw_title(frame, i, folded.title, value.empty() ? unit : value, tip, !value.empty());
+  const std::string only_value = is_single() ? headline_value(frame, plot_state) : "";
+  // A marked range has its own summary, and a comparison has no run that is the current one.
+  const auto figure =
+      frame.selection.range || !hues.empty()
+          ? std::nullopt
+          : charts::plot_figure(frame.view.line, plot_state.spec, metrics_, frame.view.at);
+  if (figure) draw_title(frame, i, folded.title, figure->value, tip, health_color(figure->health));
+  else if (only_value.empty()) draw_title(frame, i, folded.title, unit, tip);
+  else draw_title(frame, i, folded.title, only_value, tip, theme().accent);
+  draw_curves(frame, i, figure && !only_value.empty() ? health_color(figure->health) : 0);
+  if (figure && !only_value.empty()) show_values_tooltip(frame, plot_state);
+  if (only_value.empty()) draw_legend(frame, plot_state);
+  else plot_state.whole.bottom = area.bottom + px(kTimeLabels + kBelow);
+}
+
+// `color` 0: each line has its own.
+void PlotsPanel::draw_curves(FrameContext& frame, std::size_t i, Color color) {
+  const PlotState& plot_state = plots[i];
+  const Area& area = plot_state.area;
   handle_input(frame, "area", area, i);
-  add_test_probe("area:" + folded.title, {area.left, area.top}, {area.right, area.bottom});
+  add_test_probe("area:" + plot_state.folded.title, {area.left, area.top},
+                 {area.right, area.bottom});
+  ImDrawList& list = *ImGui::GetWindowDrawList();
   DrawListPainter painter(list);
-  charts::paint_plot(painter, {.data = folded,
+  charts::paint_plot(painter, {.data = plot_state.folded,
                                .sources = frame.sources,
                                .hidden = plot_state.hidden,
                                .bands = frame.bands,
@@ -150,19 +181,29 @@ void PlotsPanel::draw_metric(FrameContext& frame, std::size_t i, const Area& are
                                .area = area,
                                .log = plot_state.spec.log,
                                .hues = hues,
-                               .shade_below = is_single()});
-  if (std::isnan(folded.least)) {
-    add_test_probe("empty plot:" + plot_state.spec.name, {area.left, area.top},
-                   {area.right, area.bottom});
-    const std::string text = info == nullptr
-                                 ? "This run has no metric " + plot_state.spec.name + "."
-                             : plot_state.hidden.empty() ? "no samples in this time span"
-                                                         : "all lines are hidden";
-    draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, text,
-              theme().faint, ui().fonts.small, 0.5f);
-  }
-  if (value.empty()) draw_legend(frame, plot_state);
-  else plot_state.whole.bottom = area.bottom + px(kTimeLabels + kBelow);
+                               .shade_below = is_single() || is_compact_,
+                               .is_compact = is_compact_,
+                               .color = color});
+  if (!std::isnan(plot_state.folded.least)) return;
+  add_test_probe("empty plot:" + plot_state.spec.name, {area.left, area.top},
+                 {area.right, area.bottom});
+  std::string text =
+      plot_state.hidden.empty() ? "no samples in this time span" : "all lines are hidden";
+  if (plot_state.spec.what == PlotSpec::Kind::metric &&
+      !charts::metric_of(plot_state.spec, metrics_))
+    text = "This run has no metric " + plot_state.spec.name + ".";
+  draw_text(list, {(area.left + area.right) / 2, (area.top + area.bottom) / 2 - px(7)}, text,
+            theme().faint, ui().fonts.small, 0.5f);
+}
+
+// Values change as the cursor moves, but the entries should stay in place.
+float PlotsPanel::legend_item_width(const LegendItem& entry, bool is_tight) {
+  const Fonts& fonts = ui().fonts;
+  const float width = px(kSwatch + kLegendSpace + 10) + text_size(entry.name, fonts.small).x;
+  if (entry.value.empty()) return width;
+  return width + px(kLegendSpace) +
+         std::max(text_size(entry.value, fonts.small_mono).x,
+                  text_size(is_tight ? "000" : "000.00", fonts.small_mono).x);
 }
 
 // Returns true when pressed. Advances `at` to the right or to the next line.
@@ -170,17 +211,9 @@ bool PlotsPanel::draw_legend_item(FrameContext& frame, PlotState& plot_state,
                                   const LegendItem& entry, ImVec2& at) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const Fonts& fonts = ui().fonts;
-  const float swatch = px(14), space = px(6);
-  // Values change as the cursor moves, but the entries should stay in place.
-  const float value_room =
-      entry.value.empty()
-          ? 0
-          : std::max(text_size(entry.value, fonts.small_mono).x,
-                     text_size(is_single() ? "000" : "000.00", fonts.small_mono).x) +
-                space;
-  const float most = frame.area.right - frame.area.left;
-  const float width =
-      std::min(most, swatch + space + text_size(entry.name, fonts.small).x + value_room + px(10));
+  const float swatch = px(kSwatch), space = px(kLegendSpace);
+  const float wanted = legend_item_width(entry, is_single() || is_compact_);
+  const float width = std::min(frame.area.right - frame.area.left, wanted);
   if (at.x + width > frame.area.right + px(10) && at.x > frame.area.left)
     at = {frame.area.left, at.y + px(kEntry)};
   const bool off = list_contains(plot_state.hidden, entry.key);
@@ -203,7 +236,9 @@ bool PlotsPanel::draw_legend_item(FrameContext& frame, PlotState& plot_state,
     charts::paint_marker(painter, entry.marker, {at.x + swatch / 2, middle}, px(3), mark);
   const float text_x = at.x + swatch + space, y = middle - fonts.small->FontSize / 2;
   const std::string name = ellipsize_to_width(
-      entry.name, std::max(px(20), width - swatch - space - value_room), fonts.small);
+      entry.name,
+      std::max(px(20), text_size(entry.name, fonts.small).x + px(10) - (wanted - width)),
+      fonts.small);
   draw_text(list, {text_x, y}, name,
             off       ? theme().faint
             : hovered ? theme().text
@@ -236,7 +271,8 @@ bool PlotsPanel::draw_legend_item(FrameContext& frame, PlotState& plot_state,
 std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext& frame,
                                                              const PlotState& plot_state) {
   const PlotData& folded = plot_state.folded;
-  const MetricInfo* const info = find_metric(metrics_, plot_state.spec.name);
+  const MetricInfo* const info = charts::metric_of(plot_state.spec, metrics_);
+  const record::NameId name = charts::series_id(frame.view.line, plot_state.spec);
   const auto& range = frame.selection.range;
   std::vector<LegendItem> entries;
   for (const PlotLine& line : folded.lines) {
@@ -249,10 +285,7 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
     if (range && info != nullptr && (whole_node || line.part > 0))
       entry.value = range_summary_text(plot_state.spec, *info, frame.sources[0], line.node,
                                        line.part, range->first, range->second, columns_);
-    else
-      entry.value =
-          value_text_at(folded, line, frame.sources[0],
-                        columns_.metric_id(frame.view.line, plot_state.spec.name), frame.at);
+    else entry.value = value_text_at(folded, line, frame.sources[0], name, frame.at);
     entries.push_back(std::move(entry));
   }
   for (std::size_t s = hues.empty() ? 1 : 0; s < frame.sources.size(); ++s) {
@@ -275,22 +308,25 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
     if (count == 1 && s > 0)
       entry.value =
           value_text_at(folded, *only, frame.sources[s],
-                        columns_.metric_id(*frame.sources[s].line, plot_state.spec.name), frame.at);
+                        charts::series_id(*frame.sources[s].line, plot_state.spec), frame.at);
     entries.push_back(std::move(entry));
   }
   return entries;
 }
 
 void PlotsPanel::draw_legend(FrameContext& frame, PlotState& plot_state) {
-  ImVec2 at{frame.area.left, plot_state.area.bottom + px(is_single() ? kTimeLabels + 2 : 4)};
-  std::string pressed;
-  std::vector<std::string> names;
-  for (const LegendItem& entry : legend_items(frame, plot_state)) {
-    names.push_back(entry.key);
-    if (draw_legend_item(frame, plot_state, entry, at)) pressed = entry.key;
-  }
+  ImVec2 at{frame.area.left, plot_state.area.bottom + px(kTimeLabels + 2)};
+  const std::vector<LegendItem> entries = legend_items(frame, plot_state);
+  for (const LegendItem& entry : entries)
+    if (draw_legend_item(frame, plot_state, entry, at)) toggle_line(plot_state, entries, entry.key);
   plot_state.whole.bottom = at.y + px(kEntry) + px(kBelow);
-  if (pressed.empty()) return;
+}
+
+// With Ctrl, shows only this line, or all of them again.
+void PlotsPanel::toggle_line(PlotState& plot_state, const std::vector<LegendItem>& entries,
+                             const std::string& pressed) {
+  std::vector<std::string> names;
+  for (const LegendItem& entry : entries) names.push_back(entry.key);
   if (ImGui::GetIO().KeyCtrl) {
     const bool alone = std::all_of(names.begin(), names.end(), [&](const std::string& n) {
       return n == pressed || list_contains(plot_state.hidden, n);
@@ -303,89 +339,6 @@ void PlotsPanel::draw_legend(FrameContext& frame, PlotState& plot_state) {
   } else {
     plot_state.hidden.push_back(pressed);
   }
-}
-
-// `info`: a gauge with states, or null for roles.
-void PlotsPanel::draw_role_strips(FrameContext& frame, std::size_t i, float top,
-                                  const MetricInfo* info) {
-  PlotState& plot_state = plots[i];
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  DrawListPainter painter(list);
-  const auto fold = [&](const timeline::Timeline& of, const TimeAxis& time, core::Time end) {
-    return info != nullptr ? state_gauge_rows(of, *info, time, end)
-                           : role_rows(of, plot_state.spec.name, time, end);
-  };
-  const auto rows = fold(frame.view.line, frame.time, frame.view.end);
-  plot_state.folded = {};
-  // Copying and exporting a gauge use its values.
-  if (info != nullptr)
-    plot_state.folded =
-        plot_data(plot_state.spec, metrics_, frame.sources, frame.time.shown,
-                  frame.area.right - frame.area.left, px(4.5f), plot_state.hidden, columns_);
-  plot_state.folded.title = title_of(plot_state.spec, metrics_);
-  const float gap_below = px(kRowGap);
-  const float share = (region_max().y - top - px(kTitle + kTimeLabels + kBelow)) /
-                      static_cast<float>(std::max<std::size_t>(rows.size(), 1));
-  const float row = std::floor(is_single() ? std::clamp(share - gap_below, px(11), px(2 * kRow))
-                                           : px(kRow) * static_cast<float>(plot_state.spec.tall));
-  plot_state.area = {frame.area.left, top + px(kTitle), frame.area.right,
-                     top + px(kTitle) + static_cast<float>(rows.size()) * (row + gap_below)};
-  std::string state;
-  if (is_single() && rows.size() == 1)
-    for (const RoleBar& bar : rows[0].bars)
-      if (bar.from <= frame.at) state = bar.role;
-  draw_title(frame, i, plot_state.folded.title, state,
-             info != nullptr ? info->help
-                             : "Each node's role over time. A stale leader has its own color.",
-             true);
-  handle_input(frame, "area", plot_state.area, i);
-  const bool hovered = ImGui::IsItemHovered();
-  add_test_probe("area:" + plot_state.folded.title, {plot_state.area.left, plot_state.area.top},
-                 {plot_state.area.right, plot_state.area.bottom});
-  const ImVec2 mouse = ImGui::GetIO().MousePos;
-  float y = plot_state.area.top;
-  std::vector<std::vector<RoleRow>> others;
-  for (std::size_t s = 1; s < frame.sources.size(); ++s) {
-    TimeAxis axis = frame.time;
-    axis.shown = {frame.time.shown.from - frame.sources[s].shift,
-                  frame.time.shown.to - frame.sources[s].shift};
-    others.push_back(fold(*frame.sources[s].line, axis, frame.sources[s].line->end()));
-  }
-  for (const RoleRow& line : rows) {
-    draw_text(list, {plot_state.whole.left + px(18), y + (row - ui().fonts.small->FontSize) / 2},
-              ellipsize_to_width(line.name, plot_state.area.left - plot_state.whole.left - px(20),
-                                 ui().fonts.small),
-              theme().muted, ui().fonts.small);
-    const Area strip{plot_state.area.left, y, plot_state.area.right, y + row};
-    painter.push_clip(strip);
-    const float split = others.empty() ? row : std::floor(row * 0.6f);
-    const Area upper{strip.left, y, strip.right, y + split};
-    charts::paint_role_strip(painter, line, frame.time, upper, others.empty());
-    for (const RoleBar& bar : line.bars)
-      if (hovered && charts::role_bar_rect(bar, frame.time, upper).contains(mouse))
-        tooltip(role_text(line, bar));
-    for (std::size_t s = 0; s < others.size(); ++s)
-      for (const RoleRow& other : others[s]) {
-        if (other.name != line.name) continue;
-        const float part = (row - split - 1) / static_cast<float>(others.size());
-        for (const RoleBar& bar : other.bars) {
-          const PlotSource& source = frame.sources[s + 1];
-          const core::Time from = std::max(bar.from + source.shift, source.from),
-                           to = bar.to + source.shift;
-          const Area at{std::max(plot_state.area.left, std::floor(frame.time.x(from))),
-                        y + split + 1 + part * static_cast<float>(s),
-                        std::min(plot_state.area.right, std::floor(frame.time.x(to))),
-                        y + split + 1 + part * static_cast<float>(s + 1)};
-          if (at.right <= at.left) continue;
-          charts::paint_role_bar(painter, bar, at, false);
-          if (hovered && at.contains(mouse)) tooltip(source.name + "\n" + role_text(other, bar));
-        }
-      }
-    charts::paint_mark_lines(painter, frame.view.line, frame.marks, strip);
-    painter.pop_clip();
-    y += row + gap_below;
-  }
-  plot_state.whole.bottom = y + px(kBelow) + px(6);
 }
 
 }  // namespace window

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "app/window/widgets/widgets.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -38,6 +39,56 @@ void paint_event_marker(ImDrawList& list, Mark::Kind kind, ImVec2 c, float r) {
                          theme().ground);
       break;
   }
+}
+
+void paint_action_dots(ImDrawList& list, const std::vector<charts::ActionMark>& marks, float y) {
+  ImFont* const font = ui().fonts.small;
+  const float radius = px(7.5f);
+  for (const charts::ActionMark& mark : marks) {
+    const std::string number = charts::mark_number(mark);
+    const ImVec2 size = text_size(number, font);
+    const float x = std::floor(mark.x), half = std::max(radius, size.x / 2 + px(2));
+    const ImVec2 least{x - half, y - radius}, greatest{x + half, y + radius};
+    list.AddRectFilled(least, greatest, theme().warn, radius);
+    list.AddText(font, font->FontSize, {std::round(x - size.x / 2), std::round(y - size.y / 2)},
+                 theme().on_accent, number.c_str());
+    add_test_probe("action:" + number, least, greatest);
+  }
+}
+
+void paint_action_labels(ImDrawList& list, const timeline::Timeline& line,
+                         const std::vector<charts::Action>& actions,
+                         const std::vector<charts::ActionMark>& marks, const TimeAxis& time,
+                         float top) {
+  constexpr std::size_t kLongestAlert = 60;
+  std::vector<charts::MarkLabel> labels;
+  // What was done last matters most.
+  for (auto mark = marks.rbegin(); mark != marks.rend(); ++mark)
+    labels.push_back(charts::label_of(actions, *mark));
+  for (const MarkGlyph& glyph : merge_marks_into_glyphs(line.marks(), time, px(4))) {
+    const Mark& first = line.marks()[glyph.first];
+    if (first.kind != Mark::Kind::alert) continue;
+    const record::Row row = line.recording().at(first.row);
+    const std::string text(row.body.begin(), row.body.end());
+    labels.push_back({.x = glyph.x, .texts = {strings::truncate(text, kLongestAlert)}});
+  }
+  charts::place_labels(DrawListPainter(list), labels, time.left, time.right);
+  ImFont* const font = ui().fonts.small;
+  for (std::size_t i = 0; i < labels.size(); ++i) {
+    const charts::MarkLabel& label = labels[i];
+    if (label.text.empty()) continue;
+    draw_text(list, {label.left, top}, label.text, i < marks.size() ? theme().text : theme().bad,
+              font);
+    add_test_probe("mark label:" + label.text, {label.left, top},
+                   {label.right, top + font->FontSize});
+  }
+}
+
+const charts::ActionMark* action_mark_at(const std::vector<charts::ActionMark>& marks, float x) {
+  const auto found = std::ranges::find_if(marks, [x](const charts::ActionMark& mark) {
+    return std::abs(mark.x - x) < px(kActionDotDistance) / 2;
+  });
+  return found == marks.end() ? nullptr : &*found;
 }
 
 Area paint_pill(ImDrawList& list, float x, float top, float left, float right,

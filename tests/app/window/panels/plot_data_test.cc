@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/plot/csv.h"
@@ -256,6 +255,45 @@ TEST(PlotFold, TenMillionSamplesAreAtMostTwoRibsAColumn) {
   EXPECT_LE(ribbon.ribs.size(), 810u);
 }
 
+// A value every 20 ms.
+PlotRun sampled_run(const std::string& metric, const auto& value_at) {
+  PlotRun run;
+  for (int t = 0; t <= 10'000; t += 20) run.metric(1, metric, t, value_at(t));
+  return run;
+}
+
+double noise_at(int t) { return 45 + t / 20 * 7 % 11; }
+
+TEST(PlotSmoothing, NoiseLooksSteadyWhileASpikeAndADropStayVisible) {
+  Folding f(sampled_run("depth",
+                        [](int t) { return t == 3000 ? 400 : noise_at(t) - (t < 7000 ? 0 : 40); }));
+  const PlotData plot = f.fold("metric depth");
+  const PlotLine& line = plot.lines.at(0);
+  ASSERT_FALSE(line.trend.empty());
+  const auto drawn = [&](int t) {
+    return line.trend.at(static_cast<std::size_t>(line.at(ms(t)) - line.cells.data()));
+  };
+  for (int t = 500; t < 6600; t += 25) EXPECT_NEAR(drawn(t).last, 50, 2) << t;
+  for (int t = 7400; t < 9500; t += 25) EXPECT_NEAR(drawn(t).last, 10, 2) << t;
+  EXPECT_EQ(drawn(3000).greatest, 400);
+  EXPECT_EQ(drawn(5000).greatest, 55);
+  EXPECT_EQ(plot.greatest, 400);
+}
+
+TEST(PlotSmoothing, ZoomedInEverySampleIsExact) {
+  Folding f(sampled_run("depth", noise_at));
+  const PlotData plot = f.fold("metric depth", {ms(3000), ms(3200)});
+  EXPECT_TRUE(plot.lines.at(0).trend.empty());
+  for (int t = 3000; t < 3200; t += 20) EXPECT_EQ(plot.lines[0].at(ms(t + 10))->last, noise_at(t));
+}
+
+TEST(PlotSmoothing, TermsAndCountsStayCrisp) {
+  Folding terms(sampled_run("consensus_term", [](int t) { return t / 100; }));
+  EXPECT_TRUE(terms.fold("metric consensus_term").lines.at(0).trend.empty());
+  Folding leaders(sampled_run("leaders", [](int t) { return t == 4000 || t == 4400 ? 2 : 1; }));
+  EXPECT_TRUE(leaders.fold("metric leaders").lines.at(0).trend.empty());
+}
+
 TEST(PlotShapes, DashesKeepPlaceAndUprightParts) {
   Ribbon line;
   line.begins = {0};
@@ -319,8 +357,8 @@ TEST(PlotStates, AGaugeOfStatesIsDrawnAsAStrip) {
       .metric(1, "breaker_state", 5500, 0);
   run.event(9000, record::EventKind::note, 1);
   Folding f(std::move(run));
-  const auto rows =
-      state_gauge_rows(*f.run.line, breaker(), {{ms(0), ms(10'000)}, 0, 400}, ms(9000));
+  const auto rows = state_gauge_rows(*f.run.line, *parse_plot_spec("metric breaker_state"),
+                                     breaker(), {{ms(0), ms(10'000)}, 0, 400}, ms(9000));
   ASSERT_EQ(rows.size(), 1u);  // Only S1 has ever had one.
   EXPECT_EQ(rows[0].name, "S1");
   ASSERT_EQ(rows[0].bars.size(), 4u);
@@ -342,8 +380,8 @@ TEST(PlotStates, AHundredThousandChangesDrawNoMoreBarsThanPixels) {
   PlotRun run;
   for (int i = 0; i < 100'000; ++i) run.metric(1, "breaker_state", i + 1, i % 3);
   Folding f(std::move(run));
-  const auto rows =
-      state_gauge_rows(*f.run.line, breaker(), {{ms(0), ms(100'000)}, 0, 300}, ms(100'000));
+  const auto rows = state_gauge_rows(*f.run.line, *parse_plot_spec("metric breaker_state"),
+                                     breaker(), {{ms(0), ms(100'000)}, 0, 300}, ms(100'000));
   EXPECT_LE(rows[0].bars.size(), 700u);
   EXPECT_GE(rows[0].bars.size(), 100u);
 }
@@ -427,42 +465,15 @@ TEST(PlotFaults, AHundredThousandMarksDrawNoMoreGlyphsThanFit) {
 TEST(PlotSpecs, TheTextFormRoundTripsAndNonsenseIsRejected) {
   for (const std::string text :
        {"metric consensus_term nodes=max", "metric a%20b node=C%251 log samples tall=2",
-        "metric x nodes=sum total", "roles servers"}) {
+        "metric x nodes=sum total", "roles servers", "outcome success groups",
+        "metric breaker_state group=api to=orders"}) {
     const auto spec = parse_plot_spec(text);
     ASSERT_TRUE(spec) << text;
     EXPECT_EQ(text_of(*spec), text);
   }
-  for (const std::string text : {"", "metric", "roles", "metric x tall=9",
-                                 "metric x tall=", "metric x nodes=few", "picture x"})
+  for (const std::string text : {"", "metric", "roles", "metric x tall=9", "metric x tall=",
+                                 "metric x nodes=few", "picture x", "outcome luck", "metric x to="})
     EXPECT_FALSE(parse_plot_spec(text)) << text;
-}
-
-TEST(PlotSpecs, ALabShowsChangingMetricsAndRoles) {
-  Folding f(PlotRun::usual());
-  std::vector<std::string> texts;
-  for (const auto& spec : default_plots(*f.run.line, f.metrics)) texts.push_back(text_of(spec));
-  const auto has = [&](const std::string& text) {
-    return std::find(texts.begin(), texts.end(), text) != texts.end();
-  };
-  EXPECT_TRUE(has("metric consensus_term"));
-  EXPECT_TRUE(has("metric consensus_replication_lag_entries"));
-  EXPECT_TRUE(has("metric user_latency_ms"));
-  EXPECT_TRUE(has("metric user_answers_total"));
-  EXPECT_TRUE(has("roles servers"));
-  EXPECT_FALSE(has("roles clients"));
-  EXPECT_FALSE(has("metric consensus_snapshots_total"));
-}
-
-TEST(PlotSpecs, MetricsThatTheLabMentionsComeFirst) {
-  Folding f(PlotRun::usual());
-  const auto plots = default_plots(*f.run.line, f.metrics,
-                                   {"user_answers_total", "no_such_metric", "consensus_term"});
-  ASSERT_GE(plots.size(), 3u);
-  EXPECT_EQ(plots[0].name, "user_answers_total");
-  EXPECT_EQ(plots[1].name, "consensus_term");
-  std::set<std::string> names;
-  for (const auto& spec : plots)
-    EXPECT_TRUE(names.insert(spec.name).second) << spec.name << " is drawn twice";
 }
 
 TEST(PlotCsv, HasAHeaderAndNoFormulas) {

@@ -230,7 +230,8 @@ TEST_F(PlotsOnStage, AMarkedRangeShowsItsPercentiles) {
 }
 
 TEST_F(PlotsOnStage, FaultsAreMarkedAndLabeled) {
-  EXPECT_TRUE(tester.sees("mark:command"));
+  EXPECT_TRUE(tester.sees("action:1") && tester.sees("action:3"));
+  EXPECT_FALSE(shows("text:partition")) << "commands are for scripts";
   EXPECT_TRUE(tester.sees("mark:crash"));
   EXPECT_TRUE(tester.sees("band:partition S1 | S2 S3"));
   EXPECT_TRUE(tester.sees("band:S3 is down"));
@@ -290,7 +291,26 @@ TEST_F(PlotsOnStage, NothingIsCutOffInANarrowPanelOrAtTwiceTheSize) {
   EXPECT_EQ(tester.clipped(), "");
 }
 
-TEST(PlotsOfALab, AreChosenFromTheAvailableMetricsAndNotSaved) {
+TEST_F(PlotsOnStage, InAWideAndLowRegionTheyStandSideBySideOnPages) {
+  ImGui::GetIO().DisplaySize = {900, 150};
+  tester.frame(3);
+  ASSERT_TRUE(tester.sees("area:Term") && tester.sees("area:Answers")) << tester.all();
+  const TestProbe left = *stage.find("area:Term"), right = *stage.find("area:Answers");
+  EXPECT_EQ(left.least.y, right.least.y);
+  EXPECT_LT(left.greatest.x, right.least.x);
+  EXPECT_LT(left.greatest.y, 150);
+  EXPECT_EQ(tester.clipped(), "");
+  tester.click(on("Answers", 0.3f));
+  EXPECT_NEAR(static_cast<double>(wanted<Seek>().at(0).to.time_since_epoch().count()), 3e9, 1e8);
+  EXPECT_FALSE(tester.sees("area:Who leads servers"));
+  tester.click("button:\u203a");
+  tester.frame();
+  EXPECT_TRUE(tester.sees("area:Who leads servers") && tester.sees("text:1 election"))
+      << tester.all();
+  EXPECT_FALSE(tester.sees("area:Term"));
+}
+
+TEST(PlotsOfALab, AreThoseThatItsKindsDeclareAndAreNotSaved) {
   PlotRun run = PlotRun::usual();
   run.make();
   PlotsPanel plots;
@@ -299,7 +319,9 @@ TEST(PlotsOfALab, AreChosenFromTheAvailableMetricsAndNotSaved) {
   HeadlessUi stage(600, 900);
   Tester tester(stage, [&] { plots.draw(run.view(ms(5000)), selection, commands); });
   tester.frame();
-  EXPECT_GE(plots.plots.size(), 4u);
+  std::vector<std::string> specs;
+  for (const auto& plot : plots.plots) specs.push_back(text_of(plot.spec));
+  EXPECT_EQ(specs, (std::vector<std::string>{"roles servers", "metric consensus_term"}));
   EXPECT_TRUE(plots.plot_spec_lines().empty());
 }
 

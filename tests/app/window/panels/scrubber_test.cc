@@ -161,9 +161,29 @@ TEST(ScrubberBranches, AreLinesThatAClickSelects) {
   EXPECT_EQ(chosen[0].to, 0u);
 }
 
-TEST_F(ScrubberOnStage, FaultsHaveTicks) {
-  EXPECT_TRUE(tester.sees("tick:command"));
+TEST_F(ScrubberOnStage, WhatWasDoneIsNumberedAndLabeledWithTheCommandInItsTooltip) {
   EXPECT_TRUE(tester.sees("tick:crash"));
+  for (const char* label : {"Cut off S1", "Healed all cuts", "Crashed S3"})
+    EXPECT_TRUE(tester.sees(std::string("mark label:") + label)) << tester.all();
+  EXPECT_EQ(tester.all().find("partition S1"), std::string::npos);
+  tester.move(tester.center("action:1"));
+  tester.frame(2);
+  EXPECT_NE(tester.all().find("partition S1 | S2 S3"), std::string::npos) << tester.all();
+}
+
+TEST_F(ScrubberOnStage, LabelsNeverOverlapAndTheLatestIsKept) {
+  for (int i = 0; i < 200; ++i) run.command(i * 43, "pause S" + std::to_string(1 + i % 3));
+  run.command(9900, "resume S2").make();
+  tester.frame(2);
+  std::vector<TestProbe> labels;
+  for (const TestProbe& probe : stage.probes())
+    if (probe.name.starts_with("mark label:")) labels.push_back(probe);
+  ASSERT_GE(labels.size(), 3u);
+  std::ranges::sort(labels, {}, [](const TestProbe& probe) { return probe.least.x; });
+  for (std::size_t i = 1; i < labels.size(); ++i)
+    EXPECT_LT(labels[i - 1].greatest.x, labels[i].least.x);
+  EXPECT_EQ(labels.back().name, "mark label:Resumed S2");
+  EXPECT_LE(labels.back().greatest.x, 800);
 }
 
 TEST(ScrubberFold, OnlyIncompleteBarsAreRecounted) {

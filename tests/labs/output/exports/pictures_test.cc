@@ -121,7 +121,8 @@ TEST(ExportSvg, EveryMessageIsAnArrowAndEveryLossAnArrowThatEndsInACross) {
   EXPECT_EQ(times(svg, "<g class=\"message lost\""), lost);
   EXPECT_GT(lost, 5u);
   EXPECT_EQ(times(svg, "<g class=\"command\""), kinds[PictureKind::command]);
-  EXPECT_EQ(times(svg, ">partition leader | rest</text>"), 1u);
+  EXPECT_TRUE(std::regex_search(svg, std::regex(">1 Cut off S[1-5]</text>")));
+  EXPECT_EQ(times(svg, "leader | rest</text>"), 0u);
   EXPECT_EQ(times(svg, "<g class=\"cut\""), 1u);
   EXPECT_GT(times(svg, "<g class=\"role leading\""), 0u);
   for (const auto& node : run->header().nodes)
@@ -208,6 +209,14 @@ TEST(ExportPlot, EachMetricSaysWhatItIsAndEachNodeHasALine) {
   EXPECT_EQ(times(svg, "<g class=\"band\""), 1u);
   EXPECT_EQ(times(svg, "<g class=\"curve\""), 5u + 2u + 1u);
   expect_needs_nothing(svg);
+}
+
+TEST(ExportPlot, SuccessHasALineForEachEndpointAndActionsHaveNumbers) {
+  const std::string svg = drawn(*lab_run("raft-losing-the-leader", 3), "plot", {}, "success");
+  EXPECT_EQ(times(svg, ">Success rate</text>"), 1u);
+  EXPECT_EQ(times(svg, "<g class=\"curve\""), 2u) << "reads and writes";
+  EXPECT_EQ(times(svg, ">1 Cut off S"), 1u);
+  EXPECT_EQ(times(svg, ">1</text>"), 1u);
 }
 
 TEST(ExportPlot, AnUnknownMetricIsRejectedWithTheClosestMatch) {

@@ -211,9 +211,10 @@ std::set<std::string> otlp_operations(const world::System& system) {
 
 TEST(ExportOtlp, EachSpanIsNamedAfterWhatItsOwnServiceWasAsked) {
   const auto operations = otlp_operations(catalog::load_lab("everything-at-once").system);
-  for (const char* expected : {"users browse", "api browse", "api order", "cache get", "db put"})
+  for (const char* expected :
+       {"users browse", "api browse", "api order", "cache get", "catalog put"})
     EXPECT_TRUE(operations.contains(expected)) << expected;
-  EXPECT_FALSE(operations.contains("db order"));
+  EXPECT_FALSE(operations.contains("catalog order"));
 }
 
 TEST(ExportOtlp, NoTemplateNamesASpanAfterAKeyOrANode) {

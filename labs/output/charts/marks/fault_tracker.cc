@@ -1,4 +1,4 @@
-#include "labs/output/charts/fault_tracker.h"
+#include "labs/output/charts/marks/fault_tracker.h"
 
 #include <algorithm>
 #include <iterator>
