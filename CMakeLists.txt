@@ -77,6 +77,7 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 find_file(INTER Inter-Regular.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
 find_file(INTER_STRONG Inter-SemiBold.otf PATHS /usr/share/fonts/opentype/inter REQUIRED)
 find_file(MONO JetBrainsMono-Regular.ttf PATHS /usr/share/fonts/truetype/jetbrains-mono REQUIRED)
+find_file(ICONS FontAwesome.otf PATHS /usr/share/fonts/opentype/font-awesome REQUIRED)
 configure_file(app/window/platform/fonts.S.in fonts.S @ONLY)
 
 # Release presets (CMAKE_UNITY_BUILD) compile the files of a folder together, in order and up to 24 per unit, which takes less
@@ -143,7 +144,7 @@ endfunction()
 file(GLOB_RECURSE ENGINE_SOURCES CONFIGURE_DEPENDS labs/engine/*.cc labs/analysis/*.cc labs/guide/*.cc labs/output/*.cc
      labs/text/*.cc)
 set(HOT_SOURCES ${ENGINE_SOURCES})
-list(FILTER HOT_SOURCES INCLUDE REGEX "/labs/(engine/(world|record|timeline)|output/charts)/[a-z_]+\\.cc$")
+list(FILTER HOT_SOURCES INCLUDE REGEX "/labs/(engine/(world|record|timeline|outcome)|output/charts(/[a-z]+)?)/[a-z_]+\\.cc$")
 list(REMOVE_ITEM ENGINE_SOURCES ${HOT_SOURCES})
 add_library(hot OBJECT ${HOT_SOURCES})
 target_compile_options(hot PRIVATE ${SHARED_CODE})

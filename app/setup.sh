@@ -5,7 +5,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 COMPILER_PACKAGES=(g++ cmake ninja-build pkg-config)
 LIBRARY_PACKAGES=(libasio-dev libsqlite3-dev libtomlplusplus-dev libcli11-dev libfmt-dev nlohmann-json3-dev libxxhash-dev libmd4c-dev
                   libssl-dev libzstd-dev)
-WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter fonts-jetbrains-mono libgl1-mesa-dri)
+WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter fonts-jetbrains-mono fonts-font-awesome
+                 libgl1-mesa-dri)
 TEST_PACKAGES=(libgtest-dev librapidcheck-dev libexpat1-dev)
 SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
   redis-tools curl wrk libmemcached-tools postgresql python3-kazoo python3-authlib python3-requests jose zsh bash-completion man-db dpkg-dev file bind9-dnsutils

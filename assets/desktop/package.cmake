@@ -24,7 +24,7 @@ install(CODE "
 
 # Fonts and header-only libraries are compiled in, and their licenses must come with every copy.
 set(notices "")
-foreach(package fonts-inter fonts-jetbrains-mono libimgui-dev libstb-dev nlohmann-json3-dev libcli11-dev libtomlplusplus-dev libasio-dev
+foreach(package fonts-inter fonts-jetbrains-mono fonts-font-awesome libimgui-dev libstb-dev nlohmann-json3-dev libcli11-dev libtomlplusplus-dev libasio-dev
                 libxxhash-dev)
   if(EXISTS /usr/share/doc/${package}/copyright)
     file(READ /usr/share/doc/${package}/copyright notice)

@@ -125,6 +125,16 @@ void DrawListPainter::text(Vertex at, std::string_view content, Color color, cha
   draw_text(list_, {at.x, at.y}, content, color, chart_font(font), align);
 }
 
+bool DrawListPainter::icon(Vertex center, char32_t icon, Color color) {
+  const ImFont* const font = ui().fonts.icons;
+  const ImFontGlyph* const glyph = font->FindGlyphNoFallback(static_cast<ImWchar>(icon));
+  if (glyph == nullptr) return false;
+  const ImVec2 at{std::round(center.x - (glyph->X0 + glyph->X1) / 2),
+                  std::round(center.y - (glyph->Y0 + glyph->Y1) / 2)};
+  font->RenderChar(&list_, font->FontSize, at, color, static_cast<ImWchar>(icon));
+  return true;
+}
+
 Vertex DrawListPainter::measure_text(std::string_view content, charts::Font font) const {
   const ImVec2 size = text_size(content, chart_font(font));
   return {size.x, size.y};

@@ -22,6 +22,7 @@ class DrawListPainter final : public charts::Painter {
   void text(Vertex at, std::string_view content, Color color, charts::Font font,
             float align) override;
   Vertex measure_text(std::string_view content, charts::Font font) const override;
+  bool icon(Vertex center, char32_t icon, Color color) override;
   void push_clip(const charts::Area& area) override {
     list_.PushClipRect({area.left, area.top}, {area.right, area.bottom}, true);
   }

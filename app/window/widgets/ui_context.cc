@@ -3,12 +3,14 @@
 #include <utility>
 
 #include "imgui_freetype.h"
+#include "labs/output/charts/icons.h"
 
 // The fonts are embedded in the program: see fonts.S.
 extern "C" {
 extern const char faultline_inter_begin[], faultline_inter_end[];
 extern const char faultline_inter_strong_begin[], faultline_inter_strong_end[];
 extern const char faultline_mono_begin[], faultline_mono_end[];
+extern const char faultline_icons_begin[], faultline_icons_end[];
 }
 
 namespace window {
@@ -22,12 +24,21 @@ constexpr ImWchar kGlyphs[] = {0x20,   0x7e,   0xa0,   0x17f,  0x394,  0x394,  0
                                0x21bb, 0x21bb, 0x2212, 0x2212, 0x2248, 0x2248, 0x2260,
                                0x2265, 0x25b2, 0x25cf, 0x2713, 0x2717, 0};
 
-ImFont* add_font(ImFontAtlas& atlas, const char* begin, const char* end, float size, float scale) {
+// A range for each icon, after one for the space, which ImGui draws in place of a missing glyph.
+constexpr auto kIconGlyphs = [] {
+  std::array<ImWchar, 2 * charts::icons::kAll.size() + 3> ranges{' ', ' '};
+  for (std::size_t i = 0; i < 2 * charts::icons::kAll.size(); ++i)
+    ranges[i + 2] = static_cast<ImWchar>(charts::icons::kAll[i / 2]);
+  return ranges;
+}();
+
+ImFont* add_font(ImFontAtlas& atlas, const char* begin, const char* end, float size, float scale,
+                 const ImWchar* glyphs = kGlyphs) {
   ImFontConfig config;
   config.FontDataOwnedByAtlas = false;
   config.OversampleH = config.OversampleV = 1;
   config.PixelSnapH = true;
-  config.GlyphRanges = kGlyphs;
+  config.GlyphRanges = glyphs;
   // The atlas takes a non-const pointer, but is told not to free it.
   return atlas.AddFontFromMemoryTTF(const_cast<char*>(begin), static_cast<int>(end - begin),
                                     size * scale, &config);
@@ -64,6 +75,8 @@ Fonts build_fonts(ImFontAtlas& atlas, float scale) {
   fonts.title = strong(18);
   fonts.mono = fonts.small_mono =
       add_font(atlas, faultline_mono_begin, faultline_mono_end, 12 * kMonoLine, scale);
+  fonts.icons =
+      add_font(atlas, faultline_icons_begin, faultline_icons_end, 15, scale, kIconGlyphs.data());
   atlas.Build();
   return fonts;
 }

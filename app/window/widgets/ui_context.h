@@ -18,6 +18,7 @@ struct Fonts {
   ImFont* title = nullptr;       // 21, semi-bold
   ImFont* mono = nullptr;        // 13
   ImFont* small_mono = nullptr;  // 12
+  ImFont* icons = nullptr;       // 15: labs/output/charts/icons.h
 };
 
 // A named element on the screen, so that tests can click or read it without using pixel
