@@ -1,6 +1,7 @@
 // A review as one page without scripts. Each figure links to a card that offers its run as a file.
 #include <cctype>
 
+#include "labs/output/diagram/system_graph.h"
 #include "labs/output/exports/html_page.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/review/load_plot.h"
@@ -74,6 +75,7 @@ class ReviewPage {
     if (has_estimates(summary) || has_estimates(details)) put_element("p", kEstimateNote);
     put_element("p", exercise_result(reviewed));
     for (const Table& table : summary) put_table(table);
+    put_diagram(reviewed.design.system);
     put_plot(load_plot(reviewed));
     if (!report.faults.empty()) put_element("h2", "If this fails, what do users notice?");
     for (const Table& table : fault_matrices(report)) put_table(table, "matrix");
@@ -111,6 +113,15 @@ class ReviewPage {
                 "\">" + link(cell.run, sentence_html(cell.text)) + "</td>";
     }
     out_ += "</tr></table></div>\n";
+  }
+
+  void put_diagram(const world::System& system) {
+    constexpr float kMargin = 8;
+    put_element("h2", "The system");
+    exports::SvgPainter svg("The system");
+    const float height = diagram::paint_system(svg, system, {kMargin, kMargin},
+                                               exports::kPictureWidth - 2 * kMargin);
+    out_ += svg.to_document(height + 2 * kMargin, false);
   }
 
   void put_plot(const LoadPlot& plot) {

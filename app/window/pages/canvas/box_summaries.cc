@@ -76,10 +76,10 @@ std::vector<Diagram::BoxSummary> box_summaries(const world::System& system,
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     const catalog::GroupLoad& load = estimate.groups[i];
     const double part = load.capacity > 0 && !load.asks ? load.offered / load.capacity : 0;
-    facts.push_back(
-        {summary_text(system.groups[i], load, required_write_share), part >= 1     ? theme().bad
-                                                                     : part >= 0.7 ? theme().warn
-                                                                                   : 0});
+    const outcome::Health health = part >= 1     ? outcome::Health::failing
+                                   : part >= 0.7 ? outcome::Health::degraded
+                                                 : outcome::Health::normal;
+    facts.push_back({summary_text(system.groups[i], load, required_write_share), health});
   }
   return facts;
 }

@@ -24,7 +24,9 @@ void Diagram::draw(Draft& draft, const std::vector<Diagnostic>& troubles,
   drop_stale_state(draft);
   if (gesture_.button < 0) map_.lay_out(draft);  // Or the frames would flee from a dragged box.
   if (std::exchange(fits_, false) || (resized && !touched_)) fit_to_view(draft, covered);
+  update_routes(draft);
   handle_mouse(draft);
+  update_routes(draft);
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.PushClipRect(top_left_, greatest_, true);
   paint_background(list);
@@ -54,6 +56,24 @@ void Diagram::drop_stale_state(const Draft& draft) {
   if (gone(under_.box) || gone(under_.to)) under_ = {};
   std::erase_if(map_.chips, [&](const RegionMap::Chip& chip) { return gone(chip.group); });
   if (gone(open_end_.box)) open_end_ = {};
+}
+
+// While no box has been moved, the lines run as on the stage.
+void Diagram::update_routes(const Draft& draft) {
+  std::vector<std::vector<std::size_t>> callees;
+  for (std::size_t i = 0; i < draft.spots.size(); ++i)
+    callees.push_back(callees_of(draft.system, i));
+  if (callees == routed_callees_ && draft.spots == routed_spots_) return;
+  if (callees != routed_callees_) arrangement_ = arrange_boxes(draft.system);
+  routed_callees_ = std::move(callees);
+  routed_spots_ = draft.spots;
+  diagram::Layout layout = default_layout(arrangement_, draft.spots.size());
+  if (!std::ranges::equal(layout.boxes, draft.spots, {}, &Box::least)) {
+    std::vector<Box> boxes;
+    for (const BoxPosition spot : draft.spots) boxes.push_back({spot, spot + kBoxSize});
+    layout = arrangement_.connect(std::move(boxes));
+  }
+  routes_ = std::move(layout.routes);
 }
 
 void Diagram::fit_to_view(const Draft& draft, float covered) {
@@ -115,12 +135,6 @@ BoxPosition Diagram::screen_to_diagram(ImVec2 at) const {
 ImVec2 Diagram::to_screen(BoxPosition spot) const {
   return {top_left_.x + shift_.x + spot.x * pixels_per_unit(),
           top_left_.y + shift_.y + spot.y * pixels_per_unit()};
-}
-
-std::vector<ImVec2> Diagram::to_screen(const LinePoints& line) const {
-  std::vector<ImVec2> points;
-  for (const BoxPosition point : line) points.push_back(to_screen(point));
-  return points;
 }
 
 ImVec2 Diagram::port_position(const Draft& draft, std::size_t which, bool out) const {

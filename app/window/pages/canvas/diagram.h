@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "app/window/pages/canvas/diagnostics.h"
-#include "app/window/pages/canvas/line_routes.h"
 #include "app/window/pages/canvas/region_map.h"
 #include "app/window/widgets/ui_context.h"
+#include "labs/engine/outcome/outcome.h"
 
 namespace window {
 
@@ -24,7 +24,7 @@ class Diagram {
   };
   struct BoxSummary {  // A short summary shown in a group's box.
     std::string words;
-    Color ink = 0;
+    outcome::Health health{};
   };
 
   // Fills the current region, allowing for the height that is covered at the bottom.
@@ -67,6 +67,7 @@ class Diagram {
 
   void fit_to_view(const Draft& draft, float covered);
   void drop_stale_state(const Draft& draft);
+  void update_routes(const Draft& draft);
 
   // Mouse input (diagram_input.cc).
   void handle_mouse(Draft& draft);
@@ -95,14 +96,20 @@ class Diagram {
   void paint_dragged_line(ImDrawList& list, const Draft& draft) const;
   void paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Color ink, ImFont* font,
                    float room, float align = 0) const;
-  std::vector<ImVec2> to_screen(const LinePoints& line) const;
+  Camera camera() const {
+    return {pixels_per_unit(), {top_left_.x + shift_.x, top_left_.y + shift_.y}};
+  }
   ImVec2 port_position(const Draft& draft, std::size_t which, bool out) const;
 
   ImVec2 top_left_{}, greatest_{};  // The region's bounds.
   ImVec2 shift_{};                  // The sheet's origin within the region.
   float zoom_ = 1;
   bool fits_ = true, touched_ = false;
-  mutable LineRoutes routes_;
+  // The lines, and what they were routed for.
+  std::vector<std::vector<std::size_t>> routed_callees_;
+  std::vector<BoxPosition> routed_spots_;
+  diagram::Arrangement arrangement_;
+  std::vector<Route> routes_;  // By edge of the arrangement.
   RegionMap map_;
   HitTarget under_;
   Gesture gesture_;

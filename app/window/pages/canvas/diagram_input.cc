@@ -16,20 +16,6 @@ constexpr const char* kOffers = "whom to connect";
 
 float distance(ImVec2 a, ImVec2 b) { return std::hypot(a.x - b.x, a.y - b.y); }
 
-// The distance from a point to the nearest segment of a line.
-float distance_to_polyline(const std::vector<ImVec2>& line, ImVec2 at) {
-  float nearest = 1e9f;
-  for (std::size_t i = 1; i < line.size(); ++i) {
-    const ImVec2 a = line[i - 1], way{line[i].x - a.x, line[i].y - a.y};
-    const float whole = way.x * way.x + way.y * way.y;
-    const float part =
-        whole > 0 ? std::clamp(((at.x - a.x) * way.x + (at.y - a.y) * way.y) / whole, 0.0f, 1.0f)
-                  : 0;
-    nearest = std::min(nearest, distance(at, {a.x + way.x * part, a.y + way.y * part}));
-  }
-  return nearest;
-}
-
 }  // namespace
 
 void Diagram::handle_mouse(Draft& draft) {
@@ -69,10 +55,9 @@ Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
         mouse.y >= least.y && mouse.y < least.y + kBoxSize.y * pixels_per_unit())
       return {HitTarget::Kind::box, i};
   }
-  for (std::size_t i = 0; i < groups.size(); ++i)
-    for (const std::size_t to : callees_of(draft.system, i))
-      if (distance_to_polyline(to_screen(routes_.between(draft.spots, i, to)), mouse) < px(7))
-        return {HitTarget::Kind::line, i, to};
+  for (std::size_t i = 0; i < routes_.size(); ++i)
+    if (distance_to_route({mouse.x, mouse.y}, camera().on_screen(routes_[i])) < px(7))
+      return {HitTarget::Kind::line, arrangement_.edges()[i].from, arrangement_.edges()[i].to};
   for (const RegionMap::Chip& chip : map_.chips)
     if (chip.box.contains(screen_to_diagram(mouse)))
       return {.what = HitTarget::Kind::chip, .box = chip.group, .place = chip.zone};

@@ -5,27 +5,18 @@
 #include "app/window/pages/canvas/diagram.h"
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/widgets/padlock.h"
+#include "app/window/widgets/painter.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/wiring.h"
+#include "labs/output/diagram/system_graph.h"
 
 namespace window {
 namespace {
 
 constexpr float kDots = 28;  // Spacing of the background dots.
 constexpr float kMinText = 12;
-constexpr float kAllLines = 0.72f;  // Below this zoom, a box has no room for its third line.
-
-void paint_curve(ImDrawList& list, const std::vector<ImVec2>& points, Color ink, float wide,
-                 bool dashed) {
-  if (!dashed) {
-    list.AddPolyline(points.data(), static_cast<int>(points.size()), ink, 0, wide);
-    return;
-  }
-  for (std::size_t i = 1; i < points.size(); i += 2)
-    list.AddLine(points[i - 1], points[i], ink, wide);
-}
 
 bool encrypts(const world::System& system, const world::Group& group) {
   const world::Group* const controller = world::transport_controller(system);
@@ -79,27 +70,26 @@ void Diagram::paint_background(ImDrawList& list) const {
 void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
                                 const std::vector<Diagnostic>& troubles) const {
   paint_coverage(list, draft);
-  for (std::size_t i = 0; i < draft.spots.size(); ++i)
-    for (const std::size_t to : callees_of(draft.system, i)) {
-      const auto points = to_screen(routes_.between(draft.spots, i, to));
-      const bool bad =
-          std::any_of(troubles.begin(), troubles.end(), [&](const Diagnostic& diagnostic) {
-            return diagnostic.from == i && diagnostic.to == to;
-          });
-      const bool picked = chosen == SelectedItem{i, to},
-                 hovered =
-                     under_.what == HitTarget::Kind::line && under_.box == i && under_.to == to;
-      const world::Group &source = draft.system.groups[i], &target = draft.system.groups[to];
-      const bool carries_messages =
-          world::is_subscription(source, target) || target.contract.offer.is_topic();
-      const Color ink = bad ? theme().bad : picked || hovered ? theme().text : theme().accent;
-      paint_curve(list, points, ink, px(picked || hovered ? 2.6f : 1.8f), bad || carries_messages);
-      const ImVec2 middle = points[points.size() / 2];
-      if (!bad && is_line_encrypted(draft.system, source, target))
-        paint_padlock(list, middle, source.name + ">" + target.name);
-      add_test_probe("line:" + draft.system.groups[i].name + ">" + draft.system.groups[to].name,
-                     {middle.x - 3, middle.y - 3}, {middle.x + 3, middle.y + 3});
-    }
+  DrawListPainter painter(list);
+  for (std::size_t i = 0; i < routes_.size(); ++i) {
+    const std::size_t from = arrangement_.edges()[i].from, to = arrangement_.edges()[i].to;
+    const world::Group &source = draft.system.groups[from], &target = draft.system.groups[to];
+    diagram::Line line{camera().on_screen(routes_[i])};
+    line.is_broken = std::ranges::any_of(troubles, [&](const Diagnostic& diagnostic) {
+      return diagnostic.from == from && diagnostic.to == to;
+    });
+    line.health = line.is_broken ? diagram::Health::failing : diagram::Health::normal;
+    line.carries_messages = diagram::carries_messages(source, target);
+    line.is_highlighted =
+        chosen == SelectedItem{from, to} ||
+        (under_.what == HitTarget::Kind::line && under_.box == from && under_.to == to);
+    diagram::paint_line(painter, line);
+    const ImVec2 middle = to_imvec(line.at(0.5f));
+    if (!line.is_broken && is_line_encrypted(draft.system, source, target))
+      paint_padlock(list, middle, source.name + ">" + target.name);
+    add_test_probe("line:" + source.name + ">" + target.name, {middle.x - 3, middle.y - 3},
+                   {middle.x + 3, middle.y + 3});
+  }
 }
 
 // Draws text that scales with the sheet, down to a readable minimum.
@@ -122,29 +112,16 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
   const Theme& t = theme();
   const world::Group& group = draft.system.groups[which];
   const float u = pixels_per_unit();
-  const ImVec2 least = to_screen(draft.spots[which]),
-               greatest{least.x + kBoxSize.x * u, least.y + kBoxSize.y * u};
-  const bool picked = chosen == SelectedItem{which},
-             hovered = under_.box == which && under_.what != HitTarget::Kind::line;
-  list.AddRectFilled(least, greatest, hovered ? t.raised : t.ground, 8 * u);
-  list.AddRect(least, greatest,
-               trouble  ? t.bad
-               : picked ? t.accent
-                        : t.strong_line,
-               8 * u, 0, px(picked || trouble ? 2 : 1));
-  const Fonts& f = ui().fonts;
-  const float left = least.x + 14 * u, room = (kBoxSize.x - 28) * u;
-  const std::string count = group.count > 1 ? "\u00d7" + std::to_string(group.count) : "";
-  const float count_room =
-      count.empty() ? 0 : text_size(count, f.mono).x * std::max(1.0f, zoom_) + 6 * u;
-  paint_label(list, {left, least.y + 11 * u}, group.name, t.text, f.strong, room - count_room);
-  paint_label(list, {greatest.x - 14 * u, least.y + 12 * u}, count, t.muted, f.mono, room, 1);
-  paint_label(list, {left, least.y + 33 * u}, std::string(group.kind->descriptor.title), t.muted,
-              f.small, room);
-  if (zoom_ >= kAllLines)
-    paint_label(list, {left, least.y + 52 * u}, fact.words, fact.ink != 0 ? fact.ink : t.faint,
-                f.small, room);
-  add_test_probe("box:" + group.name, least, greatest);
+  diagram::Frame frame = diagram::frame_of(group);
+  frame.box = camera().on_screen(Box{draft.spots[which], draft.spots[which] + kBoxSize});
+  frame.status = fact.words;
+  frame.status_health = fact.health;
+  frame.health = trouble ? diagram::Health::failing : diagram::Health::normal;
+  frame.is_selected = chosen == SelectedItem{which};
+  frame.is_hovered = under_.box == which && under_.what != HitTarget::Kind::line;
+  DrawListPainter painter(list);
+  diagram::paint_frame(painter, frame);
+  add_test_probe("box:" + group.name, to_imvec(frame.box.least), to_imvec(frame.box.greatest));
   for (const bool out : {false, true}) {
     if (out ? !has_out_port(*group.kind) : !is_callable(*group.kind)) continue;
     const ImVec2 at = port_position(draft, which, out);
@@ -174,10 +151,13 @@ void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
     else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * pixels_per_unit());
     if (under_.box == i && under_.what != HitTarget::Kind::line) bad = !fit;
   }
-  const BoxPosition mouse = screen_to_diagram(ImGui::GetIO().MousePos),
-                    end = screen_to_diagram(port_position(draft, source_box, out));
-  paint_curve(list, to_screen(out ? gentle_curve(end, mouse) : gentle_curve(mouse, end)),
-              bad ? theme().bad : theme().accent, px(2), bad);
+  const Point mouse = to_point(ImGui::GetIO().MousePos);
+  const Point port = to_point(port_position(draft, source_box, out));
+  diagram::Line line{out ? diagram::gentle_curve(port, mouse) : diagram::gentle_curve(mouse, port)};
+  line.health = bad ? diagram::Health::failing : diagram::Health::normal;
+  line.is_broken = bad;
+  DrawListPainter painter(list);
+  diagram::paint_line(painter, line);
 }
 
 }  // namespace window

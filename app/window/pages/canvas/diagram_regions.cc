@@ -22,8 +22,7 @@ void Diagram::drop_into_frame(Draft& draft, const Gesture& done) const {
 }
 
 void Diagram::paint_regions(ImDrawList& list) const {
-  const ImVec2 origin = to_screen(BoxPosition{});
-  paint_frames(list, map_.frames, {pixels_per_unit(), {origin.x, origin.y}}, drop_target(gesture_));
+  paint_frames(list, map_.frames, camera(), drop_target(gesture_));
   const PlaceFrame* left = nullptr;
   for (const PlaceFrame& frame : map_.frames) {
     if (!frame.is_region()) continue;

@@ -6,6 +6,7 @@
 
 #include "app/window/panels/topology/geometry.h"
 #include "labs/guide/lab.h"
+#include "labs/output/diagram/arrangement.h"
 
 namespace window {
 
@@ -43,7 +44,10 @@ Draft make_draft(const guide::Lab& lab, std::string title, std::uint64_t seed,
 Draft draft_of_design(std::string id, const std::string& text);
 // Its source if nothing was changed, and otherwise lab_text().
 std::string design_text_of(const Draft& draft);
-// Lays out a system: callers on the left, near the groups they call.
+// A box for each group, also for a sidecar, which can be edited by itself.
+diagram::Arrangement arrange_boxes(const world::System& system);
+diagram::Layout default_layout(const diagram::Arrangement& arrangement, std::size_t boxes);
+// The corners of its boxes: callers on the left, near the groups they call.
 std::vector<BoxPosition> auto_layout(const world::System& system);
 // The wanted position or, if that is taken, a free one below it.
 BoxPosition free_position(const std::vector<BoxPosition>& taken, BoxPosition wanted);

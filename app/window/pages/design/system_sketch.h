@@ -1,4 +1,4 @@
-// A small picture of a design, with the boxes where the canvas has them.
+// The diagram of a design, on the page that reviews it.
 #pragma once
 #include "app/window/pages/canvas/draft.h"
 
