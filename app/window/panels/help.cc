@@ -33,7 +33,9 @@ std::vector<ShortcutGroup> shortcut_groups() {
                      {"Delete it", "Delete"},
                      {"Undo a deletion", "Ctrl+Z"}}});
   groups.push_back({"Mouse",
-                    {{"Cut links: draw a line across them", "drag on the stage"},
+                    {{"Select, Partition, Crash, Slow", "V, X, C, L"},
+                     {"Skew, Overload, Heal, Add", "T, O, H, E"},
+                     {"Cut links: draw a line across them", "drag on the stage"},
                      {"Split nodes off: draw a frame around them", "Shift+drag"},
                      {"Move a node", "drag a node"},
                      {"All faults of a node or link", "right-click"},

@@ -8,8 +8,9 @@
 namespace window {
 namespace {
 
+// Beside the bar of tools.
 ImVec2 speed_chip_corner() {
-  return {region_min().x + px(20), std::floor(region_max().y - px(68))};
+  return {region_min().x + px(84), std::floor(region_max().y - px(68))};
 }
 
 void draw_speed_chip(ImVec2 at, ImVec2 end, const std::string& text, bool hovered) {
@@ -36,7 +37,7 @@ void draw_lag_chip(const RunView& view) {
   if (!view.playing || !view.live || !view.slowed.empty()) return;
   const std::string full_text = lag_text(view.speed, view.status.top_speed);
   if (full_text.empty()) return;
-  const std::string text = ellipsize_to_width(full_text, region_max().x - region_min().x - px(60));
+  const std::string text = ellipsize_to_width(full_text, region_max().x - region_min().x - px(124));
   const ImVec2 at = speed_chip_corner(), end{at.x + text_size(text).x + px(28), at.y + px(28)};
   draw_speed_chip(at, end, text, false);
   add_test_probe("lag:" + full_text, at, end);
@@ -46,7 +47,7 @@ void draw_slow_motion_chip(const RunView& view, bool veiled, ActionQueue& action
   if (view.slowed.empty()) return;
   const ImVec2 least = region_min(), greatest = region_max();
   const float icon = px(14), height = px(28);
-  const float room = greatest.x - least.x - px(60) - icon;
+  const float room = greatest.x - least.x - px(124) - icon;
   // A moment at one node is named beside that node.
   const bool unnamed = veiled || view.decisive.node != core::kNobody;
   const std::string full_text =

@@ -25,19 +25,21 @@ float overlap_area(const Box& a, const Box& b) {
 // The best place for a label: near its curve, but clear of it and of what is `taken`, and away from
 // the `ring`'s center, where the links are.
 Box place_label(const std::vector<Point>& curve, Point half, Point ring,
-                const std::vector<Box>& taken, const Viewport& lens) {
+                const std::vector<Box>& taken, const Viewport& lens, bool is_system) {
+  // The text in frames cannot give way, as captions beside a ring do.
+  const float per_covered_area = (is_system ? 20 : 1) / px(2);
   Box best;
   float least = 1e30f;
   for (const Point end : {curve.front(), curve[curve.size() / 2], curve.back()})
     for (const float across : {0.0f, 1.1f, -1.1f, 1.6f, -1.6f, 2.5f, -2.5f, 4.0f, -4.0f})
-      for (const float down : {0.0f, 1.0f, -1.0f, 2.0f, -2.0f, 4.0f, -4.0f}) {
+      for (const float down : {0.0f, 1.0f, -1.0f, 2.0f, -2.0f, 4.0f, -4.0f, 6.0f, -6.0f}) {
         const Point at = clamp_to_window(end + Point{across * half.x, down * half.y}, half,
                                          lens.window, lens.scale);
         const Box box{at - half, at + half};
         const Point nearest{std::clamp(end.x, box.least.x, box.greatest.x),
                             std::clamp(end.y, box.least.y, box.greatest.y)};
         float cost = distance(end, nearest) - 0.25f * std::min(distance(at, ring), px(300));
-        for (const Box& other : taken) cost += overlap_area(box, other) / px(2);
+        for (const Box& other : taken) cost += overlap_area(box, other) * per_covered_area;
         for (const Point p : curve) cost += box.contains(p) ? px(20) : 0;
         if (cost < least - 1) {
           least = cost;
@@ -87,20 +89,6 @@ void paint_label(ImDrawList& list, const DrawnCut& cut, bool hovered, bool heali
   draw_text(list, {cut.heal.least.x + px(7), y}, "Heal", healing ? t.text : t.accent, font);
 }
 
-// Framed, and kept inside the window.
-void paint_note(ImDrawList& list, Point at, std::string_view text, Color color, const Box& window) {
-  ImFont* const font = ui().fonts.mono;
-  const ImVec2 size = text_size(text, font);
-  Box box{at, {at.x + size.x + px(20), at.y + size.y + px(10)}};
-  const Point back{std::max(0.0f, box.greatest.x - window.greatest.x + px(8)),
-                   std::max(0.0f, box.greatest.y - window.greatest.y + px(8))};
-  box.least = box.least - back;
-  box.greatest = box.greatest - back;
-  list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), theme().raised, px(6));
-  list.AddRect(to_imvec(box.least), to_imvec(box.greatest), color, px(6), 0, px(1));
-  draw_text(list, {box.least.x + px(10), box.least.y + px(5)}, text, theme().text, font);
-}
-
 }  // namespace
 
 // --- Layout.
@@ -140,7 +128,8 @@ std::vector<Box> CutTool::place_labels(const Drawing& drawing) {
     // A cut within a collapsed group has no curve.
     const std::vector<Point> node{lens_->camera.to_screen(places_->site_for(cuts_[i].a[0]).at)};
     const Point ring = lens_->camera.to_screen(places_->group_of(cuts_[i].b[0]).center);
-    drawn.label = place_label(drawn.curve.empty() ? node : drawn.curve, half, ring, taken, *lens_);
+    drawn.label = place_label(drawn.curve.empty() ? node : drawn.curve, half, ring, taken, *lens_,
+                              places_->is_system());
     drawn.heal = {{drawn.label.greatest.x - px(kHealWide), drawn.label.least.y},
                   drawn.label.greatest};
     labels.push_back(drawn.label);
@@ -196,7 +185,8 @@ bool CutTool::on_press(HitResult under, TopologyMenu& menu, ActionQueue& actions
   }
   if (on_cut)
     drag_ = {hover_.heal ? Drag::Kind::heal : Drag::Kind::cut, false, mouse, {}, cuts_[hover_.cut]};
-  else if (under.what != HitResult::Kind::node && under.what != HitResult::Kind::legend)
+  else if (under.what != HitResult::Kind::node && under.what != HitResult::Kind::legend &&
+           under.what != HitResult::Kind::header)
     drag_ = {ImGui::GetIO().KeyShift ? Drag::Kind::band : Drag::Kind::line,
              false,
              mouse,
@@ -324,7 +314,7 @@ void CutTool::paint_preview(ImDrawList& list) const {
     text = std::to_string(commands.size()) + " commands: " + commands.front() + " ...";
   add_test_probe("preview:" + text, to_imvec(mouse), to_imvec(mouse));
   paint_note(list, mouse + Point{px(16), px(16)}, text, commands.empty() ? t.strong_line : t.bad,
-             lens_->window);
+             lens_->window, ui().fonts.mono);
 }
 
 // A cut may be accidental, so briefly show what was done and how to undo it.

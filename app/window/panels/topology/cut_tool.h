@@ -38,6 +38,7 @@ class CutTool {
   void paint_overlay(ImDrawList& list, bool can_undo);
   std::string tooltip_text() const;  // Empty unless the mouse is over a cut.
 
+  bool is_drawing() const { return is_dragging() && drag_.moved; }
   bool is_dragging() const { return drag_.what != Drag::Kind::none; }
   const std::vector<Cut>& all() const { return cuts_; }
   const std::vector<DrawnCut>& drawn_cuts() const { return drawn_; }  // In the same order.

@@ -28,22 +28,75 @@ bool Topology::update_hover() {
   return hovered;
 }
 
+// The picked tool comes first, then the chips, then the cuts, and then all else.
+void Topology::dispatch_mouse(bool hovered, const RunView& view, Selection& selection,
+                              ActionQueue& actions) {
+  if (tools_.tool() != Tool::select) return apply_tool(hovered, view, actions);
+  fault_tool_.clear();
+  const bool is_free = hovered && gesture_.what == Gesture::Kind::none;
+  if (view.is_open_incident()) return handle_mouse(hovered, selection);
+  if (chips_.handle_mouse(is_free && !cuts_.is_dragging(), menu_, actions) ||
+      cuts_.handle_mouse(is_free, under_, menu_, actions)) {
+    gesture_ = {};
+    under_ = {};
+    return;
+  }
+  handle_mouse(hovered, selection);
+}
+
+void Topology::apply_tool(bool hovered, const RunView& view, ActionQueue& actions) {
+  const Point mouse = to_point(ImGui::GetMousePos());
+  gesture_ = {};
+  under_ = {};
+  if (ImGui::IsMouseReleased(1)) return tools_.put_down();
+  // A stroke may start anywhere, also on a node.
+  const bool was_drawing = cuts_.is_drawing();
+  if (tools_.tool() == Tool::partition) cuts_.handle_mouse(hovered, {}, menu_, actions);
+  if (was_drawing && !cuts_.is_drawing()) tools_.put_down();
+  const bool is_over_stage = hovered || (tools_.is_carried() && lens_.window.contains(mouse));
+  if (was_drawing || cuts_.is_drawing() || !is_over_stage) return fault_tool_.clear();
+  ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
+  const FaultTarget target = fault_target(view.run.header().nodes, places_, drawing_,
+                                          hit_test_shapes(drawing_, mouse), place_under_mouse());
+  const FaultContext context{view, places_, faults_, cuts_.all(), settings_};
+  if (fault_tool_.point_at(tools_.tool(), target, context, ImGui::IsMouseReleased(0), actions) &&
+      !ImGui::GetIO().KeyShift)
+    tools_.put_down();
+}
+
+void Topology::on_double_click() {
+  if (under_.what == HitResult::Kind::ground) return request_fit();
+  if (under_.what != HitResult::Kind::node)
+    return toggle_group(places_.group_frames[under_.index].groups.front());
+  const DrawnNode& node = drawing_.nodes[under_.index];
+  if (node.node == core::kNobody) toggle_group(node.group);
+  else open_insides({node.node});
+}
+
+std::optional<std::size_t> Topology::frame_of(HitResult hit) const {
+  using What = HitResult::Kind;
+  if (hit.what == What::header || hit.what == What::frame || hit.what == What::shard)
+    return hit.index;
+  if (hit.what == What::node && places_.is_system()) return places_.sites[hit.index].frame;
+  return std::nullopt;
+}
+
 void Topology::handle_mouse(bool hovered, Selection& selection) {
   if (gesture_.what == Gesture::Kind::none) {
     if (!hovered) return;
-    if (ImGui::IsMouseDoubleClicked(0)) {
-      if (under_.what == HitResult::Kind::ground) return request_fit();
-      if (under_.what == HitResult::Kind::node) {
-        const DrawnNode& node = drawing_.nodes[under_.index];
-        return node.node == core::kNobody ? toggle_group(node.group) : open_insides({node.node});
-      }
+    if (ImGui::IsMouseDoubleClicked(0) &&
+        (under_.what == HitResult::Kind::ground || under_.what == HitResult::Kind::node ||
+         frame_of(under_))) {
+      // Its first click has selected something, whose details would take room from the stage.
+      selection.node = core::kNobody;
+      return on_double_click();
     }
     for (const int button : {0, 1, 2})
       if (ImGui::IsMouseClicked(button)) return on_press(button);
     return;
   }
   if (key_down(kEscape)) {  // Cancel the gesture.
-    if (gesture_.what == Gesture::Kind::node) move_site(gesture_.on.index, gesture_.grabbed);
+    if (gesture_.what == Gesture::Kind::node) move_grabbed(gesture_.grabbed);
   } else if (ImGui::GetIO().MouseDown[gesture_.button]) {
     return on_drag();
   } else if (gesture_.what == Gesture::Kind::press) {
@@ -60,7 +113,12 @@ void Topology::on_press(int button) {
   gesture_.pressed = to_point(ImGui::GetIO().MousePos);
   gesture_.on = under_;
   gesture_.add = ImGui::GetIO().KeyShift || ImGui::GetIO().KeyCtrl;
-  if (under_.what == HitResult::Kind::node) gesture_.grabbed = places_.sites[under_.index].at;
+  if (const auto frame = frame_of(under_)) {
+    const auto offset = frame_choices_.offsets.find(owner_of(*frame).name);
+    if (offset != frame_choices_.offsets.end()) gesture_.grabbed = offset->second;
+  } else if (under_.what == HitResult::Kind::node) {
+    gesture_.grabbed = places_.sites[under_.index].at;
+  }
   const std::size_t i = under_.index;
   switch (under_.what) {
     case HitResult::Kind::link:
@@ -81,9 +139,11 @@ void Topology::on_press(int button) {
       gesture_.from = drawing_.crosses[i].from;
       gesture_.to = drawing_.crosses[i].to;
       break;
-    case HitResult::Kind::ground:
-    case HitResult::Kind::node:
-    case HitResult::Kind::legend:
+    case HitResult::Kind::connection:
+      gesture_.from = owner_of(places_.lines[i].from).nodes.front();
+      gesture_.to = owner_of(places_.lines[i].to).nodes.front();
+      break;
+    default:
       break;
   }
 }
@@ -94,6 +154,7 @@ bool Topology::still_exists(HitResult hit) const {
       std::pair{What::node, drawing_.nodes.size()}, {What::dot, drawing_.dots.size()},
       {What::lost, drawing_.crosses.size()},        {What::link, drawing_.links.size()},
       {What::flow, drawing_.flows.size()},          {What::legend, layout_.legend.size()}};
+  if (hit.what == What::shard) return hit.shard < drawing_.frames[hit.index].shards.size();
   for (const auto& [kind, size] : sizes)
     if (kind == hit.what) return hit.index < size;
   return true;
@@ -105,11 +166,13 @@ void Topology::on_drag() {
   const Point off = to_point(io.MousePos) - gesture_.pressed;
   if (gesture_.what == What::press && length(off) >= px(kClickSlack)) {
     if (gesture_.button != 0) gesture_.what = What::pan;
-    else if (gesture_.on.what == HitResult::Kind::node) gesture_.what = What::node;
+    else if (gesture_.on.what == HitResult::Kind::node ||
+             gesture_.on.what == HitResult::Kind::header)
+      gesture_.what = What::node;
   }
   if (gesture_.what == What::press) return;
   if (gesture_.what == What::pan) lens_.camera.at = lens_.camera.at + to_point(io.MouseDelta);
-  else move_site(gesture_.on.index, gesture_.grabbed + off * (1 / lens_.camera.zoom));
+  else move_grabbed(gesture_.grabbed + off * (1 / lens_.camera.zoom));
   // Otherwise the view would jump on release. Among frames, the node snaps into place instead.
   if (gesture_.what == What::pan || places_.frames.empty()) fitted_ = false;
 }
@@ -147,6 +210,14 @@ void Topology::on_click(Selection& selection) {
     case What::lost:
       selection.row = gesture_.row;
       break;
+    case What::header:
+    case What::frame:
+    case What::shard:
+      selection.node = owner_of(on.index).nodes.front();
+      selection.link_from = selection.link_to = core::kNobody;
+      picked_.clear();
+      break;
+    case What::connection:
     case What::link:
     case What::flow:
       selection.link_from = gesture_.from;
@@ -176,6 +247,7 @@ void Topology::click_node(std::size_t site, bool add, Selection& selection) {
     return;
   }
   if (selection.node != core::kNobody) picked_.insert(selection.node);
+  else picked_.insert(insides_nodes_.begin(), insides_nodes_.end());
   if (picked_.count(node) != 0 && picked_.size() > 1) {
     picked_.erase(node);
     selection.node = *picked_.begin();
@@ -205,6 +277,13 @@ void Topology::open_menu(Selection& selection) {
       selection.link_from = selection.link_to = core::kNobody;
       return menu_.open_for_nodes({site.node});
     }
+    case What::header:
+    case What::frame:
+    case What::shard:
+      return menu_.open_for_nodes(owner_of(on.index).nodes);
+    case What::connection:
+      return menu_.open_for_link(places_.line_end(places_.lines[on.index].from),
+                                 places_.line_end(places_.lines[on.index].to));
     case What::link:
     case What::flow:
     case What::dot:

@@ -5,6 +5,10 @@
 
 #include "labs/analysis/requests/request_reach.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/timeline/overloads.h"
+#include "labs/text/strings.h"
+#include "mechanisms/core/codec.h"
+#include "mechanisms/core/key_fact.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/transaction.h"
 
@@ -87,8 +91,9 @@ std::string busiest_keys(const RequestSample& sample, const Ids& nodes) {
 }
 
 struct SurgePlan {
-  std::string words;  // What follows the rate.
-  double share = 1;   // Of such requests, how many come to the nodes.
+  bool only_puts = false;
+  std::string keys;  // Each after a space.
+  double share = 1;  // Of such requests, how many come to the nodes.
 };
 
 SurgePlan plan_surge(const RunView& view, const RequestSample& sample, Ids nodes) {
@@ -111,7 +116,8 @@ SurgePlan plan_surge(const RunView& view, const RequestSample& sample, Ids nodes
   // A cache on the way would absorb more reads.
   const bool needs_puts = share_reaching(puts, group) > 1.2 * share_reaching(sample, group);
   const double share = share_reaching(needs_puts ? puts : sample, reached);
-  return {.words = (needs_puts ? " put" : "") + (owns_keys ? busiest_keys(sample, nodes) : ""),
+  return {.only_puts = needs_puts,
+          .keys = owns_keys ? busiest_keys(sample, nodes) : "",
           .share = share > 0 ? share : 1};
 }
 
@@ -122,26 +128,39 @@ std::string extra_rate_text(double rate) {
   return std::to_string(std::llround(std::round(rate / unit) * unit));
 }
 
-bool is_surging(const RunView& view, const record::NodeInfo& client) {
-  bool surging = false;
-  for (const timeline::Mark& mark : view.line.marks()) {
-    if (mark.at > view.at) break;
-    const record::Row row = view.run.at(mark.row);
-    if (mark.kind == timeline::Mark::Kind::crash && row.event.node == client.id) surging = false;
-    if (mark.kind != timeline::Mark::Kind::command) continue;
-    const std::string command(row.body.begin(), row.body.end());
-    for (const std::string& name : {client.name, client.group})
-      if (command.starts_with("send " + name + " surge "))
-        surging = !command.ends_with(" surge off");
-  }
-  return surging;
+// Keeps the requests for keys that this shard has lately stored, if it has stored any.
+void keep_keys_of_shard(const RunView& view, std::size_t begin, core::NodeId node,
+                        std::uint64_t shard, RequestSample& sample) {
+  const std::string number = " " + std::to_string(shard);
+  std::set<std::string> keys;
+  view.run.visit(begin, view.moment.rows, [&](const record::Event& event, core::BytesView body) {
+    if (event.kind != record::EventKind::fact || event.node != node ||
+        !view.run.name(event.type).ends_with(number))
+      return;
+    try {
+      keys.insert(core::decode<core::KeyFact>(body).key);
+    } catch (const core::Malformed&) {}  // The run may come from elsewhere.
+  });
+  const auto is_foreign = [&](const RequestReach& request) { return !keys.contains(request.key); };
+  if (!std::ranges::all_of(sample, is_foreign)) std::erase_if(sample, is_foreign);
+}
+
+// A whole group goes by its name.
+std::vector<std::string> target_names(const RunView& view, const Ids& nodes, bool is_shard) {
+  const std::string& group = view.run.node(nodes.front())->group;
+  const auto size = std::ranges::count(view.run.header().nodes, group, &record::NodeInfo::group);
+  if (is_shard || (size > 1 && std::cmp_equal(size, nodes.size()))) return {group};
+  std::vector<std::string> names;
+  for (const core::NodeId node : nodes) names.push_back(view.run.node(node)->name);
+  return names;
 }
 
 }  // namespace
 
 OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                                  const std::vector<NodeSettings>& now,
-                                 const std::vector<NodeSettings>& first) {
+                                 const std::vector<NodeSettings>& first,
+                                 std::optional<std::uint64_t> shard) {
   const std::size_t end = view.moment.rows;
   const std::size_t begin = std::max(view.run.first_at_or_after(view.at - std::chrono::seconds(5)),
                                      end - std::min(end, kSampleRows));
@@ -152,7 +171,12 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
   const double seconds =
       sample.empty() ? 1 : std::max(0.1, core::to_ms(view.at - view.run.at(begin).event.at) / 1000);
   const double capacity = capacity_of(view, nodes, now);
-  const SurgePlan plan = plan_surge(view, sample, nodes);
+  SurgePlan plan = plan_surge(view, sample, nodes);
+  if (shard) {
+    RequestSample of_shard = sample;
+    keep_keys_of_shard(view, std::min(begin, end), nodes.front(), *shard, of_shard);
+    plan.keys = busiest_keys(of_shard, nodes);
+  }
   const std::string rate =
       extra_rate_text(capacity > 0 ? kTimesCapacity * capacity / plan.share
                                    : kTimesUsual * static_cast<double>(sample.size()) / seconds);
@@ -162,8 +186,14 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
         return command.form.starts_with("surge ");
       })) {
     const std::string surge = "send " + client->name + " surge ";
-    return {.give = surge + rate + plan.words,
-            .relax = is_surging(view, *client) ? surge + "off" : ""};
+    const bool is_surging =
+        std::ranges::any_of(timeline::overloads_at(view.line, view.at), [&](const auto& overload) {
+          return overload.client == client->name || overload.client == client->group;
+        });
+    return {.give = surge + rate + (plan.only_puts ? " put" : "") + plan.keys + " on " +
+                    strings::join(target_names(view, nodes, shard.has_value()), " ") +
+                    (shard ? "/" + std::to_string(*shard) : ""),
+            .relax = is_surging ? surge + "off" : ""};
   }
   // Other clients can only raise their rate as a whole.
   const std::string setting(kind.descriptor.load.rate);

@@ -1,4 +1,4 @@
-// The fault menu's "Overload" item: more requests from the system's own clients, of the kind that
+// Overload: more requests from the system's own clients, of the kind that
 // has lately been reaching the chosen nodes. Nodes with workers get twice what they can serve.
 #pragma once
 #include <string>
@@ -14,9 +14,11 @@ struct OverloadCommand {
   std::string give;   // Empty if the system has no running client.
   std::string relax;  // Ends that client's additional load; empty if there is none.
 };
-// `now`, `first`: all nodes' current and initial settings, indexed by node ID - 1.
+// `now`, `first`: all nodes' current and initial settings, indexed by node ID - 1. With `shard`,
+// only that shard of these nodes gets the requests.
 OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                                  const std::vector<NodeSettings>& now,
-                                 const std::vector<NodeSettings>& first);
+                                 const std::vector<NodeSettings>& first,
+                                 std::optional<std::uint64_t> shard = {});
 
 }  // namespace window

@@ -69,6 +69,12 @@ void TopologyMenu::open_for_place(core::Location place) {
   begin(Target::place);
   place_ = place;
 }
+void TopologyMenu::open_for_amount(SliderSpec slider, double present) {
+  begin(Target::amount);
+  slider_ = std::move(slider);
+  amount_ = present;
+}
+
 void TopologyMenu::open_for_cut(Cut cut) {
   begin(Target::cut);
   cut_ = std::move(cut);
@@ -109,6 +115,9 @@ TopologyMenu::PanelRequests TopologyMenu::draw(const RunView& view, const Cluste
                           settings_.settings_at(view)[node.id - 1], holding_, actions);
         break;
       }
+      case Target::amount:
+        draw_amount_slider(slider_, amount_, actions);
+        break;
       case Target::cut:
         draw_existing_cut_items(view, actions);
         break;
@@ -171,7 +180,8 @@ void TopologyMenu::draw_amount_slider(const SliderSpec& spec, double present,
   }
   ImGui::PopID();
   if (released)
-    actions.issue_command(join_with_space(spec.before, text(round_to_nice_number(value))));
+    actions.issue_command(join_with_space(spec.before, text(round_to_nice_number(value))) +
+                          spec.after);
 }
 
 void TopologyMenu::draw_cluster_items(const RunView& view, ActionQueue& actions,
@@ -262,7 +272,7 @@ void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& pla
   gap(4);
   if (command_row(group.collapsed ? "Open the group" : "Collapse the group",
                   group.collapsed ? "double-click" : "")) {
-    asked.collapse = true;
+    asked.collapse = nodes_.front();
     ImGui::CloseCurrentPopup();
   }
 }

@@ -8,24 +8,27 @@
 #include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/cuts.h"
 #include "app/window/panels/topology/overload.h"
+#include "app/window/panels/topology/tools/active_faults.h"
 #include "app/window/shell/view.h"
 
 namespace window {
 
 class TopologyMenu {
  public:
-  enum class Target : unsigned char { ground, nodes, link, cut, place, release };
+  enum class Target : unsigned char { ground, nodes, link, cut, place, release, amount };
   void open_for_background();
   void open_for_nodes(Ids nodes);
   void open_for_link(Ids from, Ids to);  // For collapsed groups: all their nodes.
   void open_for_cut(Cut cut);
   void open_for_place(core::Location place);
+  void open_for_amount(SliderSpec slider, double present);  // Of one active fault.
   bool is_open() const { return open_; }
 
   // Requests for the panel itself.
   struct PanelRequests {
-    bool fit = false, collapse = false;  // `collapse`: toggle the target nodes' group.
-    Ids inside{};                        // One node to open, or two to compare.
+    bool fit = false;
+    core::NodeId collapse = core::kNobody;  // Toggle this node's group.
+    Ids inside{};                           // One node to open, or two to compare.
   };
   // Call once per frame.
   PanelRequests draw(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
@@ -51,15 +54,7 @@ class TopologyMenu {
   void draw_place_items(const RunView& view, const ClusterLayout& places, ActionQueue& actions);
   void draw_existing_cut_items(const RunView& view, ActionQueue& actions);
 
-  // A value set by a slider. The command is `before` + the value + `after`, and is run on release
-  // or when `off` is pressed. `present`: the current value.
-  struct SliderSpec {
-    std::string label, before;
-    double least, greatest;
-    enum class Unit : unsigned char { ms, signed_ms, percent, signed_percent, bytes, rate } unit;
-    bool can_be_off = true;
-    std::string at_zero{};  // The label for 0, if not `off`.
-  };
+  // The command is run on release, or when `off` is pressed. `present`: the current value.
   void draw_amount_slider(const SliderSpec& spec, double present, ActionQueue& actions);
 
   Target about_ = Target::ground;
@@ -67,6 +62,8 @@ class TopologyMenu {
   std::optional<Ids> choosing_;  // Replaces `nodes_` when the user is done.
   Cut cut_;
   core::Location place_;
+  SliderSpec slider_{};
+  double amount_ = 0;
   bool wanted_ = false, open_ = false;
   std::size_t tab_ = 0, direction_ = 0;
   // Values of sliders moved since the menu opened, by label.
