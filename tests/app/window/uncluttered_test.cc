@@ -1,8 +1,10 @@
 // In every lab at 1280x800, when it opens, at the end of each step and throughout each challenge or
-// incident, in both layouts: no text or toast covers other text, and no plot is empty.
+// incident, in both layouts: no text or toast covers other text, and no plot is empty. In the
+// lab's own layout, a system's frames and lines are as stage_geometry.h demands.
 #include "app/window/platform/headless_shell.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
+#include "tests/app/window/stage_geometry.h"
 
 namespace window {
 namespace {
@@ -49,7 +51,9 @@ struct Uncluttered : testing::TestWithParam<std::string> {
       for (int i = 0; i < 2; ++i) screen.stage().frame([&] { screen.shell().draw(0); });
       EXPECT_TRUE(screen.stage().find("said:" + kToast));
       const std::string name = GetParam() + "-" + moment + (all_panels ? "-all" : "");
-      const std::string clutter = clutter_in(screen.stage().probes());
+      std::string clutter = clutter_in(screen.stage().probes());
+      if (!all_panels)
+        clutter += system_flaws(screen.shell().workbench().topology, screen.stage().probes());
       screen.shell().enqueue(ShowToast{});
       if (clutter.empty()) continue;
       ADD_FAILURE() << name << clutter;

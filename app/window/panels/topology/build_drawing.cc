@@ -97,7 +97,7 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
       const bool of_selected =
           quiet && selection.node != core::kNobody && (selection.node == x || selection.node == y);
       if (well && !selected && !of_selected && quiet && asked.count({i, j}) == 0) continue;
-      if (!places.linked(a, b)) continue;
+      if (!places.shows_link(a, b)) continue;
       // Large groups of callers rarely talk to each other, and their links would form a grey mesh.
       const GroupLayout& group_layout = places.groups[a.group];
       if (well && !selected && a.group == b.group && !group_layout.to.empty() &&
@@ -133,8 +133,28 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
     }
 }
 
+// A system has too many types of messages to list them all. Those beyond the first few on the stage
+// lose their color, so that the legend explains every color.
+static void add_legend_of_dots(const NameCache& names, const Viewport& lens, Drawing& out) {
+  constexpr std::size_t kMaxColors = 3;
+  out.paths = false;
+  std::set<record::NameId> types;
+  if (lens.hidden != nullptr)
+    for (const std::string& name : *lens.hidden) types.insert(names.find(name));
+  for (DrawnMessage& dot : out.dots) {
+    if (types.size() < kMaxColors) types.insert(dot.type);
+    if (!types.contains(dot.type)) dot.type = 0;
+  }
+  for (const record::NameId type : types) {
+    const std::string& name = names.at(type).text;
+    out.legend.push_back({type, name, lens.hidden != nullptr && lens.hidden->contains(name)});
+  }
+}
+
 void build_drawing(const RunView& view, const Selection& selection, const ClusterLayout& places,
                    const NameCache& names, const Viewport& lens, Drawing& out) {
+  out.frames.clear();
+  out.connections.clear();
   out.links.clear();
   out.flows.clear();
   out.switches.clear();
@@ -145,9 +165,14 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
   out.title.clear();
   add_nodes(view, selection, places, names, lens, out);
   add_links(view, selection, places, lens, out);
+  if (places.is_system()) {
+    add_connections(view, selection, places, lens, out);
+    add_frames(view, selection, places, lens, out);
+  }
   out.barriers = lens.barriers;
   add_traffic(view, places, names, lens, out);
   add_request_path(selection, places, lens, out);
+  if (places.is_system()) return add_legend_of_dots(names, lens, out);
   add_breakers_and_limiters(places, lens, out);
   out.paths = lens.flow > 0.5f && std::any_of(out.flows.begin(), out.flows.end(),
                                               [](const auto& flow) { return flow.both; });
@@ -156,10 +181,6 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
     if (name.message && name.sent && (lens.messages == nullptr || lens.messages->shows(name.text)))
       out.legend.push_back({static_cast<record::NameId>(id), name.text,
                             lens.hidden != nullptr && lens.hidden->count(name.text) != 0});
-  }
-  if (places.is_overview) {
-    out.title = strings::format_count(places.site_of.size(), "node");
-    return;
   }
   for (const auto& group : places.groups) {
     if (group.clients) continue;

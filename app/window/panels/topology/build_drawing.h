@@ -24,6 +24,11 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
                const NameCache& names, const Viewport& lens, Drawing& out);
 void add_links(const RunView& view, const Selection& selection, const ClusterLayout& places,
                const Viewport& lens, Drawing& out);
+// For a system, after the nodes: first its lines, and then its frames, whose health depends on them.
+void add_connections(const RunView& view, const Selection& selection, const ClusterLayout& places,
+                     const Viewport& lens, Drawing& out);
+void add_frames(const RunView& view, const Selection& selection, const ClusterLayout& places,
+                const Viewport& lens, Drawing& out);
 // After the traffic.
 void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out);
 // After all else, which the padlocks avoid.

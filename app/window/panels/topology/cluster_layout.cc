@@ -2,8 +2,6 @@
 
 #include <numbers>
 
-#include "app/window/pages/canvas/draft.h"
-#include "app/window/panels/topology/detours.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/mesh/mesh.h"
 
@@ -54,49 +52,6 @@ void move_directories_off_path(std::vector<GroupLayout>& groups) {
         groups[to].cards = groups[to].nodes.size() <= kMaxCards;
         group.asks.push_back(std::exchange(to, groups[to].to[0]));
       }
-}
-
-std::vector<GroupLayout> collect_groups(const std::vector<record::NodeInfo>& nodes,
-                                        const std::vector<world::Group>& groups) {
-  std::vector<GroupLayout> layouts;
-  const auto find = [&](const std::string& name) {
-    std::size_t i = 0;
-    while (i < layouts.size() && layouts[i].name != name) ++i;
-    return i;
-  };
-  for (const auto& node : nodes) {
-    const std::size_t i = find(node.group);
-    if (i == layouts.size()) {
-      layouts.emplace_back().name = node.group;
-      layouts.back().kind = node.kind;
-    }
-    layouts[i].nodes.push_back(node.id);
-  }
-  std::vector<bool> placed(layouts.size(), false);
-  world::System system;
-  system.groups = groups;
-  for (const auto& group : system.groups) {
-    const std::size_t from = find(group.name);
-    if (from == layouts.size()) continue;
-    layouts[from].cells = group.cells;
-    for (const auto& name : world::request_targets(system, group))
-      if (const std::size_t to = find(name); to != layouts.size() && to != from) {
-        layouts[from].to.push_back(to);
-        placed[to] = true;
-      }
-  }
-  for (std::size_t i = 0; i < layouts.size(); ++i)
-    layouts[i].clients = !layouts[i].to.empty() && !placed[i] && issues_operations(layouts[i].kind);
-  for (GroupLayout& group : layouts) {
-    const world::Kind* const kind = catalog::find_kind(group.kind);
-    group.cards = kind != nullptr && kind->works && group.nodes.size() <= kMaxCards;
-  }
-  move_directories_off_path(layouts);
-  for (GroupLayout& group : layouts)
-    if (group.clients && group.nodes.size() <= kCardsInColumn)
-      group.cards = std::any_of(group.to.begin(), group.to.end(),
-                                [&](std::size_t to) { return layouts[to].cards; });
-  return layouts;
 }
 
 // A group's distance from the groups without upstreams, which are rightmost.
@@ -210,42 +165,6 @@ float group_height(const GroupLayout& group) {
   return 2 * group.radius + 2 * kNodeRadius;
 }
 
-// --- The overview.
-
-constexpr Point kOverviewScale{1.5f,
-                               1.26f};  // From the canvas, whose boxes are flatter than cards.
-
-// Several boxes that use each other through endpoints or client libraries.
-bool needs_overview(const world::System& system) {
-  constexpr std::size_t kManyBoxes = 6, kManyNodes = 10;
-  std::size_t nodes = 0;
-  for (const world::Group& group : system.groups) nodes += group.count;
-  if (nodes < kManyNodes) return false;
-  const auto joins_mechanisms = [](const world::Group& group) {
-    return !group.contract.offer.endpoints.empty() ||
-           std::ranges::any_of(group.connections, [](const core::Connection& connection) {
-             return !connection.libraries.empty();
-           });
-  };
-  return system.groups.size() >= kManyBoxes && std::ranges::any_of(system.groups, joins_mechanisms);
-}
-
-// Moves groups down until none covers another, since an open group needs more room than its box.
-void separate_groups(std::vector<GroupLayout*> groups) {
-  const auto height = [](const GroupLayout& group) {
-    return (2 * kHalfCard.y + kBetweenCards) *
-           static_cast<float>(group.collapsed ? 1 : row_count(group));
-  };
-  std::ranges::stable_sort(groups, {}, [](const GroupLayout* group) { return group->center.y; });
-  for (std::size_t i = 0; i < groups.size(); ++i)
-    for (std::size_t above = 0; above < i; ++above)
-      if (std::abs(groups[i]->center.x - groups[above]->center.x) <
-          groups[i]->radius + groups[above]->radius)
-        groups[i]->center.y =
-            std::max(groups[i]->center.y,
-                     groups[above]->center.y + (height(*groups[above]) + height(*groups[i])) / 2);
-}
-
 // The line between cards that stand side by side runs from edge to edge (link_route).
 bool stays_between_columns(const Box& a, const Box& b, const std::vector<Box>& obstacles) {
   const auto [left, right] = a.least.x < b.least.x ? std::pair{a, b} : std::pair{b, a};
@@ -258,9 +177,8 @@ bool stays_between_columns(const Box& a, const Box& b, const std::vector<Box>& o
 
 // The most that it covers at any zoom (box_half_size).
 Box outline_of(const NodeSite& site) {
-  const Point half = site.wide   ? Point{site.room.x + 4, kHalfCard.y + 4}
-                     : site.card ? Point{std::min(kHalfCard.x * 1.2f, site.room.x), site.room.y}
-                                 : Point{kNodeRadius, kNodeRadius};
+  const Point half = site.card ? Point{std::min(kHalfCard.x * 1.2f, site.room.x), site.room.y}
+                               : Point{kNodeRadius, kNodeRadius};
   return {site.at - half, site.at + half};
 }
 
@@ -296,66 +214,86 @@ bool in_different_cells(const ClusterLayout& places, core::NodeId a, core::NodeI
   return one.cells > 1 && one.cells == other.cells && one.cell_of(a) != other.cell_of(b);
 }
 
-ClusterLayout place_overview(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
-                             const std::set<std::string>& opened) {
-  ClusterLayout places{.groups = collect_groups(nodes, lab.system.groups),
-                       .sites = {},
-                       .site_of = std::vector<std::size_t>(nodes.size()),
-                       .is_overview = true};
-  const Draft canvas = make_draft(lab, "", 0, lab.system);
-  std::vector<GroupLayout*> shown;
-  std::vector<std::pair<const GroupLayout*, std::string>> folded;  // Companions, with their owners.
-  for (GroupLayout& group : places.groups) {
-    const world::Group* const declared = lab.system.find(group.name);
-    const std::string owner =
-        declared != nullptr && canvas.system.find(group.name) == nullptr ? declared->owner : "";
-    group.cards = true;
-    group.can_collapse = true;
-    group.collapsed = !opened.contains(group.name);
-    group.radius = static_cast<float>(group.collapsed ? 1 : column_count(group)) *
-                   (kHalfCard.x + kBetweenCards / 2);
-    if (const world::Group* const box = canvas.system.find(owner.empty() ? group.name : owner)) {
-      const BoxPosition spot =
-          canvas.spots[static_cast<std::size_t>(box - canvas.system.groups.data())];
-      group.center = {spot.x * kOverviewScale.x, spot.y * kOverviewScale.y};
-    }
-    if (!owner.empty() && !opened.contains(owner)) folded.emplace_back(&group, owner);
-    else shown.push_back(&group);
-  }
-  separate_groups(shown);
-  for (const GroupLayout* group : shown) {
-    const auto index = static_cast<std::size_t>(group - places.groups.data());
-    if (!group->collapsed) {
-      place_cards(*group, index, places);
-      continue;
-    }
-    for (const auto node : group->nodes) places.site_of[node - 1] = places.sites.size();
-    places.sites.push_back(
-        {.group = index,
-         .at = group->center,
-         .box = true,
-         .card = true,
-         .room = {kBoxSize.x * kOverviewScale.x * 0.58f, kHalfCard.y + kBetweenCards * 0.3f},
-         .wide = true});
-  }
-  for (const auto& [companion, owner] : folded)
-    if (const auto host = std::ranges::find(places.groups, owner, &GroupLayout::name);
-        host != places.groups.end())
-      for (const auto node : companion->nodes)
-        places.site_of[node - 1] = places.site_of[host->nodes.front() - 1];
-  return places;
-}
-
 }  // namespace
 
-ClusterLayout place_lab(const std::vector<record::NodeInfo>& nodes, const guide::Lab& lab,
-                        const std::set<std::string>& opened) {
-  return needs_overview(lab.system) ? place_overview(nodes, lab, opened)
-                                    : place_nodes(nodes, lab.system.groups, opened);
+std::vector<GroupLayout> collect_groups(const std::vector<record::NodeInfo>& nodes,
+                                        const std::vector<world::Group>& groups) {
+  std::vector<GroupLayout> layouts;
+  const auto find = [&](const std::string& name) {
+    std::size_t i = 0;
+    while (i < layouts.size() && layouts[i].name != name) ++i;
+    return i;
+  };
+  for (const auto& node : nodes) {
+    const std::size_t i = find(node.group);
+    if (i == layouts.size()) {
+      layouts.emplace_back().name = node.group;
+      layouts.back().kind = node.kind;
+    }
+    layouts[i].nodes.push_back(node.id);
+  }
+  std::vector<bool> placed(layouts.size(), false);
+  world::System system;
+  system.groups = groups;
+  for (const auto& group : system.groups) {
+    const std::size_t from = find(group.name);
+    if (from == layouts.size()) continue;
+    layouts[from].cells = group.cells;
+    layouts[from].shards = group.shards;
+    for (const auto& name : world::request_targets(system, group))
+      if (const std::size_t to = find(name); to != layouts.size() && to != from) {
+        layouts[from].to.push_back(to);
+        placed[to] = true;
+      }
+  }
+  for (std::size_t i = 0; i < layouts.size(); ++i)
+    layouts[i].clients = !layouts[i].to.empty() && !placed[i] && issues_operations(layouts[i].kind);
+  for (GroupLayout& group : layouts) {
+    const world::Kind* const kind = catalog::find_kind(group.kind);
+    group.cards = kind != nullptr && kind->works && group.nodes.size() <= kMaxCards;
+    group.is_sidecar = kind != nullptr && kind->descriptor.is_sidecar;
+  }
+  move_directories_off_path(layouts);
+  for (GroupLayout& group : layouts)
+    if (group.clients && group.nodes.size() <= kCardsInColumn)
+      group.cards = std::any_of(group.to.begin(), group.to.end(),
+                                [&](std::size_t to) { return layouts[to].cards; });
+  return layouts;
+}
+
+const FrameLine* ClusterLayout::line_between(std::size_t from, std::size_t to) const {
+  const FrameLine* found = nullptr;
+  for (const FrameLine& line : lines) {
+    if (line.from == from && line.to == to) return &line;
+    if (line.from == to && line.to == from) found = &line;
+  }
+  return found;
+}
+
+Ids ClusterLayout::line_end(std::size_t frame) const {
+  Ids ids;
+  for (const std::size_t index : group_frames[frame].groups)
+    if (const GroupLayout& group = groups[index]; ids.empty() || group.is_sidecar)
+      ids.insert(ids.end(), group.nodes.begin(), group.nodes.end());
+  std::ranges::sort(ids);
+  return ids;
+}
+
+bool ClusterLayout::shows_link(const NodeSite& a, const NodeSite& b) const {
+  if (!is_system()) return linked(a, b);
+  return &a != &b && a.group == b.group && group_frames[a.frame].shows_links &&
+         a.shape == SiteShape::circle &&
+         groups[a.group].shard_of(a.node) == groups[a.group].shard_of(b.node);
+}
+
+bool ClusterLayout::calls(core::NodeId from, core::NodeId to) const {
+  if (!is_system()) return std::ranges::count(group_of(from).to, site_for(to).group) > 0;
+  const FrameLine* const line = line_between(site_for(from).frame, site_for(to).frame);
+  return line != nullptr && line->from == site_for(from).frame;
 }
 
 std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeSite& b) const {
-  if (&a == &b || !has_detours()) return {};
+  if (&a == &b || !has_detours() || is_system()) return {};
   const auto [first, second] = std::minmax({&a, &b});
   const auto [entry, is_new] = detours.try_emplace({first - sites.data(), second - sites.data()});
   std::vector<Point>& corners = entry->second;
@@ -366,6 +304,7 @@ std::vector<Point> ClusterLayout::corners_between(const NodeSite& a, const NodeS
 bool ClusterLayout::linked(const NodeSite& a, const NodeSite& b) const {
   if (&a == &b || in_different_cells(*this, a.node, b.node)) return false;
   if (a.group == b.group) return !groups[a.group].clients;
+  if (is_system()) return a.frame == b.frame || line_between(a.frame, b.frame) != nullptr;
   const auto knows = [&](std::size_t from, std::size_t to) {
     const GroupLayout& group = groups[from];
     return std::count(group.to.begin(), group.to.end(), to) +
@@ -387,14 +326,16 @@ Box ClusterLayout::bounds() const {
   if (sites.empty()) return {{-200, -200}, {200, 200}};
   Box box{sites.front().at, sites.front().at};
   for (const NodeSite& site : sites) {
-    const Point half = site.wide   ? Point{site.room.x, kHalfCard.y}
-                       : site.card ? kHalfCard
-                                   : Point{kNodeRadius, kNodeRadius};
+    if (is_system()) break;
+    const Point half = site.card ? kHalfCard : Point{kNodeRadius, kNodeRadius};
     box.least = {std::min(box.least.x, site.at.x - half.x),
                  std::min(box.least.y, site.at.y - half.y)};
     box.greatest = {std::max(box.greatest.x, site.at.x + half.x),
                     std::max(box.greatest.y, site.at.y + half.y)};
   }
+  for (const GroupFrame& frame : group_frames) box = box_around(box, frame.box);
+  for (const FrameLine& line : lines)
+    for (const Point corner : line.route.corners) box = box_around(box, Box{corner, corner});
   for (const PlaceFrame& frame : frames) box = box_around(box, frame.box);
   for (const Box& cell : cell_frames) box = box_around(box, cell);
   return box;

@@ -5,7 +5,6 @@
 #include <numbers>
 #include <set>
 
-#include "app/window/panels/topology/detours.h"
 #include "app/window/panels/topology/regions/region_layout.h"
 
 namespace window {
@@ -13,8 +12,8 @@ namespace {
 
 using NodePair = std::pair<core::NodeId, core::NodeId>;
 
-constexpr std::size_t kLongRun = 6;  // This many consecutive IDs are written as a range.
-constexpr float kAroundOne = 82;     // Radius of the curve around a single node.
+constexpr std::size_t kLongRun = 6;             // This many consecutive IDs are written as a range.
+constexpr float kAroundOne = 82 / kNodeRadius;  // The curve around a single node, in its radii.
 
 NodePair ordered_pair(core::NodeId a, core::NodeId b) {
   return a < b ? NodePair{a, b} : NodePair{b, a};
@@ -131,8 +130,7 @@ std::map<Ids, Ids> bundle_cuts(const ClusterLayout& places, const NodePairSet& l
   std::map<core::NodeId, Ids> from;
   for (const auto& [a, b] : left.remaining()) {
     if (places.site_for(a).group == places.site_for(b).group) continue;
-    const auto& to = places.group_of(a).to;
-    const bool knows = std::find(to.begin(), to.end(), places.site_for(b).group) != to.end();
+    const bool knows = places.calls(a, b);
     from[knows ? a : b].push_back(knows ? b : a);
   }
   std::map<Ids, Ids> by_other_end;
@@ -198,20 +196,28 @@ std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vect
   const auto members = [&](const NodeSite& site) {
     return site.node != core::kNobody ? Ids{site.node} : places.groups[site.group].nodes;
   };
+  const auto crosses = [&](const Route& route) {
+    bool found = false;
+    route.for_each_leg([&](Point from, Point to) {
+      found = found || (overlap(box_around(from, to), reach) && polyline_crosses(line, from, to));
+    });
+    return found;
+  };
+  const auto add = [&](const Ids& some, const Ids& others) {
+    for (const auto x : some)
+      for (const auto y : others) crossed.push_back(ordered_pair(x, y));
+  };
+  for (const FrameLine& connection : places.lines)
+    if (crosses(connection.route))
+      add(places.line_end(connection.from), places.line_end(connection.to));
   for (std::size_t i = 0; i < places.sites.size(); ++i)
     for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
       const NodeSite &a = places.sites[i], &b = places.sites[j];
-      if (!places.linked(a, b)) continue;
-      bool crosses = false;
-      Route{a.at, b.at, places.corners_between(a, b)}.for_each_leg([&](Point from, Point to) {
-        crosses =
-            crosses || (overlap(box_around(from, to), reach) && polyline_crosses(line, from, to));
-      });
-      if (!crosses) continue;
-      for (const auto x : members(a))
-        for (const auto y : members(b)) crossed.push_back(ordered_pair(x, y));
+      if (places.shows_link(a, b) && crosses({a.at, b.at, places.corners_between(a, b)}))
+        add(members(a), members(b));
     }
   std::sort(crossed.begin(), crossed.end());
+  crossed.erase(std::unique(crossed.begin(), crossed.end()), crossed.end());
   return crossed;
 }
 
@@ -219,7 +225,8 @@ std::vector<NodePair> links_to_cut(const ClusterLayout& places, std::vector<Node
   const auto of_clients = [&](const NodePair& link) {
     return places.group_of(link.first).clients || places.group_of(link.second).clients;
   };
-  if (!std::all_of(crossed.begin(), crossed.end(), of_clients)) std::erase_if(crossed, of_clients);
+  if (!places.is_system() && !std::ranges::all_of(crossed, of_clients))
+    std::erase_if(crossed, of_clients);
   return crossed;
 }
 
@@ -346,11 +353,12 @@ Point centroid(const ClusterLayout& places, const Ids& ids) {
   return ids.empty() ? sum : sum * (1 / static_cast<float>(ids.size()));
 }
 
-// A side's nodes that are on the ring; all of them if none is.
+// A side's nodes that are on the ring, in the frame of its first; all of them if none is.
 Ids nodes_on_ring(const ClusterLayout& places, const Ids& ids) {
   Ids some;
   for (const auto id : ids)
-    if (!places.group_of(id).clients) some.push_back(id);
+    if (!places.group_of(id).clients && places.site_for(id).frame == places.site_for(ids[0]).frame)
+      some.push_back(id);
   return some.empty() ? ids : some;
 }
 
@@ -384,7 +392,7 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
   float near = -1e30f, far = 1e30f, low = 1e30f, high = -1e30f;
   for (const auto id : a) near = std::max(near, dot(places.site_for(id).at, way));
   for (const auto id : b) far = std::min(far, dot(places.site_for(id).at, way));
-  if (near + kNodeRadius > far) return {};
+  if (near + places.node_radius > far) return {};
   for (const auto* side : {&a, &b})
     for (const auto id : *side) {
       const float at = dot(places.site_for(id).at, along);
@@ -392,7 +400,7 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
       high = std::max(high, at);
     }
   std::vector<Point> line;
-  const float half = (high - low) / 2 + 60, middle = (high + low) / 2;
+  const float half = (high - low) / 2 + 1.8f * places.node_radius, middle = (high + low) / 2;
   for (int i = -10; i <= 10; ++i) {
     const float t = static_cast<float>(i) / 10;
     line.push_back(way * ((near + far) / 2 - t * t * 0.08f * half) + along * (middle + t * half) +
@@ -405,6 +413,13 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
 
 std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point moved) {
   if (cut.a.empty() || cut.b.empty()) return {};
+  const NodeSite &first = places.site_for(cut.a[0]), &other = places.site_for(cut.b[0]);
+  if (const FrameLine* const line = places.line_between(first.frame, other.frame)) {
+    const Point middle = line->route.at(0.5f) + moved;
+    const Point across = right_normal(line->route.at(0.45f), line->route.at(0.55f)) * 16;
+    return {middle - across, middle + across};
+  }
+  if (places.is_system() && first.shape != SiteShape::circle) return {};
   if (!cut.sides && cut.a.size() == 1 && cut.b.size() == 1) {
     const Point a = places.site_for(cut.a[0]).at, b = places.site_for(cut.b[0]).at;
     const Point middle = (a + b) * 0.5f + moved, across = right_normal(a, b) * 20;
@@ -417,8 +432,8 @@ std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point 
   float rho = 0, nearest = 1e30f;
   for (const auto id : a) rho = std::max(rho, distance(around, places.site_for(id).at));
   for (const auto id : b) nearest = std::min(nearest, distance(around, places.site_for(id).at));
-  if (nearest < rho + kNodeRadius * 1.5f) return dividing_line(places, a, b, moved);
-  const float base = places.site_for(a[0]).box ? kAroundOne * 1.5f : kAroundOne;
+  if (nearest < rho + places.node_radius * 1.5f) return dividing_line(places, a, b, moved);
+  const float base = kAroundOne * places.node_radius * (places.site_for(a[0]).box ? 1.5f : 1);
   const float radius = std::min((rho + nearest) / 2, rho + base);
   const float way = angle_of(centroid(places, b) - around);
   float low = 0, high = 0;

@@ -42,6 +42,13 @@ bool has_room_for_padlock(const Drawing& out, Point at, float radius) {
 void add_padlocks(const world::System& system, const ClusterLayout& places, float scale,
                   Drawing& out) {
   constexpr std::size_t kManyLinks = 16;
+  for (const DrawnConnection& line : out.connections) {
+    const core::NodeId from = places.line_end(line.caller).back(),
+                       to = places.line_end(line.callee).back();
+    if (share_transport(system, places.group_of(from), places.group_of(to)))
+      out.padlocks.push_back({line.at(0.5f), from, to});
+  }
+  if (places.is_system()) return;
   std::set<std::pair<std::size_t, std::size_t>> marked;
   for (const DrawnLink& link : out.links) {
     const std::pair groups{places.site_for(link.from).group, places.site_for(link.to).group};
@@ -110,7 +117,7 @@ void add_encryption(const RunView& view, SettingsTracker& settings, const Cluste
   if (authority == places.groups.end()) return;
   for (const GroupLayout& layout : places.groups)
     if (const world::Group* group = system.find(layout.name);
-        group != nullptr && world::has_transport(system, *group))
+        group != nullptr && world::has_transport(system, *group) && !places.is_system())
       out.coverage.push_back(shortest_route(places, *authority, layout, lens));
   const NodeSettings& values = settings.settings_at(view)[authority->nodes.front() - 1];
   const auto mode = values.find(controller->kind->descriptor.transport_setting);

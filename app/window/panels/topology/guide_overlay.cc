@@ -98,6 +98,27 @@ void hide_numbers(Drawing& drawing) {
     node.trouble.clear();
     node.said.clear();
     node.tip.clear();
+    if (node.shape == SiteShape::row && node.look != DrawnNode::Appearance::down) node.label = "?";
+    else if (node.shape == SiteShape::circle && node.label_health != Health::normal)
+      node.label = node.look == DrawnNode::Appearance::down ? node.label : node.title;
+    if (node.look != DrawnNode::Appearance::down) node.label_health = Health::normal;
+    node.utilization.reset();
+  }
+  for (DrawnFrame& frame : drawing.frames) {
+    for (diagram::Figure& figure : frame.figures) figure = {"?", figure.caption};
+    if (frame.is_open) frame.note = frame.subtitle;
+    frame.status = frame.figures.empty() ? "" : frame.subtitle;
+    frame.health = frame.status_health = Health::normal;
+    for (DrawnShard& shard : frame.shards) {
+      shard.rate = shard.state = "";
+      shard.utilization.reset();
+      shard.health = Health::normal;
+    }
+  }
+  for (DrawnConnection& line : drawing.connections) {
+    line.label.clear();
+    line.branches.clear();
+    if (!line.is_broken) line.health = Health::normal;
   }
 }
 
@@ -105,7 +126,7 @@ void paint_guide_overlay(ImDrawList& list, const RunView& view, bool veiled,
                          const ClusterLayout& places, const Drawing& drawing,
                          const LabelLayout& layout) {
   if (veiled) {
-    const Box line = status_line_box(layout.window);
+    const Box line = layout.status;
     if (line.width() <= 0) return;
     ImFont* const font = ui().fonts.small;
     return draw_text(list, to_imvec(line.least),

@@ -59,8 +59,7 @@ int overlap_penalty(const Box& box, const Drawing& drawing, const LabelLayout& l
     const Point half = node.box ? node.half : Point{node.radius, node.radius};
     if (overlap(box, {node.at - half, node.at + half})) bad += kCovered;
   }
-  if (const Box line = status_line_box(layout.window); line.width() > 0 && overlap(box, line))
-    bad += kCovered;
+  if (layout.status.width() > 0 && overlap(box, layout.status)) bad += kCovered;
   for (const auto* boxes : {&layout.titles, &layout.pills, &layout.legend})
     for (const Box& other : *boxes)
       if (other.width() > 0 && overlap(box, other)) bad += kCovered;
@@ -106,11 +105,58 @@ Box place_title(const Drawing& drawing, const LabelLayout& layout, const DrawnNo
   return fewest < kCovered ? best : Box{};
 }
 
+// The headline has the first line, and the legends share the last.
+void lay_out_system(const Drawing& drawing, LabelLayout& layout) {
+  const Box& window = layout.window;
+  const float left = window.least.x + px(14), right = window.greatest.x - px(16);
+  layout.status = {{left, window.least.y + px(10)}, {right, window.least.y + px(38)}};
+  layout.footer = {{left + px(kLegendButtonWidth), window.greatest.y - px(22)},
+                   {right, window.greatest.y - px(7)}};
+  layout.legend.resize(drawing.legend.size());
+  for (std::size_t i = drawing.legend.size(); i-- > 0;) {
+    const float width = px(27) + text_size(drawing.legend[i].name, ui().fonts.small).x;
+    if (width > layout.footer.width()) continue;
+    layout.footer.greatest.x -= width;
+    layout.legend[i] = {{layout.footer.greatest.x + px(4), layout.footer.least.y},
+                        layout.footer.greatest + Point{width, 0}};
+  }
+  layout.titles.resize(drawing.nodes.size());
+  layout.rooms.resize(drawing.nodes.size());
+}
+
+Box status_line_of_cluster(const Box& window) {
+  constexpr float kTop = 56, kTall = 18;
+  if (header_height(window, ui().scale) < px(kTop + kTall)) return {};
+  const Point at{window.least.x + px(20), window.least.y + px(kTop)};
+  return {at, {window.greatest.x - px(18), at.y + px(kTall)}};
+}
+
+HitResult hit_test_frames(const Drawing& drawing, Point mouse) {
+  for (std::size_t i = drawing.frames.size(); i-- > 0;) {
+    const DrawnFrame& frame = drawing.frames[i];
+    for (std::size_t shard = 0; shard < frame.shards.size(); ++shard)
+      if (frame.shards[shard].box.contains(mouse)) return {HitResult::Kind::shard, i, shard};
+    if (!frame.box.contains(mouse)) continue;
+    const bool is_header = mouse.y < frame.box.least.y + px(diagram::kHeaderHeight);
+    return {is_header ? HitResult::Kind::header : HitResult::Kind::frame, i};
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window) {
   std::vector<Box> boxes;
+  for (const DrawnConnection& line : drawing.connections)
+    for (const float part : {0.1f, 0.3f, 0.5f, 0.7f, 0.85f, 0.97f})
+      boxes.push_back(grown({line.at(part), line.at(part)}, px(3)));
+  for (const DrawnFrame& frame : drawing.frames) {
+    boxes.push_back(
+        {frame.box.least, {frame.box.greatest.x, frame.box.least.y + px(diagram::kHeaderHeight)}});
+    if (!frame.shards.empty()) boxes.push_back(frame.shards_room);
+  }
   for (const DrawnNode& node : drawing.nodes) {
+    if (node.label_room.width() > 0) boxes.push_back(node.label_room);
     const float reach = node.radius + px(node.detail == 2 ? 10 : 2);
     const Point half = node.box ? node.half : Point{reach, reach};
     boxes.push_back({node.at - half, node.at + half});
@@ -122,10 +168,39 @@ std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window) {
   return boxes;
 }
 
+const Route* find_route(const ClusterLayout& places, const Drawing& drawing, const Ids& near,
+                        const Ids& far) {
+  if (near.empty() || far.empty()) return nullptr;
+  for (const core::NodeId end : far)
+    if (const FrameLine* const line =
+            places.line_between(places.site_for(near.front()).frame, places.site_for(end).frame))
+      return &drawing.connections[static_cast<std::size_t>(line - places.lines.data())];
+  const auto joins = [&](core::NodeId from, core::NodeId to) {
+    return std::ranges::count(near, from) > 0 && std::ranges::count(far, to) > 0;
+  };
+  for (const DrawnLink& link : drawing.links)
+    if (joins(link.from, link.to) || joins(link.to, link.from)) return &link;
+  return nullptr;
+}
+
+const DrawnShard* find_shard(const ClusterLayout& places, const Drawing& drawing, const Ids& nodes,
+                             std::optional<std::uint64_t> shard) {
+  if (!shard || nodes.empty() || !places.is_system()) return nullptr;
+  const std::vector<DrawnShard>& tiles =
+      drawing.frames[places.site_for(nodes.front()).frame].shards;
+  const auto tile = std::ranges::find(tiles, *shard, &DrawnShard::id);
+  return tile == tiles.end() ? nullptr : &*tile;
+}
+
 LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills) {
   LabelLayout layout;
   layout.window = window;
   layout.pills = std::move(pills);
+  if (!drawing.frames.empty()) {
+    lay_out_system(drawing, layout);
+    return layout;
+  }
+  layout.status = status_line_of_cluster(window);
   // The legend is right-aligned on the title's line and wraps as needed.
   ImFont* const font = ui().fonts.small;
   const float left = window.least.x + px(36) + text_size(drawing.title, ui().fonts.strong).x,
@@ -192,7 +267,11 @@ HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mous
       nearest = far;
       found = {What::lost, i};
     }
-  if (found != HitResult{}) return found;
+  return found != HitResult{} ? found : hit_test_shapes(drawing, mouse);
+}
+
+HitResult hit_test_shapes(const Drawing& drawing, Point mouse) {
+  using What = HitResult::Kind;
   for (std::size_t i = drawing.nodes.size(); i-- > 0;) {
     const DrawnNode& node = drawing.nodes[i];
     const Point off = mouse - node.at;
@@ -201,6 +280,13 @@ HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mous
                                            px(10)))  // Be lenient about clicks on the rim.
       return {What::node, i};
   }
+  HitResult found{};
+  float nearest = px(8);
+  for (std::size_t i = 0; i < drawing.connections.size(); ++i)
+    if (const float far = distance_to_route(mouse, drawing.connections[i]); far < nearest) {
+      nearest = far;
+      found = {What::connection, i};
+    }
   nearest = px(5);
   for (std::size_t i = 0; i < drawing.flows.size(); ++i)
     if (const float far = distance_to_route(mouse, drawing.flows[i]); far < nearest) {
@@ -213,7 +299,7 @@ HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mous
       nearest = far;
       found = {What::link, i};
     }
-  return found;
+  return found != HitResult{} ? found : hit_test_frames(drawing, mouse);
 }
 
 }  // namespace window

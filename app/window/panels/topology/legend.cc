@@ -5,6 +5,8 @@
 #include <set>
 
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/system/frame_layout.h"
+#include "app/window/panels/topology/tools/tool_bar.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
@@ -187,7 +189,10 @@ std::vector<LegendGroup> build_legend(const RunView& view) {
 void StageLegend::draw(const RunView& view, ImVec2 stage, ImVec2 size) {
   constexpr float kLowest = 260;  // The shortest stage with room for the button.
   if (size.y < px(kLowest) && !wanted_ && groups_.empty()) return;
-  ImGui::SetCursorScreenPos({stage.x + px(19), stage.y + px(32)});
+  const float left = stage.x + ToolBar::width(view, to_point(size));
+  if (is_system(view.run.header().nodes, view.lab.system))
+    ImGui::SetCursorScreenPos({left + px(13), stage.y + size.y - px(26)});
+  else ImGui::SetCursorScreenPos({left + px(19), stage.y + px(32)});
   ImGui::BeginChild("legend", {text_size("Legend", ui().fonts.small).x + px(4), px(24)}, false,
                     ImGuiWindowFlags_NoScrollbar | ImGuiWindowFlags_NoScrollWithMouse |
                         ImGuiWindowFlags_NoBackground);
@@ -201,7 +206,7 @@ void StageLegend::draw(const RunView& view, ImVec2 stage, ImVec2 size) {
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(18, 16));
   if (ImGui::BeginPopup("meanings")) {
     for (const LegendGroup& group : groups_) draw_rows(group);
-    paragraph("Message colors are listed at the top right. Click one to hide or show it.",
+    paragraph("The colors of messages are listed on the stage. Click one to hide or show it.",
               theme().muted);
     ImGui::EndPopup();
   } else {

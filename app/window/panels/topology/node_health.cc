@@ -6,6 +6,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/key_figure.h"
 #include "labs/output/charts/metric_alerts.h"
 #include "labs/text/format.h"
 
@@ -74,8 +75,31 @@ std::string key_conflict_text(const core::KeysSummary& keys) {
 
 }  // namespace
 
-std::string client_summary(const RunView& view, const NameCache& names, const Ids& nodes,
-                           const world::Kind& kind) {
+const outcome::Requests* own_requests(const RunView& view, const GroupLayout& group) {
+  if (!group.clients || group.nodes.size() > 1) return nullptr;
+  return view.line.recent_outcome(view.at).requests_of(group.name);
+}
+
+std::string success_text(const outcome::Requests& requests) {
+  return charts::figure_text(100 * (1 - requests.failed_share()), "percent");
+}
+
+NodeProblem failed_requests_problem(const outcome::Requests& requests) {
+  const Health health = outcome::health_of(requests.failed_share());
+  if (health == Health::normal) return {};
+  return {charts::figure_text(100 * requests.failed_share(), "percent") + " fail",
+          health == Health::failing};
+}
+
+std::string client_summary(const RunView& view, const NameCache& names, const GroupLayout& group,
+                           const Ids& nodes, const world::Kind& kind) {
+  const outcome::Outcome& recent = view.line.recent_outcome(view.at);
+  if (const outcome::Requests* const requests = recent.requests_of(group.name);
+      requests != nullptr && nodes == group.nodes) {
+    const std::optional<double> median = requests->percentile_ms(0.5);
+    return strings::format_count(std::round(recent.per_second(requests->offered()))) + "/s" +
+           (median ? " \u00b7 " + charts::figure_text(*median, "ms") : "");
+  }
   const core::Metric *count = nullptr, *time = nullptr;
   for (const auto* metric : kind.metrics) {
     if (metric->kind == core::Metric::Kind::counter && metric->unit == "operations" &&
@@ -104,26 +128,19 @@ std::string client_summary(const RunView& view, const NameCache& names, const Id
   return text;
 }
 
-std::vector<DrawnMetricBar> metric_bars(const RunView& view, const NameCache& names,
+std::vector<DrawnMetricBar> metric_bars(const RunView& view, const GroupLayout& group,
                                         core::NodeId node, const world::Kind& kind) {
   std::vector<DrawnMetricBar> bars;
-  for (const auto* metric : kind.metrics) {
-    if (metric->kind != core::Metric::Kind::gauge || metric->unit != "percent" ||
-        metric->better == core::BetterDirection::neither)
-      continue;
-    const auto* found = view.line.find(node, names.find(metric->name));
-    double value = 0;
-    if (found == nullptr || !found->samples.value_at(view.at, value)) continue;
-    // `cache_hit_rate_percent` -> `hit rate`
-    std::string label(metric->name.substr(0, metric->name.rfind('_')));
-    label.erase(0, label.find('_') + 1);
-    std::replace(label.begin(), label.end(), '_', ' ');
-    const bool good = metric->better == core::BetterDirection::higher;
-    const bool is_nearly_full = value >= 99.5 && value < 100;
-    bars.push_back({label, static_cast<float>(value / 100),
-                    is_nearly_full ? ">99 %" : strings::format_count(std::round(value)) + " %",
-                    good ? value < 50 : value > 50});
-  }
+  if (const outcome::Requests* requests = own_requests(view, group);
+      requests != nullptr && requests->ended() > 0)
+    bars.push_back({"success", static_cast<float>(1 - requests->failed_share()),
+                    success_text(*requests),
+                    outcome::health_of(requests->failed_share()) == Health::failing});
+  for (const core::KeyMetric& metric : kind.descriptor.key_metrics)
+    if (const auto figure = charts::key_figure(view.line, {&node, 1}, metric, view.at);
+        figure && figure->share)
+      bars.push_back({std::string(figure->caption), static_cast<float>(*figure->share),
+                      figure->value, figure->is_alarming});
   return bars;
 }
 

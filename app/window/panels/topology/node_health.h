@@ -9,12 +9,18 @@
 
 namespace window {
 
-// The text in a client's box: throughput and latency.
-std::string client_summary(const RunView& view, const NameCache& names, const Ids& nodes,
-                           const world::Kind& kind);
+// The outcome counts requests by group, so it describes a client only if that is the whole group.
+// Otherwise null.
+const outcome::Requests* own_requests(const RunView& view, const GroupLayout& group);
+// "92 %". It is "100 %" only if nothing has failed.
+std::string success_text(const outcome::Requests& requests);
 
-// Health ratios such as `hit rate 91 %`.
-std::vector<DrawnMetricBar> metric_bars(const RunView& view, const NameCache& names,
+// The text in the box of these clients: throughput and latency.
+std::string client_summary(const RunView& view, const NameCache& names, const GroupLayout& group,
+                           const Ids& nodes, const world::Kind& kind);
+
+// For a card: a client's success, or the key metrics of a server that are percentages.
+std::vector<DrawnMetricBar> metric_bars(const RunView& view, const GroupLayout& group,
                                         core::NodeId node, const world::Kind& kind);
 
 // `doubted`: the other nodes that suspect it or consider it dead.
@@ -27,6 +33,7 @@ struct NodeProblem {
 };
 NodeProblem worst_problem(const RunView& view, const NameCache& names, const record::NodeInfo& node,
                           const core::Picture& picture, const Ids& doubted);
+NodeProblem failed_requests_problem(const outcome::Requests& requests);
 // For a client whose requests go unanswered. `shown`: its insides as text.
 NodeProblem unanswered_requests_problem(const RunView& view, const NameCache& names,
                                         const record::NodeInfo& node, std::string_view shown);

@@ -22,10 +22,6 @@ using core::Duration;
 constexpr std::size_t kSquares = 8;
 constexpr std::size_t kMaxSaid = 30;  // With more nodes, log lines would overlap.
 
-std::string signed_duration_text(Duration d) {
-  return (d.count() < 0 ? "\u2212" : "+") + strings::format_duration(d.count() < 0 ? -d : d);
-}
-
 std::string number_to_setting(core::BytesView body) { return {body.begin(), body.end()}; }
 
 // Group-wide facts that each node is compared with.
@@ -42,16 +38,15 @@ struct NodeDetails {
   std::string role;
 };
 
-std::vector<std::string> fault_chips(const timeline::NodeFaults& around) {
-  std::vector<std::string> chips;
-  if (around.skew != Duration{}) chips.push_back("clock " + signed_duration_text(around.skew));
-  if (around.drift_ppm != 0)
-    chips.push_back("drift " + std::string(around.drift_ppm > 0 ? "+" : "\u2212") +
-                    strings::format_percent(std::abs(static_cast<double>(around.drift_ppm)) / 1e6));
-  if (around.slow != Duration{}) chips.push_back("slow " + strings::format_duration(around.slow));
-  if (!around.disk.empty()) chips.push_back("disk " + around.disk);
-  if (!around.lie.empty()) chips.push_back("lies: " + around.lie);
-  return chips;
+// Whether the name has room between the node's outer side and the edge of the stage.
+bool fits_beside(const DrawnNode& node, const Box& window) {
+  const float room = node.outer_left ? node.at.x - window.least.x : window.greatest.x - node.at.x;
+  return node.radius + px(5) + text_size(node.name, ui().fonts.small).x <= room;
+}
+
+bool has_fault(const timeline::NodeFaults& faults) {
+  return faults.skew != Duration{} || faults.drift_ppm != 0 || faults.slow != Duration{} ||
+         !faults.disk.empty() || !faults.lie.empty();
 }
 
 std::vector<LogEntryState> log_squares(const core::LogTail& log, const GroupSummary& facts,
@@ -127,34 +122,6 @@ std::string sessions_per_client(const RunView& view, const std::string& group) {
   return "";
 }
 
-void add_workers(const core::WorkerStats& more, core::WorkerStats& sum) {
-  sum.busy += more.busy;
-  sum.count += more.count;
-  sum.queued += more.queued;
-  sum.room += more.room;
-}
-
-// The latest change of a setting in this step, on the nodes that got it. If those are many, it
-// singles out none.
-void add_setting_chips(const RunView& view, const ClusterLayout& places, Drawing& out) {
-  constexpr std::size_t kMaxNodes = 2, kMaxLength = 28;
-  const std::vector<std::size_t>& rows = view.line.setting_change_rows();
-  auto row = std::ranges::lower_bound(rows, view.moment.rows);
-  if (row == rows.begin()) return;
-  const record::Row last = view.run.at(*std::prev(row));
-  if (last.event.at < view.status.guide.began) return;
-  std::set<std::size_t> sites;
-  while (row != rows.begin()) {
-    const record::Event change = view.run.at(*--row).event;
-    if (change.at != last.event.at || change.type != last.event.type) break;
-    if (change.node - 1 < places.site_of.size()) sites.insert(places.site_of[change.node - 1]);
-  }
-  const std::string chip =
-      view.run.name(last.event.type) + " = " + std::string(last.body.begin(), last.body.end());
-  if (sites.size() > kMaxNodes || chip.size() > kMaxLength) return;
-  for (const std::size_t site : sites) out.nodes[site].chips.push_back(chip);
-}
-
 // Where whole sides of a cut suspect each other, labels would single out no node and only repeat the cut.
 void drop_suspicions_across_cuts(const timeline::ClusterSnapshot& moment,
                                  std::vector<Ids>& doubted) {
@@ -192,8 +159,8 @@ struct NodeBuilder {
       const auto& spell = view.moment.nodes[info.id - 1].spell;
       const std::string& role = names.at(spell.role).text;
       const bool looked_at = detail == 2 || places.sites.size() <= kFew ||
-                             places.site_for(info.id).card || info.id == detail_count ||
-                             is_leader_role(info.kind, role);
+                             places.site_for(info.id).card || places.is_system() ||
+                             info.id == detail_count || is_leader_role(info.kind, role);
       seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
       if (places.group_of(info.id).name != info.group) continue;  // Folded into another's card.
@@ -256,7 +223,7 @@ struct NodeBuilder {
                                                      : role;
     if (spell.paused) node.title += node.title.empty() ? "paused" : " \u00b7 paused";
     if (spell.epoch > 0 && spell.up) node.second = epoch + " " + strings::format_count(spell.epoch);
-    node.chips = fault_chips(moment.around);
+    node.has_fault = has_fault(moment.around);
     if (spell.up && picture.version) node.versions = {picture.version->running};
     if (spell.up) node.rings = timer_rings(view, names, moment);
     if (spell.up && picture.log) node.squares = log_squares(*picture.log, group, stale);
@@ -278,7 +245,7 @@ struct NodeBuilder {
                        !node.strips.empty() || node.windows || !node.badges.empty();
     const bool has_tooltip =
         lens.tip_for < places.sites.size() && &places.sites[lens.tip_for] == &site;
-    if (!drawn && !site.box && node.detail == 2)
+    if (!drawn && !site.box && node.detail == 2 && !places.is_system())
       node.words = make_node_label(insides_cache().text(view, info),
                                    own_kind != nullptr ? own_kind->epoch_word : "");
     if (!node.squares.empty() && group.last >= picture.log->last + kSquares)
@@ -287,6 +254,8 @@ struct NodeBuilder {
     if (view.run.header().nodes.size() <= kMaxSaid) add_last_note(view, moment, node);
     if (spell.up) {
       NodeProblem trouble = worst_problem(view, names, info, picture, doubted[site.node - 1]);
+      const outcome::Requests* const requests = own_requests(view, places.groups[site.group]);
+      if (requests != nullptr) trouble = failed_requests_problem(*requests);
       if (trouble.words.empty() && places.groups[site.group].clients)
         trouble = unanswered_requests_problem(view, names, info, insides_cache().text(view, info));
       node.trouble = trouble.words;
@@ -298,15 +267,15 @@ struct NodeBuilder {
     if (site.card) {
       node.kin = places.groups[site.group].clients ? info.group : singular(info.group);
       if (spell.up) node.workers = picture.workers;
-      if (spell.up && own_kind != nullptr)
-        node.bars = metric_bars(view, names, site.node, *own_kind);
+      if (spell.up && own_kind != nullptr && !places.is_system())
+        node.bars = metric_bars(view, places.groups[site.group], site.node, *own_kind);
     }
     node.switches = picture.switches;
     node.gates = picture.gates;
     if (!site.box || (site.card && !places.groups[site.group].clients)) return;
     node.kin = info.group + sessions_per_client(view, info.group);
     if (const auto* kind = catalog::find_kind(info.kind); kind != nullptr && spell.up)
-      node.second = client_summary(view, names, {site.node}, *kind);
+      node.second = client_summary(view, names, places.groups[site.group], {site.node}, *kind);
   }
 
   void build_collapsed_group(const NodeSite& site, DrawnNode& node) const {
@@ -326,43 +295,18 @@ struct NodeBuilder {
     if (down > 0) node.title = std::to_string(down) + " down";
     node.tip = group_tooltip(group, down);
     if (const auto* kind = catalog::find_kind(group.kind); kind != nullptr && group.clients)
-      node.second = client_summary(view, names, group.nodes, *kind);
-    if (site.card) fill_group_card(group, down, node);
+      node.second = client_summary(view, names, group, group.nodes, *kind);
+    if (site.card) summarize_nodes(group, down, node);
   }
 
-  // `, 9 standby`. A leader is not unusual.
-  std::string unusual_roles(const GroupLayout& group, const world::Kind& kind) const {
-    if (group.nodes.size() < 2 || !kind.leading_roles.empty() || kind.descriptor.usual_role.empty())
-      return "";
-    std::map<std::string, std::size_t> roles;
-    for (const auto id : group.nodes)
-      if (const std::string& role = seen[id - 1].role;
-          view.moment.nodes[id - 1].spell.up && !role.empty() && role != kind.descriptor.usual_role)
-        ++roles[role];
-    const auto most =
-        std::ranges::max_element(roles, {}, [](const auto& role) { return role.second; });
-    return most == roles.end() ? "" : ", " + std::to_string(most->second) + " " + most->first;
-  }
-
-  // The sum of its nodes' workers and queues, and the worst of their problems.
-  void fill_group_card(const GroupLayout& group, std::size_t down, DrawnNode& node) const {
-    const auto* const kind = catalog::find_kind(group.kind);
+  // For a closed frame or a companion: what its nodes guard, and the worst of their problems.
+  void summarize_nodes(const GroupLayout& group, std::size_t down, DrawnNode& node) const {
     node.name = group.name;
-    node.kin = group.nodes.size() > 1 ? "\u00d7" + std::to_string(group.nodes.size()) : "";
-    node.words = kind != nullptr && !group.clients ? kind->descriptor.title : "";
-    if (kind != nullptr && !group.clients) node.kin += unusual_roles(group, *kind);
     if (down == group.nodes.size()) node.look = DrawnNode::Appearance::down;
-    else if (down > 0) node.trouble = std::exchange(node.title, "");
     for (const auto id : group.nodes) {
-      const auto& moment = view.moment.nodes[id - 1];
-      if (!moment.spell.up) continue;
+      if (!view.moment.nodes[id - 1].spell.up) continue;
       const core::Picture& picture = *seen[id - 1].picture;
       if (picture.version) node.versions.push_back(picture.version->running);
-      if (moment.spell.paused) node.title = "paused";
-      if (node.chips.empty()) node.chips = fault_chips(moment.around);
-      if (node.bars.empty() && kind != nullptr) node.bars = metric_bars(view, names, id, *kind);
-      if (picture.workers)
-        add_workers(*picture.workers, node.workers ? *node.workers : node.workers.emplace());
       node.switches.insert(node.switches.end(), picture.switches.begin(), picture.switches.end());
       if (node.gates.empty()) node.gates = picture.gates;
       const NodeProblem problem = worst_problem(view, names, *view.run.node(id), picture, {});
@@ -372,8 +316,6 @@ struct NodeBuilder {
       node.trouble = problem.words;
       node.grave = problem.grave;
     }
-    // On a small card, a hit rate says more than idle workers do.
-    if (!node.bars.empty() && node.workers && node.workers->queued == 0) node.workers.reset();
   }
 };
 
@@ -406,7 +348,8 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
     node.radius = radius;
     node.half = box_half_size(site, lens);
     node.detail = site.box ? 2 : detail;
-    node.beside = few;
+    node.shape = site.shape;
+    node.label_room = lens.camera.on_screen(site.label);
     const GroupLayout& group = places.groups[site.group];
     // A lone node that calls others has its links on the right.
     node.outer_left =
@@ -419,11 +362,12 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
       node.detail = 2;
       builder.build_collapsed_group(site, node);
     }
+    node.is_crowded = !few;
+    node.beside = few && fits_beside(node, lens.window);
     using Way = DrawnNode::Appearance;
-    node.sides = roomy[site.group] || node.look == Way::lead || node.look == Way::stale ||
-                 node.selected || node.picked;
+    node.sides = !places.is_system() && (roomy[site.group] || node.look == Way::lead ||
+                                         node.look == Way::stale || node.selected || node.picked);
   }
-  add_setting_chips(view, places, out);
   // If a node is silent, siblings across the cluster would hide which one it is.
   for (DrawnNode& node : out.nodes)
     if (builder.mild.count(node.node) != 0 && builder.worse.count(node.group) != 0)

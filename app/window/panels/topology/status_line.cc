@@ -7,10 +7,11 @@
 #include "app/window/panels/topology/regions/region_layout.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
-#include "labs/analysis/requests/request_health.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/timeline/overloads.h"
 #include "labs/output/charts/metric_alerts.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -41,10 +42,15 @@ void add_node_problems(const RunView& view, const NameCache& names, InsidesCache
   }
   std::vector<std::pair<std::string, NodeProblem>> troubles;
   std::map<std::string, std::size_t> having;
+  // In a system, the line has only the causes, and the frames show the effects.
+  if (!drawing.frames.empty()) return;
   for (const DrawnNode& node : drawing.nodes) {
     const auto* const info = node.trouble.empty() ? nullptr : view.run.node(node.node);
     if (info == nullptr) continue;
-    NodeProblem trouble = worst_problem(view, names, *info, {}, {});
+    // The headline tells how the users fare.
+    const world::Kind* const kind = catalog::find_kind(info->kind);
+    const bool is_user = kind != nullptr && kind->descriptor.generates_load();
+    NodeProblem trouble = is_user ? NodeProblem{} : worst_problem(view, names, *info, {}, {});
     if (trouble.words.empty())
       trouble = unanswered_requests_problem(view, names, *info, insides.text(view, *info));
     if (trouble.kind.empty()) continue;
@@ -75,6 +81,18 @@ void add_abnormal_states(const RunView& view, const NameCache& names,
       add_status_item(items, {info.name, charts::state_text(*metric, number),
                               charts::alert_start_time(series->samples, *metric, view.at), false});
     }
+  }
+}
+
+void add_overloaded_targets(const RunView& view, const Drawing& drawing,
+                            std::vector<StatusItem>& items) {
+  for (const timeline::Overload& overload : timeline::overloads_at(view.line, view.at)) {
+    std::string who = strings::join(overload.targets, ", ");
+    if (const auto frame = std::ranges::find(drawing.frames, who, &DrawnFrame::name);
+        frame != drawing.frames.end())
+      for (const DrawnShard& shard : frame->shards)
+        if (shard.id == overload.shard) who = shard.name + " of " + frame->name;
+    if (!who.empty()) add_status_item(items, {who, "overloaded", Time::min(), true});
   }
 }
 
@@ -184,39 +202,18 @@ void add_leader_problems(const RunView& view, const ClusterLayout& places, const
 
 }  // namespace
 
-void FailureDiagnosis::add_to(std::vector<StatusItem>& items, const RunView& view) {
-  const std::string& text = at(view);
-  if (text.empty()) return;
+void add_headline(std::vector<StatusItem>& items, const RunView& view) {
+  const auto headline = view.line.recent_outcome(view.at).headline();
+  if (!headline) return;
   const bool has_fault =
       !view.moment.links.empty() || std::ranges::any_of(view.moment.nodes, [](const auto& node) {
         return !node.spell.up || node.spell.paused;
       });
   items.insert(has_fault ? std::ranges::partition_point(items, &StatusItem::grave) : items.begin(),
-               {.who = "", .what = text, .since = Time::min()});
-}
-
-const std::string& FailureDiagnosis::at(const RunView& view) {
-  constexpr core::Duration kRefresh = std::chrono::milliseconds(500),
-                           kWindow = std::chrono::seconds(3),
-                           kFirstElections = std::chrono::seconds(2);
-  constexpr std::size_t kMaxRows = 100'000;
-  constexpr double kWorthSaying = 0.25;
-  const Time until = view.at - view.at.time_since_epoch() % kRefresh;
-  // By row and not by time, since the timeline may still be catching up with a paused run.
-  const std::size_t end = std::min(view.run.first_at_or_after(until), view.moment.rows);
-  if (timeline_ == view.line.unique_id() && end_ == end) return text_;
-  timeline_ = view.line.unique_id();
-  end_ = end;
-  const Time since = std::max(until - kWindow, core::kStart + kFirstElections);
-  const std::size_t begin =
-      std::max(view.run.first_at_or_after(since), end - std::min(end, kMaxRows));
-  requests::RequestHealth health;
-  view.run.visit(begin, end, [&](const record::Event& event, core::BytesView body) {
-    health.on_event(event, body);
-  });
-  text_ = health.diagnosis(kWorthSaying);
-  std::erase(text_, '`');
-  return text_;
+               {.who = "",
+                .what = headline->text,
+                .since = Time::min(),
+                .grave = headline->health == Health::failing});
 }
 
 std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
@@ -226,7 +223,8 @@ std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayo
   add_cut_problems(view, places, cuts, items);
   add_link_problems(view, items);
   add_node_problems(view, names, insides, drawing, items);
-  add_abnormal_states(view, names, items);
+  add_overloaded_targets(view, drawing, items);
+  if (!places.is_system()) add_abnormal_states(view, names, items);
   add_leader_problems(view, places, names, drawing, items);
   // Among problems that began together, injected faults come first.
   std::stable_sort(items.begin(), items.end(), [](const StatusItem& a, const StatusItem& b) {

@@ -16,27 +16,15 @@ struct StatusItem {  // `C1 down since 12.0 s`
   std::size_t nodes = 1;  // The number of affected nodes.
 };
 
-// Where and why requests have been failing lately. It reads the recording twice a second.
-class FailureDiagnosis {
- public:
-  // It comes first, unless a fault that was injected explains the failures.
-  void add_to(std::vector<StatusItem>& items, const RunView& view);
-
- private:
-  const std::string& at(const RunView& view);
-
-  std::uint64_t timeline_ = 0;
-  std::size_t end_ = 0;  // The row up to which it has read.
-  std::string text_;
-};
-
 // Serious problems come first, in the order they began, so that causes precede effects.
 std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayout& places,
                                           const NameCache& names, InsidesCache& insides,
                                           const Drawing& drawing, const std::vector<Cut>& cuts);
-void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& window);
+// For a single cluster: how its users fare. It comes first, unless an injected fault explains it.
+void add_headline(std::vector<StatusItem>& items, const RunView& view);
 
-// The line's position; empty in a short window, where the nodes need the space.
-Box status_line_box(const Box& window);
+void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& place);
+// For a system: how its users fare, in a pill. Returns the room that is left beside it.
+Box paint_headline(ImDrawList& list, const outcome::Outcome& recent, const Box& place);
 
 }  // namespace window

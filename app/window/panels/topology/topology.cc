@@ -30,8 +30,13 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   if (nodes.empty()) return empty("This run has no nodes.");
   if (view.moment.nodes.size() != nodes.size()) return empty("Reading the run\u2026");
   names_.catch_up(view.run, view.moment.rows);
-  update_positions(view);
+  const Box whole{to_point(region_min()), to_point(region_max())};
+  lens_.window = {whole.least + Point{ToolBar::width(view, whole.greatest - whole.least), 0},
+                  whole.greatest};
+  tools_.draw({whole.least, {lens_.window.least.x, whole.greatest.y}}, actions);
+  update_positions(view, selection);
   update_viewport(view);
+  faults_ = active_faults(view, places_);
   lens_.barriers = cuts_.update(view, places_, lens_);
   build_drawing(view, selection, places_, names_, lens_, drawing_);
   add_encryption(view, settings_, places_, lens_, drawing_);
@@ -40,24 +45,20 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   layout_ = lay_out(drawing_, lens_.window, cuts_.place_labels(drawing_));
   const bool hovered = update_hover();
   drop_into_frame(view, actions);
-  const bool takes_faults = !view.is_open_incident();
-  if (takes_faults &&
-      cuts_.handle_mouse(hovered && gesture_.what == Gesture::Kind::none, under_, menu_, actions)) {
-    gesture_ = {};
-    under_ = {};
-  } else handle_mouse(hovered, selection);
+  dispatch_mouse(hovered, view, selection, actions);
+
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.PushClipRect(to_imvec(lens_.window.least), to_imvec(lens_.window.greatest), true);
   paint_stage(list, view);
+  fault_tool_.paint_preview(list, places_, drawing_, lens_.window);
   list.PopClipRect();
   if (!veiled) draw_insides_popup(view, selection, actions);
   publish_hover(view, selection);
-  if (!takes_faults) menu_ = {};
+  if (view.is_open_incident()) menu_ = {};
   const auto asked = menu_.draw(view, places_, actions);
   if (!asked.inside.empty()) open_insides(asked.inside);
   if (asked.fit) request_fit();
-  if (asked.collapse && under_.what == HitResult::Kind::node)
-    toggle_group(drawing_.nodes[under_.index].group);
+  if (asked.collapse != core::kNobody) toggle_group(places_.site_for(asked.collapse).group);
 }
 
 void Topology::paint_stage(ImDrawList& list, const RunView& view) {
@@ -67,15 +68,21 @@ void Topology::paint_stage(ImDrawList& list, const RunView& view) {
   paint_frames(list, frames_with_faults(places_, view.moment), lens_.camera,
                gesture_.what == Gesture::Kind::node ? place_under_mouse() : core::Location{});
   paint_cell_frames(list, places_.cell_frames, lens_.camera);
+  paint_frames_and_lines(list, drawing_, under_);
   cuts_.paint_curves(list);
   paint_topology(list, drawing_, layout_, names_, lens_.flow, view.playing ? ui().clock : 0,
                  under_);
   // In an incident, the diagnosis is the user's task.
   if (!veiled && !view.is_open_incident()) {
     auto problems = build_status_line(view, places_, names_, small_, drawing_, cuts_.all());
-    diagnosis_.add_to(problems, view);
-    paint_status_line(list, problems, lens_.window);
+    Box room = layout_.status;
+    if (places_.is_system()) room = paint_headline(list, view.line.recent_outcome(view.at), room);
+    else add_headline(problems, view);
+    paint_status_line(list, problems, room);
   }
+  const float top = std::max(layout_.status.greatest.y, lens_.window.least.y + px(36));
+  chips_.paint(list, view, places_, drawing_, faults_,
+               {{lens_.window.least.x, top}, lens_.window.greatest - Point{0, px(24)}});
   paint_guide_overlay(list, view, veiled, places_, drawing_, layout_);
   paint_round_trips(list, places_, drawing_, lens_.camera);
   if (!view.is_open_incident()) paint_hint();
@@ -83,7 +90,9 @@ void Topology::paint_stage(ImDrawList& list, const RunView& view) {
 }
 
 // Nodes keep their default positions until the user moves them.
-void Topology::update_positions(const RunView& view) {
+void Topology::update_positions(const RunView& view, const Selection& selection) {
+  if (placed_ ? places_.is_system() : is_system(view.run.header().nodes, view.lab.system))
+    return update_frames(view, selection);
   if (view.run.header().nodes[0].location.region != core::Region::none)
     return update_positions_in_regions(view);
   if (!placed_) {
@@ -91,7 +100,7 @@ void Topology::update_positions(const RunView& view) {
     const bool has_cells =
         std::ranges::any_of(groups, [](const auto& group) { return group.cells > 1; });
     places_ = has_cells ? place_in_cells(view.run.header().nodes, groups)
-                        : place_lab(view.run.header().nodes, view.lab, opened_);
+                        : place_nodes(view.run.header().nodes, groups, opened_);
     for (auto& site : places_.sites)
       if (const auto it = moved_.find({site.group, site.node}); it != moved_.end())
         site.at = it->second;
@@ -99,12 +108,26 @@ void Topology::update_positions(const RunView& view) {
   }
 }
 
+// The frames follow the room, unless the person has taken over the view. One with the selected node
+// stays open, although its settings take room from the stage.
+void Topology::update_frames(const RunView& view, const Selection& selection) {
+  const Box free = room_for_frames(lens_.window, ui().scale);
+  const Point room = (free.greatest - free.least) * (1 / ui().scale);
+  if (placed_ && (room == room_ || !fitted_ || gesture_in_progress())) return;
+  if (fitted_ || places_.sites.empty()) room_ = room;
+  FrameChoices choices = frame_choices_;
+  if (selection.node - 1 < places_.site_of.size() && !places_.group_of(selection.node).collapsed)
+    choices.is_open.try_emplace(places_.group_of(selection.node).name, true);
+  places_ = place_system(view.run.header().nodes, view.lab, choices, room_);
+  if (!gesture_in_progress()) under_ = {};
+  placed_ = true;
+}
+
 void Topology::update_positions_in_regions(const RunView& view) {
   constexpr Point kMargins{52, 130};
   std::vector<core::Location> locations;
   for (const timeline::NodeSnapshot& node : view.moment.nodes) locations.push_back(node.location);
-  const Point room =
-      (to_point(region_max()) - to_point(region_min())) * (1 / ui().scale) - kMargins;
+  const Point room = (lens_.window.greatest - lens_.window.least) * (1 / ui().scale) - kMargins;
   if (placed_ && (gesture_in_progress() || (locations == places_.locations && room == room_)))
     return;
   places_ = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
@@ -114,7 +137,8 @@ void Topology::update_positions_in_regions(const RunView& view) {
 }
 
 void Topology::update_viewport(const RunView& view) {
-  lens_.window = {to_point(region_min()), to_point(region_max())};
+  lens_.node_radius = places_.node_radius;
+  lens_.hovered_line = under_.what == HitResult::Kind::connection ? under_.index : timeline::kNone;
   lens_.scale = ui().scale;
   lens_.hidden = &hidden_;
   lens_.messages = &messages;
@@ -132,10 +156,16 @@ void Topology::update_viewport(const RunView& view) {
   first_ = false;
 }
 
-void Topology::move_site(std::size_t site, Point to) {
-  places_.sites[site].at = to;
+void Topology::move_grabbed(Point to) {
+  if (const auto frame = frame_of(gesture_.on)) {
+    frame_choices_.offsets[owner_of(*frame).name] = to;
+    placed_ = false;
+    return;
+  }
+  NodeSite& site = places_.sites[gesture_.on.index];
+  site.at = to;
   places_.detours.clear();
-  moved_[{places_.sites[site].group, places_.sites[site].node}] = to;
+  moved_[{site.group, site.node}] = to;
 }
 
 void Topology::toggle_group(std::size_t group) {
@@ -143,6 +173,8 @@ void Topology::toggle_group(std::size_t group) {
   if (!place.can_collapse) return;
   if (place.collapsed) opened_.insert(place.name);
   else opened_.erase(place.name);
+  frame_choices_.is_open[place.name] = place.collapsed;
+  frame_choices_.offsets.clear();
   placed_ = false;
   fitted_ = true;
 }
@@ -150,22 +182,24 @@ void Topology::toggle_group(std::size_t group) {
 void Topology::paint_hint() const {
   if ((ImGui::GetIO().ConfigFlags & ImGuiConfigFlags_NoMouse) != 0) return;
   if (gesture_.what != Gesture::Kind::none && gesture_.what != Gesture::Kind::press) return;
-  if (lens_.window.height() < px(kHintFrom)) return;
   ImFont* const font = ui().fonts.small;
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  const std::string text =
-      !places_.frames.empty()
-          ? "drag a node into another zone \u00b7 right-click a region or a zone for faults"
-      : drawing_.nodes.size() != places_.site_of.size()
-          ? "double-click opens a group \u00b7 draw across links to cut \u00b7 right-click for "
-            "faults"
-          : "double-click: insides \u00b7 draw across links to cut \u00b7 right-click for faults";
+  const bool has_tool = tools_.tool() != Tool::select;
+  if (lens_.window.height() < px(kHintFrom) && !has_tool && !places_.is_system()) return;
+  const std::string text(has_tool                  ? tools_.hint()
+                         : !places_.frames.empty() ? "Drag a node into another zone to move it."
+                         : places_.is_system()     ? "Double-click a frame to open or close it."
+                                                   : "Double-click a node to look inside.");
+  if (places_.is_system())
+    return TextSpace::caption(list, {layout_.footer.greatest.x - px(8), layout_.footer.least.y},
+                              ellipsize_to_width(text, layout_.footer.width(), font),
+                              has_tool ? theme().accent : theme().faint, font, 1);
   const Point at{lens_.window.greatest.x - px(18), lens_.window.greatest.y - px(28)};
   const float room = lens_.window.width() - px(36);
   constexpr std::size_t kCrowd = 25;  // Names and states then need that space too.
   if (drawing_.nodes.size() < kCrowd)
-    TextSpace::caption(list, to_imvec(at), ellipsize_to_width(text, room, font), theme().faint,
-                       font, 1);
+    TextSpace::caption(list, to_imvec(at), ellipsize_to_width(text, room, font),
+                       has_tool ? theme().accent : theme().faint, font, 1);
   if (drawing_.in_flight == 0) return;
   const std::string count = strings::format_count(drawing_.in_flight, "message") + " in flight" +
                             (lens_.flow > 0.5f ? " \u00b7 shown as flow" : "");
@@ -178,8 +212,16 @@ void Topology::paint_hint() const {
 std::string Topology::hover_tooltip(const RunView& view) const {
   using What = HitResult::Kind;
   const std::size_t i = under_.index;
-  std::string text;
+  std::string text = chips_.tooltip_text();
+  if (!text.empty()) return text;
   switch (under_.what) {
+    case What::connection:
+      return veiled ? "" : connection_tooltip(drawing_, drawing_.connections[i]);
+    case What::shard:
+      return shard_tooltip(view, drawing_.frames[i].shards[under_.shard]);
+    case What::header:
+      return drawing_.frames[i].subtitle + ". Click for its settings, or double-click to close it.";
+    case What::frame:
     case What::ground:
       text = cuts_.tooltip_text();
       if (const core::Location place = place_under_mouse();
@@ -219,7 +261,8 @@ void Topology::publish_hover(const RunView& view, Selection& selection) {
     selection.hovered_row = row;
   published_node_ = node;
   published_row_ = row;
-  if (gesture_in_progress() || menu_.is_open() || (veiled && under_.what == HitResult::Kind::flow))
+  if (gesture_in_progress() || menu_.is_open() || tools_.tool() != Tool::select ||
+      (veiled && under_.what == HitResult::Kind::flow))
     return;
   const std::string full_text = hover_tooltip(view);
   if (full_text.empty()) return;

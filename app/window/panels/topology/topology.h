@@ -1,11 +1,11 @@
-// The cluster at the current time (nodes, links, messages in flight, cuts), and the gestures that
-// inject faults.
+// The stage: a cluster or a system at the current time, and the gestures that inject faults.
 //
-// Dragging a node only moves it, or in a system with regions takes it to another zone.
-// Every other drag with the left button belongs to the cut tool.
-// The wheel zooms, a middle or right drag pans, and a double-click fits the view.
-// A click selects, Shift-click adds to the selection, and a right click opens a menu.
-// Double-clicking a node shows its insides; with two selected, both are shown side by side.
+// A fault tool from the bar gets the mouse while it is picked. Otherwise, dragging a node only moves
+// it, or its frame, or in a system with regions takes it to another zone. Every other drag with the
+// left button belongs to the cut tool. The wheel zooms, a middle or right drag pans, and a
+// double-click fits the view. A click selects, Shift-click adds to the selection, and a right click
+// opens a menu. Double-clicking a frame opens or closes it. Double-clicking a node shows its insides;
+// with two selected, both are shown side by side.
 #pragma once
 #include <map>
 #include <set>
@@ -16,6 +16,9 @@
 #include "app/window/panels/topology/cut_tool.h"
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/panels/topology/status_line.h"
+#include "app/window/panels/topology/system/frame_layout.h"
+#include "app/window/panels/topology/tools/chips.h"
+#include "app/window/panels/topology/tools/fault_tool.h"
 #include "app/window/panels/topology/topology_menu.h"
 #include "app/window/shell/view.h"
 #include "app/window/widgets/message_filter.h"
@@ -43,14 +46,15 @@ class Topology {
     int button = 0;
     Point pressed;  // In screen coordinates.
     HitResult on;
-    Point grabbed;  // A dragged node's original position on the plane.
+    Point grabbed;  // A dragged node's original position on the plane, or a frame's offset.
     // The press target, stored by identity because the drawing keeps changing during the gesture.
     std::size_t row = timeline::kNone;
     core::NodeId from = core::kNobody, to = core::kNobody;
     bool add = false;  // Extend the selection: Shift or Ctrl is held.
   };
 
-  void update_positions(const RunView& view);
+  void update_positions(const RunView& view, const Selection& selection);
+  void update_frames(const RunView& view, const Selection& selection);
   void update_positions_in_regions(const RunView& view);
   void update_viewport(const RunView& view);
   // A mouse button is held.
@@ -58,14 +62,22 @@ class Topology {
     return gesture_.what != Gesture::Kind::none || cuts_.is_dragging();
   }
   bool update_hover();
+  void dispatch_mouse(bool hovered, const RunView& view, Selection& selection,
+                      ActionQueue& actions);
+  void apply_tool(bool hovered, const RunView& view, ActionQueue& actions);
   void handle_mouse(bool hovered, Selection& selection);
+  void on_double_click();
   void on_press(int button);
   void on_drag();
   bool still_exists(HitResult hit) const;  // Whether it is still in the drawing.
   void on_click(Selection& selection);
   void click_node(std::size_t site, bool add, Selection& selection);
   void open_menu(Selection& selection);
-  void move_site(std::size_t site, Point to);
+  std::optional<std::size_t> frame_of(HitResult hit) const;
+  const GroupLayout& owner_of(std::size_t frame) const {
+    return places_.groups[places_.group_frames[frame].groups.front()];
+  }
+  void move_grabbed(Point to);
   core::Location place_under_mouse() const;
   void drop_into_frame(const RunView& view, ActionQueue& actions);
   void toggle_group(std::size_t group);
@@ -85,14 +97,14 @@ class Topology {
   ClusterLayout places_;
   // By group and node (kNobody: the collapsed group).
   std::map<std::pair<std::size_t, core::NodeId>, Point> moved_;
-  Point room_;                     // For which the regions were arranged.
+  Point room_;  // For which the regions or frames were arranged.
+  FrameChoices frame_choices_;
   std::set<std::string> opened_;   // Groups shown node by node.
   std::set<std::string> hidden_;   // Message kinds.
   std::set<core::NodeId> picked_;  // Selected with Shift-click; acted on together.
   InsidesCache small_, large_{true};
   SearchField search_;
   SettingsTracker settings_;
-  FailureDiagnosis diagnosis_;
   Ids insides_nodes_;       // The zero, one or two nodes whose insides are shown.
   std::string part_;        // The part of them that is shown large.
   float inside_tall_ = 60;  // From the previous frame.
@@ -103,6 +115,10 @@ class Topology {
   Gesture gesture_;
   TopologyMenu menu_;
   CutTool cuts_;
+  ToolBar tools_;
+  FaultTool fault_tool_;
+  std::vector<ActiveFault> faults_;
+  Chips chips_;
   bool fitted_ = true, placed_ = false, first_ = true;
   // The hovered node that this panel reported to the others.
   core::NodeId published_node_ = core::kNobody;

@@ -66,6 +66,7 @@ class LinkPaths {
     if (a == b ||
         (!one.inside && !other.inside && !overlap(box_around(one.at, other.at), lens_.window)))
       return track;
+    if (places_.is_system() && !is_drawn(places_.sites[a], places_.sites[b])) return track;
     if (has_detours_ || (one.rim < 0 && other.rim < 0)) {
       Route line = link_route(places_, places_.sites[a], places_.sites[b], lens_);
       track.from = line.a + right_normal(line.a, line.b) * aside_;
@@ -102,6 +103,10 @@ class LinkPaths {
   }
 
  private:
+  bool is_drawn(const NodeSite& a, const NodeSite& b) const {
+    return places_.shows_link(a, b) || places_.line_between(a.frame, b.frame) != nullptr;
+  }
+
   struct End {
     Point at;
     float rim;    // Negative if it depends on the direction.
@@ -400,7 +405,8 @@ core::Duration fade_duration(const RunView& view) {
 
 bool should_draw_flows(const RunView& view, const ClusterLayout& places, const Viewport& lens) {
   // When lines show requests, individual messages appear only at slow speeds.
-  if (std::any_of(places.sites.begin(), places.sites.end(),
+  if (!places.is_system() &&
+      std::any_of(places.sites.begin(), places.sites.end(),
                   [](const NodeSite& site) { return site.card; }) &&
       playback_speed(view) >= 0.1)
     return true;
@@ -439,6 +445,11 @@ void add_request_path(const Selection& selection, const ClusterLayout& places, c
                                      return flow.both && std::pair{flow.from, flow.to} == ends;
                                    });
     const NodeSite &a = places.site_for(from), &b = places.site_for(to);
+    if (const FrameLine* const line = places.line_between(a.frame, b.frame)) {
+      out.connections[static_cast<std::size_t>(line - places.lines.data())].is_highlighted = true;
+      continue;
+    }
+    if (places.is_system() && !places.shows_link(a, b)) continue;
     if (path != out.flows.end()) path->marked = true;
     if (path != out.flows.end() || &a == &b) continue;
     out.way.push_back({link_route(places, a, b, lens), from, to});
@@ -454,10 +465,17 @@ void add_traffic(const RunView& view, const ClusterLayout& places, const NameCac
     add_message_dots(view, names, lens, tracks, out);
     add_duplicates(view, lens, tracks, out);
   }
-  if (std::any_of(places.sites.begin(), places.sites.end(),
-                  [](const NodeSite& site) { return site.card; }))
-    add_request_flows(view, places, lens, out);
-  if (lens.flow > 0) add_flows(view, places, names, lens, tracks, out);
+  if (places.is_system()) {
+    // On the lines between frames, single messages appear only at slow speeds.
+    if (playback_speed(view) >= 0.1)
+      std::erase_if(out.dots, [&](const DrawnMessage& dot) {
+        return places.site_for(dot.from).frame != places.site_for(dot.to).frame;
+      });
+  } else {
+    if (std::ranges::any_of(places.sites, &NodeSite::card))
+      add_request_flows(view, places, lens, out);
+    if (lens.flow > 0) add_flows(view, places, names, lens, tracks, out);
+  }
   if (lens.flow >= 1 || out.in_flight == kMaxDots)
     out.in_flight = view.line.in_flight_count(view.at);
   add_loss_crosses(view, places, lens, tracks, out);

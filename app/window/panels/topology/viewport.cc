@@ -20,15 +20,15 @@ Point clamp_to_window(Point middle, Point half, const Box& window, float scale) 
 }
 
 float node_radius_in_pixels(const Viewport& lens) {
-  return std::clamp(kNodeRadius * lens.camera.zoom, 4.5f * lens.scale, 60 * lens.scale);
+  return std::clamp(lens.node_radius * lens.camera.zoom, 4.5f * lens.scale, 60 * lens.scale);
 }
 
 Point box_half_size(const NodeSite& site, const Viewport& lens) {
+  if (site.shape != SiteShape::free) return site.room * lens.camera.zoom;
   if (site.card) {
     // When zoomed out it may extend into the surrounding space, because it holds text.
     const float tall = std::clamp(lens.camera.zoom, 0.3f * lens.scale, 0.92f * lens.scale);
-    const float wide =
-        site.wide ? lens.scale : std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
+    const float wide = std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
     const Point room = site.room * lens.camera.zoom;
     return {std::min(kHalfCard.x * wide, room.x), std::min(kHalfCard.y * tall, room.y)};
   }
@@ -57,6 +57,8 @@ static Point rim_toward(const NodeSite& site, Point target, const Viewport& lens
 
 Route link_route(const ClusterLayout& places, const NodeSite& a, const NodeSite& b,
                  const Viewport& lens) {
+  if (const FrameLine* const line = places.line_between(a.frame, b.frame))
+    return lens.camera.on_screen(line->from == a.frame ? line->route : line->route.reversed());
   if (std::vector<Point> corners = places.corners_between(a, b); !corners.empty()) {
     for (Point& corner : corners) corner = lens.camera.to_screen(corner);
     return {rim_toward(a, corners.front(), lens), rim_toward(b, corners.back(), lens), corners};
@@ -82,9 +84,24 @@ float header_height(const Box& window, float scale, bool crowd) {
   return std::min((crowd ? 76 : 100) * scale, window.height() * 0.26f);
 }
 
+Box room_for_frames(const Box& window, float scale) {
+  const bool is_low = window.height() < kHintFrom * scale;
+  return {window.least + Point{14, is_low ? 44.0f : 50.0f} * scale,
+          window.greatest - Point{16, is_low ? 26.0f : 32.0f} * scale};
+}
+
 Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale,
                      bool with_insides) {
   const Box bounds = places.bounds();
+  if (places.is_system()) {
+    const Box room = room_for_frames(window, scale);
+    // Rounding may add a pixel to a layout that fits.
+    const float zoom = std::clamp(std::min((room.width() + 3 * scale) / bounds.width(),
+                                           (room.height() + 3 * scale) / bounds.height()),
+                                  0.03f * scale, scale);
+    const Point at = room.center() - bounds.center() * zoom;
+    return {zoom, {std::round(at.x), std::round(at.y)}};
+  }
   bool boxes_left = false;
   for (const NodeSite& site : places.sites)
     boxes_left = boxes_left || (site.box && site.at.x < bounds.least.x + kNodeRadius + 1);

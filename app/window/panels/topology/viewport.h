@@ -25,6 +25,8 @@ struct Viewport {
   InsidesCache* insides = nullptr;                 // Null: decode them each time.
   // Curves on the screen that messages do not get past.
   std::vector<std::vector<Point>> barriers{};
+  float node_radius = kNodeRadius;  // On the plane.
+  std::size_t hovered_line = timeline::kNone;
 };
 
 // The distance in pixels from a site's center to its rim in the given direction.
@@ -38,6 +40,8 @@ Point box_half_size(const NodeSite& site, const Viewport& lens);
 Point clamp_to_window(Point middle, Point half, const Box& window, float scale);
 // The height reserved at the top of the panel for the title, the legend and the labels above nodes.
 float header_height(const Box& window, float scale, bool crowd = false);
+// What a system's headline and legend leave for its frames.
+Box room_for_frames(const Box& window, float scale);
 // A camera that shows everything, with a margin for labels.
 Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale,
                      bool with_insides = true);

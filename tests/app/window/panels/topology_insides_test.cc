@@ -31,6 +31,9 @@ struct InsidesScene {
       if (item.name.starts_with(name)) return item;
     throw std::out_of_range(name);
   }
+  const DrawnFrame& frame_of(const std::string& name) const {
+    return panel.drawing().frames.at(panel.cluster_layout().site_for(node(name).node).frame);
+  }
   bool sees(const std::string& words) const {
     return std::any_of(stage.probes().begin(), stage.probes().end(), [&](const TestProbe& probe) {
       return probe.name.find(words) != std::string::npos;
@@ -62,7 +65,10 @@ TEST(TopologyInsides, ADatabaseShowsItsLocksWhoWaitsForWhomAndItsTree) {
 TEST(TopologyInsides, ARegistryStandsOffThePathOfRequests) {
   InsidesScene at("address-that-was-gone");
   at.play({}, 1s);
-  EXPECT_EQ(at.node("R1").at.x, at.node("U1").at.x);
+  const ClusterLayout& places = at.panel.cluster_layout();
+  ASSERT_EQ(places.group_frames.size(), 3u);
+  EXPECT_EQ(places.lines.size(), 3u)
+      << "the users have a line to the registry, and one to what it lists";
 }
 
 TEST(TopologyInsides, LogsWindowsAndEstimatesAreDrawn) {
@@ -199,7 +205,7 @@ TEST(TopologyInsides, SmallCirclesStillShowTheirClocksAndFaults) {
 }
 
 TEST(TopologyInsides, TheLabelOfACutCoversNeitherItsCurveNorTheLabelsOfNodes) {
-  InsidesScene at("sloppy-quorum-and-hints", 600, 408);
+  InsidesScene at("sloppy-quorum-and-hints", 76 + 600, 408);  // With the bar of tools.
   at.play({{1s, "isolate N3"}}, 2s);
   const DrawnCut& cut = at.panel.cuts().drawn_cuts().at(0);
   EXPECT_EQ(cut.words, "cut since 1.00 s");
@@ -282,19 +288,16 @@ TEST(TopologyInsides, EachCellHasAFrameAndNoLinkToAnother) {
 TEST(TopologyInsides, ABulkheadIsDrawnOnItsLine) {
   InsidesScene at("bulkhead-holds");
   at.play({{1s, "set app.to.caches.use_bulkhead=on"}}, 3s);
-  ASSERT_FALSE(at.panel.drawing().gates.empty());
-  EXPECT_EQ(at.panel.drawing().gates[0].gate.room, 5u);
-  EXPECT_TRUE(at.sees(":bulkhead ") && at.sees(" of 5")) << at.tester.all();
+  EXPECT_TRUE(at.sees("sign:app>caches:bulkhead ") && at.sees(" of 5")) << at.tester.all();
   save_picture(at.stage, "insides-bulkhead");
 }
 
 TEST(TopologyInsides, ARateLimitIsDrawnAtTheEntranceThatItGuards) {
   InsidesScene at("rate-limits");
   at.play({}, 3s);
-  const auto& gates = at.panel.drawing().gates;
-  EXPECT_TRUE(std::any_of(gates.begin(), gates.end(), [](const DrawnLimiter& drawn_limiter) {
-    return drawn_limiter.gate.a_second;
-  }));
+  EXPECT_TRUE(std::ranges::any_of(at.stage.probes(), [](const TestProbe& probe) {
+    return probe.name.find(":limit ") != std::string::npos && probe.name.ends_with("/s");
+  })) << at.tester.all();
   save_picture(at.stage, "insides-limits");
 }
 
@@ -348,8 +351,7 @@ TEST(TopologyInsides, LinesBetweenCirclesShowRetriesAndFailures) {
 TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
   for (const auto& [lab, badge] : {std::pair{"siblings-and-merge", "badge:N1:owns "},
                                    {"bully-and-ring", "badge:B8:leader: B8"},
-                                   {"deadlock", "badge:D1:4 keys"},
-                                   {"a-sample-that-lies", "badge:C1:"}}) {
+                                   {"deadlock", "badge:D1:4 keys"}}) {
     InsidesScene at(lab, 900, lab == std::string("bully-and-ring") ? 1300 : 600);
     at.play({}, 2500ms);
     EXPECT_TRUE(at.sees(badge)) << lab << at.tester.all();
@@ -358,10 +360,16 @@ TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
   }
 }
 
+TEST(TopologyInsides, AClosedFrameHasTheSmallFormAsItsLastLine) {
+  InsidesScene at("a-sample-that-lies");
+  at.play({}, 2500ms);
+  EXPECT_TRUE(at.sees("text:" + at.node("C1").badges.at(0).words)) << at.tester.all();
+}
+
 TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   InsidesScene at("breaker-opens");
   at.play({{500ms, "set services.to.backends.breakers=all"}}, 1s);
-  EXPECT_FALSE(at.sees("badge:S1:"));
+  EXPECT_EQ(at.frame_of("S1").status, "Service");
   at.double_click("S1");
   EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: closed")) << at.tester.all();
   at.play({{1s, "crash B1"}}, 1200ms);
@@ -369,7 +377,7 @@ TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   for (auto time = 1300ms;
        time < 5s && !at.sees("picture:switch:breaker for B1 and the others: open"); time += 100ms) {
     at.play({}, time);
-    failures = failures || at.sees("badge:S1:");
+    failures = failures || at.frame_of("S1").status.find("fail") != std::string::npos;
   }
   EXPECT_TRUE(failures);
   EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: open")) << at.tester.all();
@@ -397,18 +405,6 @@ TEST(TopologyInsides, AClickOnAKeyFollowsIt) {
   ASSERT_TRUE(at.selection.only);
   EXPECT_EQ(at.selection.only->name, key);
   EXPECT_EQ(taken<ShowPanel>(at.commands).at(0).panel, "requests");
-}
-
-TEST(TopologyInsides, NoLineOfRequestsPassesBehindACard) {
-  InsidesScene at("cascade-and-recovery", 600, 408);
-  at.play({}, 500ms);
-  ASSERT_GE(at.panel.drawing().flows.size(), 5u);
-  for (const DrawnFlow& flow : at.panel.drawing().flows)
-    for (const DrawnNode& node : at.panel.drawing().nodes)
-      for (const float part : {0.1f, 0.3f, 0.5f, 0.7f, 0.9f})
-        EXPECT_FALSE((Box{node.at - node.half, node.at + node.half}.contains(
-            flow.a + (flow.b - flow.a) * part)))
-            << node.name;
 }
 
 TEST(TopologyInsides, ACardSaysWhichGroupItBelongsTo) {

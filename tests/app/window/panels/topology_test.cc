@@ -314,7 +314,7 @@ TEST_F(TopologyPanel, ALinksFaultsAreShownOnItAndCanBeSwitchedOff) {
   give("delay S3 <-> S4 20ms");
   EXPECT_TRUE(tester.sees("text:+20.0 ms")) << tester.all();
   const Point a = node("S3"), b = node("S4");
-  tester.click(to_imvec(a + (b - a) * 0.2f), 1);
+  tester.click(to_imvec(a + (b - a) * 0.26f), 1);
   tester.click("off:Delay");
   EXPECT_EQ(given(), Words{"delay S3 <-> S4 off"});
 }

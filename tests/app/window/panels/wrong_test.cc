@@ -28,6 +28,11 @@ struct WrongNow {
       if (probe.name.starts_with("wrong:")) all.push_back(probe.name.substr(6));
     return all;
   }
+  std::string headline() const {
+    for (const auto& probe : stage.probes())
+      if (probe.name.starts_with("headline:")) return probe.name;
+    return "";
+  }
   bool says(const std::string& words) const {
     const auto all = said();
     return std::any_of(all.begin(), all.end(),
@@ -42,24 +47,23 @@ struct WrongNow {
   Tester tester{stage, [this] { panel.draw(playing.view(), selection, commands); }};
 };
 
-TEST(WrongOnTheStage, TheCauseIsListedBeforeItsEffects) {
-  WrongNow at("cascade-and-recovery");
+TEST(WrongOnTheStage, TheCauseIsListedBesideItsEffect) {
+  WrongNow at("cascade-and-recovery", 1400);
   at.play({}, 3s);
   EXPECT_TRUE(at.said().empty()) << at.said()[0];
   at.play({{5s, "set users.rate=300"}, {5s, "crash C1"}}, 9s);
-  ASSERT_GE(at.said().size(), 3u) << at.tester.all();
+  ASSERT_FALSE(at.said().empty()) << at.tester.all();
   EXPECT_TRUE(at.said()[0].starts_with("C1 down:since ")) << at.said()[0];
-  EXPECT_TRUE(at.says("S1, S2 cache timeouts:")) << "what two nodes have is said once";
-  EXPECT_TRUE(at.says("/s fail:"));
+  EXPECT_FALSE(at.says("cache timeouts")) << "they are only its echo";
+  EXPECT_NE(at.headline().find(" fail"), std::string::npos) << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
 }
 
 TEST(WrongOnTheStage, FailuresWithoutAFaultAreExplainedFirst) {
   WrongNow at("shop");
   at.play({{1s, "set payment.on.charge=\"work 2s\""}}, 6s);
-  ASSERT_FALSE(at.said().empty());
-  EXPECT_NE(at.said()[0].find("% of checkout requests fail: payment"), std::string::npos)
-      << at.said()[0];
+  EXPECT_NE(at.headline().find("% of checkout requests fail"), std::string::npos) << at.headline();
+  EXPECT_NE(at.headline().find("ayment"), std::string::npos) << at.headline();
 }
 
 TEST(WrongOnTheStage, ACrashedLeaderLeavesAClusterWithoutOne) {
@@ -81,25 +85,25 @@ TEST(WrongOnTheStage, ClientsThatWaitForAnswersSaySo) {
   EXPECT_TRUE(at.says("C1 no answer:since "));
 }
 
-TEST(WrongOnTheStage, LargeLettersLeaveRoomForWhatIsWrongInACard) {
+TEST(WrongOnTheStage, LargeLettersLeaveRoomForWhatIsWrong) {
   WrongNow at("cascade-and-recovery", 1120, 640, 2);
   at.play({{2s, "set users.rate=300"}, {2s, "crash C1"}}, 6s);
-  EXPECT_NE(at.tester.all().find("trouble:S1:"), std::string::npos);
-  EXPECT_TRUE(at.says("C1 down:"));
+  EXPECT_NE(at.headline(), "");
+  EXPECT_TRUE(at.tester.sees("chip:C1:crashed")) << at.tester.all();
   save_picture(at.stage, "wrong-200");
 }
 
 TEST(WrongOnTheStage, AnOpenBreakerIsNamedAndAnOldDelayComesAfterTheOutage) {
   WrongNow at("cascade-and-recovery", 2400);
   at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 7s);
-  EXPECT_TRUE(at.says("breaker open:since ")) << at.tester.all();
+  EXPECT_TRUE(at.tester.sees("sign:services>replicas:breaker open")) << at.tester.all();
   ASSERT_TRUE(at.says("P1 +2"));
   EXPECT_NE(at.said()[0].find(" down:"), std::string::npos) << at.said()[0];
 }
 
 TEST(WrongOnTheStage, EntriesThatDoNotFitAreListedInATooltip) {
   WrongNow at("cascade-and-recovery", 500);
-  at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 7s);
+  at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 6010ms);
   ASSERT_FALSE(at.says("P1 +2"));
   at.tester.move(at.tester.center("more wrong"));
   EXPECT_NE(at.tester.all().find("P1 +2"), std::string::npos) << at.tester.all();

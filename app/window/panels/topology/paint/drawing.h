@@ -7,15 +7,19 @@
 
 #include "app/window/panels/topology/cluster_layout.h"
 #include "app/window/widgets/message_style.h"
+#include "labs/output/diagram/shapes.h"
 #include "mechanisms/core/picture.h"
 
 namespace window {
 
+using outcome::Health;
+
 struct DrawnLink : Route {
   core::NodeId from{}, to{};  // Lower ID first. For collapsed groups: their first nodes.
   bool cut_there = false, cut_back = false;
-  bool faulty = false;  // It has a fault other than a cut.
-  std::string words{};  // Its faults other than a cut: "delay 20 ms".
+  bool faulty = false;   // It has a fault other than a cut.
+  std::string words{};   // Its faults other than a cut: "delay 20 ms".
+  bool is_busy = false;  // In a frame: messages have crossed it lately.
   bool selected = false;
   bool idle = false;  // A client's link to a node it is not currently calling.
 };
@@ -117,6 +121,7 @@ struct DrawnNode {
   Point half;           // Half the box's size.
   int detail = 2;       // 0: only a dot; 1: its name; 2: everything.
   bool beside = false;  // Where a name that does not fit goes: beside it, or above.
+  bool is_crowded = false;
   Appearance look{};
   bool sides = true;  // There is room for labels beside it.
   bool paused = false, selected = false, picked = false;
@@ -125,7 +130,14 @@ struct DrawnNode {
   std::string name, title, second;       // "S1", "leader", "term 4".
   std::string kin;                       // For a card: its group, such as "service".
   std::vector<std::uint32_t> versions;   // Of the software: its own, or those of a group's nodes.
-  std::vector<std::string> chips;        // "clock +180 ms", "disk full".
+  bool has_fault = false;                // Of its clock, disk or speed. A chip says which.
+  // In a frame.
+  SiteShape shape = SiteShape::free;
+  Box label_room;
+  std::string label;  // "primary", "140 waiting", "34 %"
+  Health label_health = Health::normal;
+  bool is_label_dull = false;  // A picture of its insides would say more.
+  std::optional<float> utilization;
   std::vector<DrawnTimerRing> rings;
   std::vector<LogEntryState> squares;
   std::optional<core::WorkerStats> workers;  // For a card.
@@ -146,6 +158,31 @@ struct DrawnNode {
   std::vector<std::string> tip;
 };
 
+struct DrawnShard {
+  Box box;
+  std::uint64_t id = 0;
+  std::string name, rate, state;     // "range 2", "900/s", "140 waiting"
+  std::optional<float> utilization;  // Of the node that serves it.
+  Health health = Health::normal;
+  core::NodeId leader = core::kNobody;
+};
+
+struct DrawnFrame : diagram::Frame {
+  std::vector<DrawnShard> shards{};
+  std::size_t more_shards = 0;  // They have no room.
+  Box shards_room{};
+};
+
+// The one line between two frames.
+struct DrawnConnection : diagram::Line {
+  std::size_t caller = 0, callee = 0;  // Frames.
+  double rate = 0, retries = 0;        // Per second.
+  double failed_share = 0;
+  std::string label{};
+  // To the single nodes of the callee, where they differ.
+  std::vector<diagram::Line> branches{};
+};
+
 struct LegendEntry {
   record::NameId type = 0;
   std::string name;
@@ -153,6 +190,8 @@ struct LegendEntry {
 };
 
 struct Drawing {
+  std::vector<DrawnFrame> frames;            // As in the layout; only a system has them.
+  std::vector<DrawnConnection> connections;  // Likewise, by line.
   std::vector<DrawnLink> links;
   std::vector<DrawnFlow> flows;
   std::vector<DrawnRequestHop> way;

@@ -48,6 +48,7 @@ void paint_link(ImDrawList& list, const DrawnLink& link, bool hovered, bool many
   const Theme& t = theme();
   const bool lit = link.selected || hovered;
   Color color = faded(t.strong_line, link.idle && !many ? 0.3f : many ? 0.22f : 0.45f);
+  if (link.is_busy) color = faded(t.accent, 0.6f);
   if (link.faulty) color = faded(t.warn, 0.75f);
   if (lit) color = t.accent;
   if (is_cut(link)) {
@@ -70,54 +71,6 @@ void paint_link(ImDrawList& list, const DrawnLink& link, bool hovered, bool many
     const float width = px(lit ? 2.0f : link.faulty ? 1.6f : 1.1f);
     link.for_each_leg(
         [&](Point a, Point b) { list.AddLine(to_imvec(a), to_imvec(b), color, width); });
-  }
-}
-
-Box link_label_position(const DrawnLink& link, float part) {
-  const ImVec2 size = text_size(link.words, ui().fonts.small);
-  const Point middle = link.at(part), half{size.x / 2 + px(6), size.y / 2 + px(2)};
-  return {middle - half, middle + half};
-}
-
-// A label shared by all of a node's links is shown once: labels that would overlap a node or
-// another label are skipped if they appear elsewhere.
-void paint_link_labels(ImDrawList& list, const Drawing& drawing) {
-  constexpr std::size_t kMaxWords = 24;
-
-  std::vector<std::string_view> labels;
-  const auto say = [&](const DrawnLink& link, const Box& box) {
-    paint_pill(list, box, theme().sunken, faded(theme().warn, 0.5f));
-    draw_text(list, {box.center().x, box.least.y + px(2)}, link.words, theme().warn,
-              ui().fonts.small, 0.5f);
-    TextSpace::take(to_imvec(box.least), to_imvec(box.greatest));
-    labels.push_back(link.words);
-  };
-  const auto covers = [&](const Box& box) {
-    return !TextSpace::is_free(to_imvec(box.least), to_imvec(box.greatest)) ||
-           std::any_of(drawing.nodes.begin(), drawing.nodes.end(), [&](const DrawnNode& node) {
-             const Point half = node.box ? node.half : Point{node.radius, node.radius};
-             return overlap(box, {node.at - half, node.at + half});
-           });
-  };
-  constexpr std::array kParts{0.42f, 0.25f, 0.6f, 0.8f};
-  for (const auto& link : drawing.links) {
-    if (!link.faulty || (!link.selected && labels.size() >= kMaxWords)) continue;
-    const bool first = std::find(labels.begin(), labels.end(), link.words) == labels.end();
-    for (std::size_t i = 0; i < (first ? kParts.size() : 1); ++i)
-      if (const Box box = link_label_position(link, kParts[i]); link.selected || !covers(box)) {
-        say(link, box);
-        break;
-      }
-  }
-  // A link that is too short for its label holds it up like a sign.
-  for (const auto& link : drawing.links) {
-    if (!link.faulty || labels.size() >= kMaxWords || std::ranges::count(labels, link.words) > 0)
-      continue;
-    const Box middle = link_label_position(link, 0.5f);
-    const Box box{middle.least - Point{0, px(52)}, middle.greatest - Point{0, px(52)}};
-    if (covers(box)) continue;
-    list.AddLine(to_imvec(middle.center()), to_imvec(box.center()), faded(theme().warn, 0.75f));
-    say(link, box);
   }
 }
 
@@ -358,6 +311,19 @@ void paint_pill(ImDrawList& list, const Box& box, Color back, Color edge) {
   list.AddRect(to_imvec(box.least), to_imvec(box.greatest), edge, round, 0, px(1.1f));
 }
 
+void paint_note(ImDrawList& list, Point at, std::string_view text, Color color, const Box& window,
+                ImFont* font) {
+  const ImVec2 size = text_size(text, font);
+  Box box{at, {at.x + size.x + px(20), at.y + size.y + px(10)}};
+  const Point back{std::max(0.0f, box.greatest.x - window.greatest.x + px(8)),
+                   std::max(0.0f, box.greatest.y - window.greatest.y + px(8))};
+  box.least = box.least - back;
+  box.greatest = box.greatest - back;
+  list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), theme().raised, px(6));
+  list.AddRect(to_imvec(box.least), to_imvec(box.greatest), color, px(6), 0, px(1));
+  draw_text(list, {box.least.x + px(10), box.least.y + px(5)}, text, theme().text, font);
+}
+
 void paint_cross(ImDrawList& list, Point at, float size, Color color, float thickness) {
   list.AddLine(to_imvec(at - Point{size, size}), to_imvec(at + Point{size, size}), color,
                thickness);
@@ -402,8 +368,7 @@ void paint_dashed(ImDrawList& list, Point a, Point b, Color color, float thickne
 
 // paint_node.cc
 void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& title);
-void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& window, const Box& title,
-                       float room);
+void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& title, float room);
 
 void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
                     const NameCache& names, float flow, double phase, HitResult under) {
@@ -437,9 +402,9 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
     paint_node(list, drawing.nodes[i], under == HitResult{HitResult::Kind::node, i},
                layout.titles[i]);
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i)
-    paint_node_labels(list, drawing.nodes[i], layout.window, layout.titles[i], layout.rooms[i]);
-  paint_link_labels(list, drawing);  // On top, so that passing messages do not hide them.
+    paint_node_labels(list, drawing.nodes[i], layout.titles[i], layout.rooms[i]);
   paint_legend(list, drawing, layout, names, under);
+  paint_line_legend(list, drawing, layout.footer);
   if (layout.title.width() > 0)
     draw_text(list, to_imvec(layout.title.least), drawing.title, theme().text, ui().fonts.strong);
 }

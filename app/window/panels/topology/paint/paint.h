@@ -16,24 +16,52 @@ inline float small_text_baseline_offset() {
   return std::round(ui().fonts.strong->Ascent - ui().fonts.small->Ascent);
 }
 
-inline constexpr float kClickSlack = 4;  // The mouse may move this far during a click.
+inline constexpr float kLegendButtonWidth = 64;  // It begins the last line of a system.
+inline constexpr float kClickSlack = 4;          // The mouse may move this far during a click.
 
 struct HitResult {
-  enum class Kind : unsigned char { ground, node, dot, lost, link, flow, legend } what{};
-  std::size_t index = 0;  // Index into the drawing's list of that kind.
+  enum class Kind : unsigned char {
+    ground,
+    node,
+    dot,
+    lost,
+    link,
+    flow,
+    legend,
+    connection,
+    header,
+    frame,
+    shard
+  } what{};
+  std::size_t index =
+      0;  // Index into the drawing's list of that kind; for the last three, a frame.
+  std::size_t shard = 0;
   friend bool operator==(const HitResult&, const HitResult&) = default;
 };
 
 // Positions computed during painting.
 struct LabelLayout {
   Box window;
+  Box status;  // For what is wrong. Empty in a short window, where nodes need the room.
+  Box footer;  // In a system: what its message legend leaves of the last line.
   std::vector<Box> legend;   // By entry; an empty box means it did not fit.
   std::vector<Box> pills;    // Labels that others paint over the stage.
   Box title;                 // Empty if the cluster needs the space.
   std::vector<Box> titles;   // By node; empty if it has none or it does not fit.
   std::vector<float> rooms;  // By node: the width available for its outer labels.
 };
+inline Box shape_of(const DrawnNode& node) {
+  const Point half = node.box ? node.half : Point{node.radius, node.radius};
+  return {node.at - half, node.at + half};
+}
+
 // layout.cc
+// A line or link that is drawn between these two sets of nodes, and a shard's tile in the frame of
+// these nodes. Both are null if there is none.
+const Route* find_route(const ClusterLayout& places, const Drawing& drawing, const Ids& near,
+                        const Ids& far);
+const DrawnShard* find_shard(const ClusterLayout& places, const Drawing& drawing, const Ids& nodes,
+                             std::optional<std::uint64_t> shard);
 LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills = {});
 // The nodes and the room for their labels. It does not depend on what the labels say, so what
 // avoids it stays in place.
@@ -45,6 +73,8 @@ inline Point side_labels_origin(const DrawnNode& node) {
                          node.radius * (node.top ? -0.5f : 0.42f)};
 }
 HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mouse);
+// Likewise, but it looks through messages.
+HitResult hit_test_shapes(const Drawing& drawing, Point mouse);
 
 // `phase`: animation time in seconds. `flow`: the blend between single messages and flows.
 void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
@@ -62,6 +92,16 @@ void for_each_dash(Point a, Point b, float dash, const Visit& visit) {
   for (float at = 0; at < whole; at += step)
     visit(a + way * at, a + way * std::min(at + dash, whole));
 }
+
+// system/paint_system.cc
+void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult under);
+void paint_framed_node(ImDrawList& list, const DrawnNode& node, bool is_hovered);
+void paint_line_legend(ImDrawList& list, const Drawing& drawing, const Box& room);
+
+// paint_node.cc
+void paint_circle(ImDrawList& list, const DrawnNode& node, bool hovered);
+// One small picture, centered below `top`. Returns false if the node has none.
+bool paint_small_insides(ImDrawList& list, const DrawnNode& node, Point top);
 
 // paint_card.cc
 void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered);
@@ -85,6 +125,9 @@ void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter,
                    const std::vector<DrawnNode>& nodes);
 
 // Basic shapes.
+// Framed, and kept inside the window.
+void paint_note(ImDrawList& list, Point at, std::string_view text, Color color, const Box& window,
+                ImFont* font);
 void paint_pill(ImDrawList& list, const Box& box, Color back, Color edge);
 void paint_cross(ImDrawList& list, Point at, float size, Color color, float thickness);
 void paint_chevron(ImDrawList& list, Point tip, Point way, float size, Color color,

@@ -182,11 +182,6 @@ void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered) {
   if (!node.trouble.empty())
     add_test_probe("trouble:" + node.name + ":" + node.trouble, to_imvec(node.at),
                    to_imvec(node.at));
-  float y = top - px(16);
-  for (const auto& chip : node.chips) {
-    TextSpace::caption(list, {node.at.x, y}, chip, t.warn, f.small_mono, 0.5f);
-    y -= px(14);
-  }
 }
 
 // Three parallel strands: successes, retries and failures.

@@ -65,41 +65,6 @@ bool second_line_fits(const DrawnNode& node) {
          text_size(node.second, ui().fonts.small).x <= node.radius * 2 - px(10);
 }
 
-void paint_circle(ImDrawList& list, const DrawnNode& node, bool hovered) {
-  const Theme& t = theme();
-  const bool wrong = !node.trouble.empty() && node.look != DrawnNode::Appearance::down;
-  const Color ink = wrong ? problem_color(node) : appearance_color(node.look);
-  const bool strong = wrong || node.look != DrawnNode::Appearance::ordinary;
-  if (node.selected || node.picked)
-    list.AddCircleFilled(to_imvec(node.at), node.radius + px(7), faded(t.accent, 0.3f));
-  list.AddCircleFilled(to_imvec(node.at), node.radius,
-                       node.look == DrawnNode::Appearance::down ? t.sunken
-                       : hovered                                ? t.hovered
-                                                                : t.ground);
-  // A problem fills the whole shape, so it is visible from across the room.
-  if (wrong || !node.chips.empty())
-    list.AddCircleFilled(to_imvec(node.at), node.radius,
-                         faded(wrong ? problem_color(node) : t.warn, 0.2f));
-  if (node.look == DrawnNode::Appearance::down || node.look == DrawnNode::Appearance::busy ||
-      node.paused)
-    paint_dashed_circle(list, node.at, node.radius, node.paused ? t.warn : ink, px(2.2f));
-  else list.AddCircle(to_imvec(node.at), node.radius, ink, 0, px(strong ? 2.6f : 1.6f));
-  // A leader has a second, inner outline, so it is recognizable without color or text.
-  if (node.look == DrawnNode::Appearance::lead || node.look == DrawnNode::Appearance::stale) {
-    // It stops short of the second line of text, if that reaches it.
-    const bool tight = second_line_fits(node) &&
-                       text_size(node.second, ui().fonts.small).x > node.radius * 2 - px(22);
-    const float gap = tight ? 1.5f : 0, down = std::numbers::pi_v<float> / 2;
-    list.PathArcTo(to_imvec(node.at), node.radius - px(4), down + gap,
-                   down + 2 * std::numbers::pi_v<float> - gap, 40);
-    list.PathStroke(faded(ink, 0.45f), 0, px(1));
-  }
-  if (node.node == core::kNobody)
-    for (const float more : {4.0f, 8.0f})
-      list.AddCircle(to_imvec(node.at), node.radius + px(more), faded(t.strong_line, 2.2f / more),
-                     0, px(1));
-}
-
 void paint_names(ImDrawList& list, const DrawnNode& node) {
   const Theme& t = theme();
   const Fonts& f = ui().fonts;
@@ -125,7 +90,7 @@ void paint_names(ImDrawList& list, const DrawnNode& node) {
   }
   // On a tight ring a neighbor is directly above, so show only the number.
   if (const auto digits = node.name.find_first_of("0123456789");
-      outside && node.detail == 1 && digits != std::string::npos)
+      outside && node.is_crowded && node.detail == 1 && digits != std::string::npos)
     return draw_text(list, {node.at.x, y}, node.name.substr(digits), ink, font, 0.5f);
   if (outside) y = node.at.y - node.radius - tall - px(3);
   draw_text(list, {node.at.x, y}, node.name, ink, font, 0.5f);
@@ -170,55 +135,12 @@ float paint_logs_and_time_windows(ImDrawList& list, const DrawnNode& node, Point
   return tall + px(28);
 }
 
-// Paints the faults that were given to a node, from its upper outer side downwards. Returns where
-// they end.
-float paint_fault_chips(ImDrawList& list, const DrawnNode& node, const Box& window) {
-  ImFont* const font = ui().fonts.small;
-  const float x = side_labels_origin(node).x;
-  float y = node.at.y - node.radius - px(6);
-  for (const auto& chip : node.chips) {
-    const ImVec2 size = text_size(chip, font);
-    const float wanted = node.outer_left ? x + px(6) - size.x - px(16) : x - px(6);
-    const float left =
-        std::max(window.least.x + px(4), std::min(wanted, window.greatest.x - size.x - px(20)));
-    // The window's edge may push it onto its own node.
-    if (std::abs(left - wanted) > px(12)) y = std::max(y, node.at.y + node.radius + px(3));
-    while (!TextSpace::is_free({left, y}, {left + size.x + px(16), y + size.y + px(6)})) y += px(4);
-    list.AddRectFilled({left, y}, {left + size.x + px(16), y + size.y + px(6)}, theme().raised,
-                       size.y);
-    draw_text(list, {left + px(8), y + px(3)}, chip, theme().warn, font);
-    add_test_probe("chip:" + node.name + ":" + chip, {left, y},
-                   {left + size.x + px(16), y + size.y + px(6)});
-    y += size.y + px(9);
-  }
-  return y;
-}
-
-// A small circle has room for one element below it.
-void paint_labels_below(ImDrawList& list, const DrawnNode& node, const Box& title) {
-  const float room = px(56),
-              y = std::max(node.at.y + node.radius + px(6), title.greatest.y + px(2));
-  const float half = std::max({room, key_tiles_width(node, px(100)),
-                               node.badges.empty() ? 0 : badge_width(node.badges[0], px(90))}) /
-                     2;
-  if (!TextSpace::is_free({node.at.x - half, y}, {node.at.x + half, y + px(kKeyTall)})) return;
-  if (node.keys.size() == 1)
-    paint_key_tiles(list, node, {node.at.x - key_tiles_width(node, px(100)) / 2, y}, px(100));
-  else if (!node.badges.empty() && node.keys.empty())
-    paint_badge(list, node, node.badges[0],
-                {node.at.x - badge_width(node.badges[0], px(90)) / 2, y}, px(90));
-  else if (node.clock) paint_clock_skew(list, node, {node.at.x - px(kClockWide / 2), y});
-  else
-    paint_logs_and_time_windows(list, node, {node.at.x + (node.outer_left ? room : -room) / 2, y},
-                                room);
-}
-
-// Paints a circle's outer side, below `top`: squares or labels, and its last log line.
-void paint_side_labels(ImDrawList& list, const DrawnNode& node, float top, float room) {
+// Paints a circle's outer side: squares or labels, and its last log line.
+void paint_side_labels(ImDrawList& list, const DrawnNode& node, float room) {
   const Theme& t = theme();
   const Fonts& f = ui().fonts;
   const float x = side_labels_origin(node).x, align = node.outer_left ? 1.0f : 0.0f;
-  float y = std::max(top, side_labels_origin(node).y);
+  float y = side_labels_origin(node).y;
   if (!node.squares.empty()) {
     const float width = px(11.5f) * static_cast<float>(node.squares.size());
     const Point at{node.outer_left ? x - width : x, y};
@@ -301,11 +223,7 @@ void paint_box(ImDrawList& list, const DrawnNode& node, bool hovered) {
                        : t.warn,
               f.small);
   if (wrong) add_test_probe("trouble:" + node.name + ":" + node.trouble, least, greatest);
-  float y = greatest.y + px(5);
-  for (const auto& chip : node.chips) {
-    TextSpace::caption(list, {x, y}, chip, t.warn, f.small_mono);
-    y += px(14);
-  }
+  const float y = greatest.y + px(5);
   if (!node.said.empty() && node.said_strength > 0)
     TextSpace::caption(list, {x, y}, ellipsize_to_width(node.said, px(190), f.small),
                        faded(node.said_bad ? t.warn : t.muted, std::max(0.35f, node.said_strength)),
@@ -333,6 +251,60 @@ void paint_versions(ImDrawList& list, const DrawnNode& node, Point corner) {
 
 }  // namespace
 
+void paint_circle(ImDrawList& list, const DrawnNode& node, bool hovered) {
+  const Theme& t = theme();
+  const bool wrong = !node.trouble.empty() && node.look != DrawnNode::Appearance::down;
+  const Color ink = wrong ? problem_color(node) : appearance_color(node.look);
+  const bool strong = wrong || node.look != DrawnNode::Appearance::ordinary;
+  if (node.selected || node.picked)
+    list.AddCircleFilled(to_imvec(node.at), node.radius + px(7), faded(t.accent, 0.3f));
+  list.AddCircleFilled(to_imvec(node.at), node.radius,
+                       node.look == DrawnNode::Appearance::down ? t.sunken
+                       : hovered                                ? t.hovered
+                                                                : t.ground);
+  // A problem fills the whole shape, so it is visible from across the room.
+  if (wrong || node.has_fault)
+    list.AddCircleFilled(to_imvec(node.at), node.radius,
+                         faded(wrong ? problem_color(node) : t.warn, 0.2f));
+  if (node.look == DrawnNode::Appearance::down || node.look == DrawnNode::Appearance::busy ||
+      node.paused)
+    paint_dashed_circle(list, node.at, node.radius, node.paused ? t.warn : ink, px(2.2f));
+  else list.AddCircle(to_imvec(node.at), node.radius, ink, 0, px(strong ? 2.6f : 1.6f));
+  // A leader has a second, inner outline, so it is recognizable without color or text.
+  if (node.look == DrawnNode::Appearance::lead || node.look == DrawnNode::Appearance::stale) {
+    // It stops short of the second line of text, if that reaches it.
+    const bool tight = second_line_fits(node) &&
+                       text_size(node.second, ui().fonts.small).x > node.radius * 2 - px(22);
+    const float gap = tight ? 1.5f : 0, down = std::numbers::pi_v<float> / 2;
+    list.PathArcTo(to_imvec(node.at), node.radius - px(4), down + gap,
+                   down + 2 * std::numbers::pi_v<float> - gap, 40);
+    list.PathStroke(faded(ink, 0.45f), 0, px(1));
+  }
+  if (node.node == core::kNobody)
+    for (const float more : {4.0f, 8.0f})
+      list.AddCircle(to_imvec(node.at), node.radius + px(more), faded(t.strong_line, 2.2f / more),
+                     0, px(1));
+}
+
+bool paint_small_insides(ImDrawList& list, const DrawnNode& node, Point top) {
+  const float room = px(56);
+  const float half = std::max({room, key_tiles_width(node, px(100)),
+                               node.badges.empty() ? 0 : badge_width(node.badges[0], px(90))}) /
+                     2;
+  if (!TextSpace::is_free({top.x - half, top.y}, {top.x + half, top.y + px(kKeyTall)}))
+    return false;
+  if (node.keys.size() == 1)
+    paint_key_tiles(list, node, {top.x - key_tiles_width(node, px(100)) / 2, top.y}, px(100));
+  else if (!node.badges.empty() && node.keys.empty())
+    paint_badge(list, node, node.badges[0],
+                {top.x - badge_width(node.badges[0], px(90)) / 2, top.y}, px(90));
+  else if (node.clock) paint_clock_skew(list, node, {top.x - px(kClockWide / 2), top.y});
+  else
+    return paint_logs_and_time_windows(
+               list, node, {top.x + (node.outer_left ? room : -room) / 2, top.y}, room) > 0;
+  return true;
+}
+
 void paint_square(ImDrawList& list, Point at, LogEntryState square) {
   const Theme& t = theme();
   const ImVec2 least = to_imvec(at), greatest{at.x + px(9), at.y + px(9)};
@@ -347,13 +319,12 @@ void paint_square(ImDrawList& list, Point at, LogEntryState square) {
 }
 
 // After all nodes, because these labels give way to names and titles.
-void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& window, const Box& title,
-                       float room) {
-  if (node.box) return;
-  const float below_chips =
-      node.detail == 2 || node.beside ? paint_fault_chips(list, node, window) : 0;
-  if (node.detail == 2 && node.sides) paint_side_labels(list, node, below_chips, room);
-  if (node.detail < 2 && node.beside) paint_labels_below(list, node, title);
+void paint_node_labels(ImDrawList& list, const DrawnNode& node, const Box& title, float room) {
+  if (node.box || node.shape != SiteShape::free) return;
+  if (node.detail == 2 && node.sides) paint_side_labels(list, node, room);
+  // A small circle has room for one element below it.
+  const float below = std::max(node.at.y + node.radius + px(6), title.greatest.y + px(2));
+  if (node.detail < 2 && node.beside) paint_small_insides(list, node, {node.at.x, below});
 }
 
 void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box& title) {
@@ -361,12 +332,17 @@ void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box
   if (ui().probes != nullptr)
     add_test_probe((node.node == core::kNobody ? "group:" : "node:") + node.name,
                    to_imvec(node.at - reach), to_imvec(node.at + reach));
-  if (node.box) TextSpace::take(to_imvec(node.at - reach), to_imvec(node.at + reach));
-  if (node.card) paint_card(list, node, hovered);
+  const bool is_framed = node.shape != SiteShape::free;
+  if (node.box && !is_framed) TextSpace::take(to_imvec(node.at - reach), to_imvec(node.at + reach));
+  if (is_framed && !node.trouble.empty())
+    add_test_probe("trouble:" + node.name + ":" + node.trouble, to_imvec(node.at),
+                   to_imvec(node.at));
+  if (is_framed) paint_framed_node(list, node, hovered);
+  else if (node.card) paint_card(list, node, hovered);
   else if (node.box) paint_box(list, node, hovered);
   else paint_circle(list, node, hovered);
   paint_versions(list, node, node.at + Point{reach.x, -reach.y});
-  if (node.box) return;
+  if (node.box || is_framed) return;
   if (node.detail == 2) paint_timer_rings(list, node);
   paint_names(list, node);
   if (title.width() <= 0) return;

@@ -57,18 +57,35 @@ void paint_overflow_count(ImDrawList& list, std::span<const StatusItem> rest, Im
 
 }  // namespace
 
-Box status_line_box(const Box& window) {
-  constexpr float kTop = 56, kTall = 18;
-  if (header_height(window, ui().scale) < px(kTop + kTall)) return {};
-  const Point at{window.least.x + px(20), window.least.y + px(kTop)};
-  return {at, {window.greatest.x - px(18), at.y + px(kTall)}};
+Box paint_headline(ImDrawList& list, const outcome::Outcome& recent, const Box& place) {
+  constexpr float kPadding = 14, kLine = 18;
+  const float middle = place.center().y;
+  Box rest{{place.least.x + px(6), middle - px(kLine / 2)},
+           {place.greatest.x, middle + px(kLine / 2)}};
+  const auto headline = recent.headline();
+  if (!headline) return rest;
+  // Its last sentences matter least.
+  std::string text = headline->text;
+  const float room = place.width() - px(2 * kPadding);
+  while (text_size(text).x > room && text.rfind(". ") != std::string::npos)
+    text.erase(text.rfind(". ") + 1);
+  text = ellipsize_to_width(text, room);
+  const Box pill{place.least,
+                 {place.least.x + text_size(text).x + px(2 * kPadding), place.greatest.y}};
+  const Color edge = diagram::color_of(headline->health, theme().strong_line, theme());
+  paint_pill(list, pill, faded(edge, 0.12f), edge);
+  draw_text(list, {pill.least.x + px(kPadding), middle - ImGui::GetFontSize() / 2}, text,
+            theme().text);
+  add_test_probe("headline:" + headline->text, to_imvec(pill.least), to_imvec(pill.greatest));
+  rest.least.x = pill.greatest.x + px(kBetween);
+  return rest;
 }
 
-void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& window) {
+void paint_status_line(ImDrawList& list, const std::vector<StatusItem>& wrong, const Box& place) {
   const Theme& t = theme();
   const Fonts& f = ui().fonts;
-  const Box place = status_line_box(window);
-  if (wrong.empty() || place.width() <= 0) return;
+  constexpr float kNarrowest = 170;
+  if (wrong.empty() || place.width() < px(kNarrowest)) return;
   const float more = wrong.size() > 1 ? text_size("+ 9 more", f.small).x + px(kBetween) : 0;
   const auto visible = count_fitting_items(wrong, place.width() - more);
   float x = place.least.x;

@@ -103,6 +103,24 @@ std::string link_tooltip(const RunView& view, const DrawnLink& link) {
   return text + "\nRight-click to change it.";
 }
 
+std::string connection_tooltip(const Drawing& drawing, const DrawnConnection& line) {
+  std::string text = strings::format_count(std::round(line.rate)) +
+                     (line.carries_messages ? " messages" : " requests") + " per second go from " +
+                     drawing.frames[line.caller].name + " to " + drawing.frames[line.callee].name +
+                     ".";
+  if (line.failed_share > 0)
+    text += "\n" + strings::format_percent(line.failed_share, 0) + " of them fail.";
+  if (line.retries > 0)
+    text += "\n" + strings::format_count(std::round(line.retries)) + " per second are retried.";
+  return text + "\nClick for its settings, or drag across it to cut it.";
+}
+
+std::string shard_tooltip(const RunView& view, const DrawnShard& shard) {
+  if (shard.leader == core::kNobody) return "No node serves " + shard.name + ".";
+  return node_name(view.run, shard.leader) + " serves " + shard.name +
+         ". The bar shows how busy that node is.";
+}
+
 std::string flow_tooltip(const RunView& view, const DrawnFlow& flow) {
   std::string text = node_name(view.run, flow.from) + " sends " + node_name(view.run, flow.to) +
                      " " + strings::format_count(flow.rate) +

@@ -13,6 +13,8 @@ std::vector<std::string> group_tooltip(const GroupLayout& group, std::size_t dow
 std::string message_tooltip(const RunView& view, std::size_t send_row);
 std::string loss_tooltip(const RunView& view, const DrawnMessageLoss& loss);
 std::string link_tooltip(const RunView& view, const DrawnLink& link);
+std::string connection_tooltip(const Drawing& drawing, const DrawnConnection& line);
+std::string shard_tooltip(const RunView& view, const DrawnShard& shard);
 std::string flow_tooltip(const RunView& view, const DrawnFlow& flow);
 
 }  // namespace window

@@ -1,0 +1,203 @@
+// Builds the one line between two frames, from the outcome of the calls that it carries.
+#include <map>
+
+#include "app/window/panels/topology/build_drawing.h"
+#include "labs/text/format.h"
+
+namespace window {
+namespace {
+
+struct MessageCounts {
+  double sent = 0, failed = 0, again = 0;  // Of requests; a lost reply is a failure too.
+  std::map<core::NodeId, double> sent_to;
+};
+
+class ConnectionBuilder {
+ public:
+  ConnectionBuilder(const RunView& view, const ClusterLayout& places, const Viewport& lens)
+      : view_(view),
+        places_(places),
+        lens_(lens),
+        recent_(view.line.recent_outcome(view.at)),
+        counts_(places.lines.size()) {
+    for (const timeline::LinkTraffic& item : view.line.traffic_between(recent_.from, recent_.until))
+      count(item);
+  }
+
+  bool is_busy(const DrawnLink& link) const { return busy_links_.contains({link.from, link.to}); }
+
+  DrawnConnection build(std::size_t index) const {
+    const FrameLine& line = places_.lines[index];
+    DrawnConnection drawn{{lens_.camera.on_screen(line.route)}, line.from, line.to};
+    drawn.carries_messages = line.carries_messages;
+    if (!add_subscriptions(drawn)) add_calls(counts_[index], drawn);
+    drawn.is_idle = drawn.rate == 0;
+    drawn.width = std::clamp(static_cast<float>(1.25 * std::log10(1 + drawn.rate)), 1.4f, 5.0f);
+    if (drawn.label.empty() && drawn.rate >= 0.5)
+      drawn.label = strings::format_count(std::round(drawn.rate)) + "/s";
+    const Ids cut_off = cut_callees(line);
+    drawn.is_broken = is_wholly_cut(line);
+    if (drawn.is_broken) drawn.health = Health::failing;
+    else if (!cut_off.empty() || lens_.hovered_line == index || has_hot_node(line, counts_[index]))
+      add_branches(line, counts_[index], cut_off, drawn);
+    return drawn;
+  }
+
+ private:
+  const GroupLayout& owner_of(std::size_t frame) const {
+    return places_.groups[places_.group_frames[frame].groups.front()];
+  }
+
+  void count(const timeline::LinkTraffic& item) {
+    if (item.from - 1 >= places_.site_of.size() || item.to - 1 >= places_.site_of.size()) return;
+    const std::size_t from = places_.site_for(item.from).frame,
+                      to = places_.site_for(item.to).frame;
+    if (from == to) busy_links_.insert(std::minmax(item.from, item.to));
+    const FrameLine* const line = places_.line_between(from, to);
+    if (line == nullptr) return;
+    MessageCounts& counts = counts_[static_cast<std::size_t>(line - places_.lines.data())];
+    counts.failed += static_cast<double>(item.failed + item.lost);
+    if (line->from != from) return;
+    counts.sent += static_cast<double>(item.sent);
+    counts.again += static_cast<double>(item.again);
+    counts.sent_to[item.to] += static_cast<double>(item.sent);
+  }
+
+  bool add_subscriptions(DrawnConnection& drawn) const {
+    bool has_any = false;
+    std::uint64_t waiting = 0;
+    for (const outcome::Subscription& subscription : recent_.subscriptions) {
+      if (subscription.broker != owner_of(drawn.caller).name ||
+          subscription.subscriber != owner_of(drawn.callee).name)
+        continue;
+      has_any = true;
+      drawn.rate += recent_.per_second(subscription.processed);
+      drawn.health = std::max(drawn.health, subscription.health());
+      waiting += subscription.waiting;
+    }
+    if (drawn.health != Health::normal && waiting > 0)
+      drawn.label = strings::format_count(static_cast<double>(waiting)) + " waiting";
+    return has_any;
+  }
+
+  // Calls through a registry count for the line to the nodes that it lists.
+  const outcome::Connection* find_calls(const DrawnConnection& drawn) const {
+    const GroupLayout& caller = owner_of(drawn.caller);
+    const std::size_t callee = places_.group_frames[drawn.callee].groups.front();
+    for (const std::size_t registry : caller.asks) {
+      if (registry == callee) return nullptr;
+      if (std::ranges::count(places_.groups[registry].to, callee) > 0)
+        return recent_.find_connection(caller.name, places_.groups[registry].name);
+    }
+    return recent_.find_connection(caller.name, places_.groups[callee].name);
+  }
+
+  // A caller that reports no calls, such as a monitor, is judged by its messages.
+  void add_calls(const MessageCounts& counts, DrawnConnection& drawn) const {
+    const double per_message = recent_.per_second(1);
+    if (const outcome::Connection* const calls = find_calls(drawn)) {
+      drawn.rate = recent_.per_second(calls->calls);
+      drawn.retries = recent_.per_second(calls->retries);
+      drawn.failed_share = calls->failed_share();
+    } else if (counts.sent > 0) {
+      drawn.rate = counts.sent * per_message;
+      drawn.retries = counts.again * per_message;
+      drawn.failed_share = std::min(1.0, counts.failed / counts.sent);
+    }
+    drawn.health = outcome::health_of(drawn.failed_share);
+    if (drawn.retries >= 1 && drawn.retries > drawn.rate / 20)
+      drawn.label = strings::format_count(std::round(drawn.retries)) + " retries/s";
+  }
+
+  // Calls visit(caller, callee) for each direction of a link between the two frames that is cut.
+  template <class Visit>
+  void for_each_cut(const FrameLine& line, const Visit& visit) const {
+    for (const timeline::LinkState& link : view_.moment.links) {
+      if (!link.faults.cut || link.from - 1 >= places_.site_of.size() ||
+          link.to - 1 >= places_.site_of.size())
+        continue;
+      const std::pair frames{places_.site_for(link.from).frame, places_.site_for(link.to).frame};
+      if (frames == std::pair{line.from, line.to}) visit(link.from, link.to);
+      if (frames == std::pair{line.to, line.from}) visit(link.to, link.from);
+    }
+  }
+
+  Ids cut_callees(const FrameLine& line) const {
+    std::set<core::NodeId> callees;
+    for_each_cut(line, [&](core::NodeId, core::NodeId callee) { callees.insert(callee); });
+    return {callees.begin(), callees.end()};
+  }
+
+  bool is_wholly_cut(const FrameLine& line) const {
+    std::set<std::pair<core::NodeId, core::NodeId>> cut;
+    for_each_cut(line, [&](core::NodeId from, core::NodeId to) { cut.insert({from, to}); });
+    if (cut.empty()) return false;
+    const Ids callees = places_.line_end(line.to);
+    return std::ranges::all_of(places_.line_end(line.from), [&](core::NodeId from) {
+      return std::ranges::all_of(callees, [&](core::NodeId to) {
+        return cut.contains({from, to});
+      });
+    });
+  }
+
+  // Among peers, a leader gets more than its share as a matter of course.
+  bool has_hot_node(const FrameLine& line, const MessageCounts& counts) const {
+    constexpr double kEnough = 40, kTimesItsShare = 1.7;
+    const Ids& nodes = owner_of(line.to).nodes;
+    if (places_.site_for(nodes.front()).shape != SiteShape::row || counts.sent < kEnough)
+      return false;
+    return std::ranges::any_of(counts.sent_to, [&](const auto& entry) {
+      return entry.second * static_cast<double>(nodes.size()) > kTimesItsShare * counts.sent;
+    });
+  }
+
+  // From a little before the frame to each row, or from the line's end to each circle.
+  void add_branches(const FrameLine& line, const MessageCounts& counts, const Ids& cut_off,
+                    DrawnConnection& drawn) const {
+    if (!places_.group_frames[line.to].is_open) return;
+    const float edge = lens_.camera.to_screen(places_.group_frames[line.to].box.least).x;
+    const Point fork = drawn.at(std::max(0.0f, 1 - 36 * lens_.scale / drawn.length()));
+    for (const core::NodeId node : owner_of(line.to).nodes) {
+      const NodeSite& site = places_.site_for(node);
+      const Point center = lens_.camera.to_screen(site.at), way = normalized(drawn.b - center);
+      if (site.shape == SiteShape::row && std::abs(drawn.b.x - edge) > 2) return;
+      diagram::Line branch{site.shape == SiteShape::row
+                               ? diagram::gentle_curve(fork, {edge, center.y})
+                               : Route{drawn.b, center + way * distance_to_rim(site, lens_, way)}};
+      const auto sent = counts.sent_to.find(node);
+      const double share = sent == counts.sent_to.end() ? 0 : sent->second / counts.sent;
+      branch.is_broken = std::ranges::count(cut_off, node) > 0;
+      branch.health = branch.is_broken ? Health::failing : Health::normal;
+      branch.is_idle = share == 0;
+      branch.width = std::max(1.0f, drawn.width * static_cast<float>(share));
+      if (site.shape == SiteShape::row || branch.is_broken || cut_off.empty())
+        drawn.branches.push_back(std::move(branch));
+    }
+  }
+
+  const RunView& view_;
+  const ClusterLayout& places_;
+  const Viewport& lens_;
+  const outcome::Outcome& recent_;
+  std::vector<MessageCounts> counts_;                           // By line.
+  std::set<std::pair<core::NodeId, core::NodeId>> busy_links_;  // Within frames; lower ID first.
+};
+
+}  // namespace
+
+void add_connections(const RunView& view, const Selection& selection, const ClusterLayout& places,
+                     const Viewport& lens, Drawing& out) {
+  const ConnectionBuilder builder(view, places, lens);
+  const std::size_t nodes = places.site_of.size();
+  const bool has_selection = selection.link_from - 1 < nodes && selection.link_to - 1 < nodes;
+  for (std::size_t i = 0; i < places.lines.size(); ++i) {
+    DrawnConnection& drawn = out.connections.emplace_back(builder.build(i));
+    drawn.is_highlighted =
+        lens.hovered_line == i ||
+        (has_selection && places.site_for(selection.link_from).frame == drawn.caller &&
+         places.site_for(selection.link_to).frame == drawn.callee);
+  }
+  for (DrawnLink& link : out.links) link.is_busy = builder.is_busy(link);
+}
+
+}  // namespace window
