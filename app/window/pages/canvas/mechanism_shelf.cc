@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <tuple>
 #include <utility>
 
 #include "app/window/pages/canvas/diagnostics.h"
@@ -9,6 +11,7 @@
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -24,9 +27,28 @@ void paint_item(ImDrawList& list, ImVec2 at, ImVec2 size, const std::string& tit
                            theme().faint);
 }
 
-bool matches_search(const world::Kind& kind, std::string_view search) {
+// How well a kind matches a search, the best first.
+enum class ShelfMatch : std::uint8_t { name, title, product, part_of_product, description, none };
+
+// A kind names its most typical product first. A kind without this product comes last.
+std::ptrdiff_t place_among_products(const world::Kind& kind, std::string_view search) {
+  const auto products = strings::split(kind.descriptor.products, ',');
+  const auto found = std::ranges::find_if(
+      products, [&](std::string_view product) { return matches_setting_search(product, search); });
+  return found == products.end() ? PTRDIFF_MAX : found - products.begin();
+}
+
+ShelfMatch match_of(const world::Kind& kind, std::string_view search) {
   const core::Descriptor& about = kind.descriptor;
   const auto matches = [&](std::string_view text) { return matches_setting_search(text, search); };
+  const auto equals = [&](std::string_view text) {
+    return text.size() == search.size() && matches(text);
+  };
+  if (equals(about.title) || equals(about.name)) return ShelfMatch::name;
+  if (matches(about.title) || matches(about.name)) return ShelfMatch::title;
+  for (const std::string_view product : strings::split(about.products, ','))
+    if (equals(strings::trim(product))) return ShelfMatch::product;
+  if (matches(about.products)) return ShelfMatch::part_of_product;
   // A feature that is not a box of its own is a section of settings, as `autoscale` of a service.
   const auto is_feature = [&](const core::SettingInfo& info) {
     return !info.flaw && matches(core::setting_prefix(info.name));
@@ -35,13 +57,23 @@ bool matches_search(const world::Kind& kind, std::string_view search) {
   const auto is_part = [&](const auto* metric) {
     return about.purpose == core::NodeCategory::data && matches(metric->name);
   };
-  return std::ranges::any_of(std::array{about.title, about.name, about.summary, about.products},
-                             matches) ||
-         std::ranges::any_of(kind.settings, is_feature) ||
-         std::ranges::any_of(kind.metrics, is_part);
+  const bool is_described = matches(about.summary) ||
+                            std::ranges::any_of(kind.settings, is_feature) ||
+                            std::ranges::any_of(kind.metrics, is_part);
+  return is_described ? ShelfMatch::description : ShelfMatch::none;
 }
 
 }  // namespace
+
+std::vector<const world::Kind*> find_kinds(std::string_view search) {
+  std::multimap<std::tuple<ShelfMatch, bool, std::ptrdiff_t>, const world::Kind*> ranked;
+  for (const world::Kind* const kind : catalog::kinds())
+    if (const ShelfMatch match = match_of(*kind, search); match != ShelfMatch::none)
+      ranked.insert({{match, !kind->descriptor.common, place_among_products(*kind, search)}, kind});
+  std::vector<const world::Kind*> found;
+  for (const auto& [rank, kind] : ranked) found.push_back(kind);
+  return found;
+}
 
 std::optional<MechanismShelf::PickedItem> MechanismShelf::draw_item(const std::string& title,
                                                                     std::string_view help,
@@ -106,30 +138,30 @@ std::optional<MechanismShelf::PickedItem> MechanismShelf::draw(const std::vector
     gap(8);
     paragraph(note, theme().warn, ui().fonts.small);
   }
+  const bool searches = !search_.empty();
+  const std::vector<const world::Kind*> kinds = searches ? find_kinds(search_) : catalog::kinds();
   const auto offer_kinds = [&](bool building_blocks) {
-    std::optional<core::NodeCategory> purpose;
-    for (const world::Kind* const kind : catalog::kinds()) {
+    std::string_view heading;
+    for (const world::Kind* const kind : kinds) {
       const core::Descriptor& about = kind->descriptor;
-      if (is_building_block(*kind) != building_blocks || !matches_search(*kind, search_)) continue;
-      if (search_.empty() && !about.variant_of.empty()) continue;
-      const bool has_one_heading = !building_blocks && !search_.empty();
-      if (has_one_heading ? !purpose : purpose != about.purpose) {
+      if (is_building_block(*kind) != building_blocks) continue;
+      if (!searches && !about.variant_of.empty()) continue;
+      const std::string_view of_results =
+          building_blocks ? "Best match first" : "Parts of single labs";
+      if (const auto its = searches ? of_results : core::name_of(about.purpose); its != heading) {
         gap(8);
-        section_heading(has_one_heading ? "Parts of single labs" : core::name_of(about.purpose));
+        section_heading(heading = its);
       }
-      purpose = about.purpose;
       offer(std::string(about.title),
             kind->help +
                 (about.products.empty() ? "" : "\nAs in " + std::string(about.products) + "."),
             {kind});
     }
-    return purpose.has_value();
   };
-  bool any = offer_kinds(true);
+  offer_kinds(true);
   gap(8);
-  if (!search_.empty() || collapsible_header("parts of single labs", others_shown_))
-    any = offer_kinds(false) || any;
-  if (!any) muted_text("No mechanism matches.");
+  if (searches || collapsible_header("parts of single labs", others_shown_)) offer_kinds(false);
+  if (kinds.empty()) muted_text("No mechanism matches.");
   return taken;
 }
 

@@ -3,12 +3,17 @@
 #pragma once
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "app/window/pages/canvas/draft.h"
 #include "app/window/widgets/ui_context.h"
 #include "labs/engine/catalog/templates.h"
 
 namespace window {
+
+// The kinds that a name, a product or a feature stands for, the best match first.
+std::vector<const world::Kind*> find_kinds(std::string_view search);
 
 class MechanismShelf {
  public:
