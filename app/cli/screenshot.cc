@@ -150,7 +150,7 @@ int take_screenshot(const ScreenshotArguments& a) {
         std::find(std::begin(kDialogs), std::end(kDialogs), a.panel) != std::end(kDialogs);
     if (a.panel == "runs") screen.shell().enqueue(window::GoToPage{window::Page::runs});
     else if (a.panel == "design") screen.shell().enqueue(window::OpenDesign{a.lab});
-    else if (!dialog) screen.shell().show_only_panel(a.panel);
+    else if (!dialog && a.panel != "free-play") screen.shell().show_only_panel(a.panel);
     const auto kind = window::kind_of_file(a.lab);
     const bool is_saved_run = kind == window::FileKind::run || kind == window::FileKind::sweep;
     if (is_saved_run) {
@@ -161,6 +161,7 @@ int take_screenshot(const ScreenshotArguments& a) {
     if (!a.lab.empty() && !is_saved_run && a.panel != "design")
       screen.shell().open(make_session(a, core::kStart + at));
     if (!a.compare.empty()) screen.shell().enqueue(window::CompareRuns{a.compare});
+    if (a.panel == "free-play") screen.shell().enqueue(window::ShowPanel{a.panel});
     apply_view_options(a, from, to, screen.shell());
     screen.draw_until_idle();
     if (a.step > 0) screen.shell().enqueue(window::GoLive{});  // Past any earlier violation.

@@ -474,14 +474,15 @@ void add_window_options(CLI::App& app, CommandLine& w) {
       ->type_name("N")
       ->check(number_validator<std::uint64_t>("a positive integer", 1))
       ->excludes("--script", "--at");
-  shot->add_option("--panel", a.panel,
-                   "Draw only one panel, such as topology, or open a dialog, such as palette")
+  shot->add_option(
+          "--panel", a.panel,
+          "Draw one panel (topology), open a dialog (palette), or hide the guide (free-play)")
       ->type_name("NAME")
       ->check(choice_validator({"topology",  "plots",    "space-time", "requests", "events",
                                 "inspector", "guide",    "settings",   "checks",   "bookmarks",
                                 "sql",       "scrubber", "palette",    "help",     "preferences",
                                 "export",    "new",      "desk",       "edit",     "what if",
-                                "chance",    "sweep",    "runs",       "design"}));
+                                "chance",    "sweep",    "runs",       "design",   "free-play"}));
   shot->add_option("--select", a.select, "A node to select, such as S1")->type_name("NODE");
   shot->add_option("--event", a.event, "An event to select, by its number in the event list")
       ->type_name("N")

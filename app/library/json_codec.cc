@@ -119,9 +119,9 @@ json encode_json(const Preferences& p) {
           {"bottom", p.bottom},
           {"lesson_plots", p.lesson_plots},
           {"all_panels", p.all_panels},
-          {"inspector", p.inspector},
-          {"first_plot", p.first_plot},
-          {"stacked_plots", p.stacked_plots},
+          {"details", p.details},
+          {"plot_strip", p.plot_strip},
+          {"step_plots", p.step_plots},
           {"hidden_panels", p.hidden_panels},
           {"enlarged_panel", p.enlarged_panel},
           {"stop_at_violation", p.stop_at_violation},
@@ -150,11 +150,11 @@ Preferences preferences_from_json(const json& j) {
   p.bottom = bounded("bottom", p.bottom, 0, 0.9f);
   p.lesson_plots = bounded("lesson_plots", p.lesson_plots, 0, 0.9f);
   p.all_panels = json_member_or<bool>(j, "all_panels", p.all_panels);
-  p.inspector = bounded("inspector", p.inspector, 0, 0.9f);
-  p.first_plot = bounded("first_plot", p.first_plot, 0, 0.9f);
-  const auto stacked = json_member_or<std::vector<float>>(j, "stacked_plots", {});
-  for (std::size_t i = 0; i < std::min(stacked.size(), p.stacked_plots.size()); ++i)
-    p.stacked_plots[i] = std::clamp(stacked[i], 0.0f, 1.0f);
+  p.details = bounded("details", p.details, 0, 0.9f);
+  p.plot_strip = bounded("plot_strip", p.plot_strip, 0, 0.9f);
+  const auto shares = json_member_or<std::vector<float>>(j, "step_plots", {});
+  for (std::size_t i = 0; i < std::min(shares.size(), p.step_plots.size()); ++i)
+    p.step_plots[i] = std::clamp(shares[i], 0.0f, 1.0f);
   p.hidden_panels = json_member_or<std::vector<std::string>>(j, "hidden_panels", {});
   p.enlarged_panel = json_member_or<std::string>(j, "enlarged_panel", "");
   p.stop_at_violation = json_member_or<bool>(j, "stop_at_violation", p.stop_at_violation);

@@ -85,13 +85,13 @@ struct Preferences {
   std::string theme = "dark";  // A name, or the path of a theme file.
   int width = 1600, height = 1000;
   bool maximized = false;
-  float left = 0.206f, right = 0.325f, bottom = 0.40f;  // Panel sizes, as fractions of the window.
-  float lesson_plots = 0.28f;  // Likewise, below the stage while a lab directs the window.
-  bool all_panels = false;     // Even if it does.
-  float inspector = 0.5f;      // Its share of the column that it has with the plots.
-  float first_plot = 0.5f;     // The share of the first of a step's two plots.
-  // In a stack: the share of the last one, two or three plots in the room that they have with the one above.
-  std::array<float, 3> stacked_plots{0.5f, 0.667f, 0.75f};
+  // Panel sizes, as fractions of the window.
+  float left = 0.206f, right = 0.325f, bottom = 0.34f, details = 0.25f;
+  float lesson_plots = 0.28f;  // Below the stage: a step's one or two plots,
+  float plot_strip = 0.2f;     // and any others.
+  // The share of a step's last one, two or three plots in the room that they have with the one before.
+  std::array<float, 3> step_plots{0.5f, 0.667f, 0.75f};
+  bool all_panels = false;  // Whichever of them the step names.
   std::vector<std::string> hidden_panels;
   std::string enlarged_panel;  // It fills the workbench. Empty: none does.
   bool stop_at_violation = true;

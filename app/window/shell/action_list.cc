@@ -137,11 +137,8 @@ void add_view_actions(ActionList& list, const RunView*, float scale) {
                   group,
                   {{k6, true}},
                   ShowPanel{"requests"}});
-  list.push_back({"All panels",
-                  "Switch between what the step shows and all panels.",
-                  group,
-                  {{kP}},
-                  ToggleAllPanels{}});
+  list.push_back(
+      {"All panels", "Show all panels at once, or go back.", group, {{kP}}, ToggleAllPanels{}});
   list.push_back({"Legend",
                   "Show what the shapes and colors on the stage mean.",
                   group,

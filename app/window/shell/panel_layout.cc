@@ -15,10 +15,10 @@ struct PanelName {
   const char *key, *label;
 };
 // In the order of `Panel`.
-constexpr std::array<PanelName, 5> kPanelNames{{{"guide", "Guide and settings"},
+constexpr std::array<PanelName, 5> kPanelNames{{{"guide", "Guide"},
                                                 {"stage", "Stage"},
                                                 {"plots", "Plots"},
-                                                {"inspector", "Inspector"},
+                                                {"inspector", "Settings and details"},
                                                 {"tabs", "Diagram and lists"}}};
 
 const char* panel_key(Panel panel) { return kPanelNames[static_cast<std::size_t>(panel)].key; }
@@ -28,9 +28,9 @@ void reset_layout(library::Preferences& preferences) {
   const Preferences defaults;
   for (const auto share :
        {&Preferences::left, &Preferences::right, &Preferences::bottom, &Preferences::lesson_plots,
-        &Preferences::inspector, &Preferences::first_plot})
+        &Preferences::plot_strip, &Preferences::details})
     preferences.*share = defaults.*share;
-  preferences.stacked_plots = defaults.stacked_plots;
+  preferences.step_plots = defaults.step_plots;
   preferences.hidden_panels.clear();
   preferences.enlarged_panel.clear();
 }
@@ -138,35 +138,32 @@ void reveal_panel(library::Preferences& preferences, Panel panel) {
   std::erase(preferences.hidden_panels, panel_key(panel));
 }
 
-void draw_panels_menu(library::Preferences& preferences, Region& bar) {
-  const bool can_restore = !preferences.enlarged_panel.empty();
-  const Region place = bar.cut(Edge::right, px(can_restore ? 172 : 86));
-  if (begin_region("panels", place.at, place.size, theme().ground, px(0, 9))) {
-    if (can_restore) {
-      if (button("Restore", {.primary = true, .width = px(80)},
-                 "Show the other panels again  Esc") ||
-          (key_pressed(kEscape, false) && !ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopup)))
-        preferences.enlarged_panel.clear();
-      ImGui::SameLine(0, px(6));
-    }
-    if (button("Panels", {.width = px(70)}, "Hide, show or enlarge a panel"))
-      ImGui::OpenPopup("panels menu");
-    ImGui::SetNextWindowPos({ImGui::GetItemRectMax().x, place.at.y}, ImGuiCond_Always, {1, 1});
-    ImGui::SetNextWindowSize({px(264), 0});
-    ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 14));
-    if (ImGui::BeginPopup("panels menu")) {
-      for (const PanelName& name : kPanelNames) draw_panel_row(preferences, name);
-      if (key_pressed(kEscape)) ImGui::CloseCurrentPopup();
-      divider();
-      if (flat_button("Reset the layout")) {
-        reset_layout(preferences);
-        ImGui::CloseCurrentPopup();
-      }
-      ImGui::EndPopup();
-    }
-    ImGui::PopStyleVar();
+void draw_panels_menu(library::Preferences& preferences) {
+  if (!preferences.enlarged_panel.empty()) {
+    if (flat_button("Restore", "Show the other panels again  Esc") ||
+        (key_pressed(kEscape, false) && !ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopup)))
+      preferences.enlarged_panel.clear();
+    ImGui::SameLine(0, px(14));
   }
-  ImGui::EndChild();
+  if (flat_button("Panels", "Show all panels, or hide or enlarge one"))
+    ImGui::OpenPopup("panels menu");
+  ImGui::SetNextWindowPos({ImGui::GetItemRectMax().x, ImGui::GetWindowPos().y}, ImGuiCond_Always,
+                          {1, 1});
+  ImGui::SetNextWindowSize({px(264), 0});
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 14));
+  if (ImGui::BeginPopup("panels menu")) {
+    if (check_box("Show all panels (P)", preferences.all_panels) || key_pressed(kEscape))
+      ImGui::CloseCurrentPopup();
+    divider();
+    for (const PanelName& name : kPanelNames) draw_panel_row(preferences, name);
+    divider();
+    if (flat_button("Reset the layout")) {
+      reset_layout(preferences);
+      ImGui::CloseCurrentPopup();
+    }
+    ImGui::EndPopup();
+  }
+  ImGui::PopStyleVar();
 }
 
 }  // namespace window

@@ -49,7 +49,7 @@ enum class Panel : std::uint8_t { guide, stage, plots, inspector, tabs };
 bool is_shown(const library::Preferences& preferences, Panel panel);
 bool is_enlarged(const library::Preferences& preferences, Panel panel);
 void reveal_panel(library::Preferences& preferences, Panel panel);
-// The Panels button and its menu. They take the right end of `bar`.
-void draw_panels_menu(library::Preferences& preferences, Region& bar);
+// The Panels button and its menu, after Restore while a panel is enlarged.
+void draw_panels_menu(library::Preferences& preferences);
 
 }  // namespace window

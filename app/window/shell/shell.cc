@@ -178,7 +178,8 @@ void Shell::end_frame() {
   for (const UiAction& action : actions_.take())
     std::visit([this](const auto& item) { handle_action(item); }, action);
   if (const auto view = run_.view()) {
-    progress_.record_steps(*view);
+    // A step that was done by chance in free play has not been read.
+    if (!run_.workbench.free_play) progress_.record_steps(*view);
     progress_.record_attempt(*view);
   }
   run_.end_frame();
@@ -267,12 +268,12 @@ void Shell::handle_action(const WindowAction& action) {
                  },
                  [&](const ShowPanel& w) {
                    run_.workbench.show_panel(w.panel);
-                   if (w.panel == "plots") preferences.all_panels = true;
+                   if (w.panel == "free-play") preferences.all_panels = false;
                  },
                  [&](const ToggleAllPanels&) { preferences.all_panels = !preferences.all_panels; },
                  [&](const AddPlot& w) {
                    run_.workbench.plots.add_plot(w.metric);
-                   reveal_panel(preferences, Panel::plots);
+                   run_.workbench.show_panel("plots");
                    preferences.all_panels = true;
                  },
                  [&](const FocusEventFilter&) {

@@ -110,6 +110,7 @@ struct OpenLab {  // A name or a path.
   std::vector<std::string> settings;
   std::size_t step = 0;                    // The starting step; earlier steps run immediately.
   std::optional<std::size_t> challenge{};  // Starts this challenge instead of the steps.
+  bool free_play = false;                  // With the guide folded away.
 };
 struct OpenReference {
   std::string page;  // Its name.

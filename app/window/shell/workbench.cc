@@ -1,49 +1,33 @@
 #include "app/window/shell/workbench.h"
 
 #include <algorithm>
-#include <cmath>
+#include <utility>
 
+#include "app/window/panels/inspector/selection_title.h"
 #include "app/window/shell/speed_chips.h"
-#include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
 
-// The last three are tabs only in a window that has no other room for them.
-constexpr std::array kTabs{"Space-time", "Requests", "Events", "Checks",    "Bookmarks",
-                           "SQL",        "Editors",  "Plots",  "Inspector", "Cluster"};
-enum Tab : std::size_t {
-  kSpaceTime,
-  kRequests,
-  kEvents,
-  kChecks,
-  kBookmarks,
-  kAsk,
-  kEditors,
-  kPlots,
-  kInspector,
-  kCluster,
-  kNoTab = 99
-};
 constexpr float kNarrow = 960;  // Below this width, three columns do not fit.
-constexpr float kBoth = 560;    // Below this height, plots do not fit above the inspector.
 // Below this height, the cluster becomes a tab; half of it would be useless.
 constexpr float kLow = 480;
-constexpr float kMinLeft = 240, kMinRight = 220, kMinStage = 400, kTabBar = 44;
-
-// In place of a panel that could tell the answer to an open prediction.
-void draw_spoiler_placeholder(const std::string& subject) {
-  window::empty(subject + " shown after your prediction. Lock it in, or skip it.");
-}
+constexpr float kMinGuide = 240;
 
 }  // namespace
 
-std::size_t Workbench::tab_named(std::string_view panel) {
-  constexpr std::array kNames{"space-time", "requests", "events", "checks",
-                              "bookmarks",  "sql",      "editors"};
-  const auto found = std::ranges::find(kNames, panel);
-  return found == kNames.end() ? kNoTab : static_cast<std::size_t>(found - kNames.begin());
+Workbench::Tab Workbench::tab_named(std::string_view panel) {
+  // In the order of Tab.
+  constexpr std::array kNames{"topology",  "space-time", "requests", "events", "checks",
+                              "bookmarks", "sql",        "editors",  "plots",  "inspector"};
+  return static_cast<Tab>(std::ranges::find(kNames, panel) - kNames.begin());
+}
+
+// They would reveal the cause.
+bool Workbench::hides_settings(const RunView& view) {
+  return view.is_open_incident() || challenge_hides_settings(view);
 }
 
 void Workbench::draw(const RunView& view, const library::LabProgress& progress,
@@ -61,114 +45,72 @@ void Workbench::draw(const RunView& view, const library::LabProgress& progress,
   revealed_.reset();
   track_selection(selection);
 
-  // A small window shows one panel at a time anyway.
-  const guide::Direction* const show =
-      preferences.all_panels || narrow_ || size.y < px(kLow) ? nullptr : direction_of(view);
-  topology.messages.types = space_time.messages.types =
-      show != nullptr ? show->messages : std::vector<guide::Direction::Item>{};
-  subjects.show(show != nullptr ? show->subjects : std::vector<guide::Direction::Item>{}, view);
-
+  const bool has_guide = !free_play || view.status.attempt.has_value();
   Frame frame{view, preferences, selection, actions, size};
+  frame.mode = has_guide ? Mode::lesson : Mode::free_play;
+  // A narrow window shows one panel at a time anyway.
+  if (preferences.all_panels || narrow_) frame.mode = Mode::all_panels;
+  else frame.show = direction_of(view);
+  const guide::Direction nothing;
+  const guide::Direction& show = frame.show != nullptr ? *frame.show : nothing;
+  topology.messages.types = space_time.messages.types = show.messages;
+  subjects.show(show.subjects, view);
+  choose_tab(frame);
+
   Region rest{at, size};
-  const bool only_guide = is_enlarged(preferences, Panel::guide);
-  if (only_guide) draw_scrubber(frame, rest);
-  if (frame.shows(Panel::guide)) {
-    const Region left =
-        only_guide
-            ? rest
-            : frame.borders.split(rest, {"border:guide", Edge::left, &preferences.left, size.x,
-                                         kMinLeft, kMinStage + (narrow_ ? 0 : kMinRight)});
-    if (begin_region("left", left.at, left.size, theme().ground, {0, 0}))
-      draw_left(view, progress, show != nullptr, selection, actions);
-    ImGui::EndChild();
+  if (is_enlarged(preferences, Panel::guide)) {
+    draw_footer(frame, rest);
+    return draw_guide(frame, progress, rest);
   }
-  if (only_guide) return;
-  if (show != nullptr) draw_lesson(frame, *show, rest);
-  else draw_all_panels(frame, rest);
+  if (has_guide && frame.shows(Panel::guide))
+    draw_guide(frame, progress,
+               frame.borders.split(rest, {"border:guide", Edge::left, &preferences.left, size.x,
+                                          kMinGuide, kMinStage + (narrow_ ? 0 : kMinColumn)}));
+  draw_footer(frame, rest);
+  draw_panels(frame, rest);
   frame.borders.draw();
   track_selection(selection);
 }
 
-// A selection opens the inspector, unless it was made by the right click that opens a menu.
+// A selection opens its details, unless it was made by the right click that opens a menu.
 void Workbench::track_selection(const Selection& selection) {
   const InspectorSubject picked{selection.node, selection.link_from, selection.link_to,
                                 selection.row};
   const bool is_new = std::exchange(picked_, picked) != picked;
   const bool clicked = std::exchange(topology.clicked, false);
-  if (picked == InspectorSubject{}) wants_inspector_ = false;
-  else if ((is_new && !ImGui::IsMouseReleased(1)) || clicked) wants_inspector_ = true;
-}
-
-Workbench::Arrangement Workbench::arrange(Frame& frame, Region rest, bool has_side,
-                                          float* below_share) {
-  Arrangement places;
-  const bool has_stage = frame.shows(Panel::stage);
-  if (below_share != nullptr)
-    places.below = has_stage || has_side
-                       ? frame.borders.split(rest, {"border:below", Edge::bottom, below_share,
-                                                    frame.size.y, 170, 160})
-                       : rest;
-  if (has_side)
-    places.side =
-        has_stage ? frame.borders.split(rest, {"border:side", Edge::right, &frame.preferences.right,
-                                               frame.size.x, kMinRight, kMinStage})
-                  : rest;
-  if (has_stage) places.stage = rest;
-  if (!places.below && !has_side && !has_stage) {
-    if (begin_region("nothing", rest.at, rest.size, theme().ground, {0, 0}))
-      empty("There is nothing to show here. Choose what to see under Panels.");
-    ImGui::EndChild();
+  rewinds_details_ |= is_new;
+  if (picked == InspectorSubject{}) {
+    if (wanted_details_ == Details::selection) close_details();
+  } else if ((is_new && !ImGui::IsMouseReleased(1)) || clicked) {
+    wanted_details_ = Details::selection;
   }
-  return places;
 }
 
-void Workbench::draw_all_panels(Frame& frame, Region rest) {
-  requested_view_.reset();
-  draw_scrubber(frame, rest);
-  const bool has_tabs = frame.shows(Panel::tabs);
-  if (low_ && has_tabs) return draw_bottom(frame, rest);
-  const bool has_side =
-      (frame.shows(Panel::plots) || frame.shows(Panel::inspector)) && !(narrow_ && has_tabs);
-  const auto [stage, side, below] =
-      arrange(frame, rest, has_side, has_tabs ? &frame.preferences.bottom : nullptr);
-  if (stage) draw_topology(frame.view, frame.selection, frame.actions, stage->at, stage->size);
-  if (side) draw_right(frame, *side);
-  if (below) draw_bottom(frame, *below);
-  else checks.poll_checks(frame.view);
+// At once, because it was not a click on the stage that asked for them.
+void Workbench::open_details(Details details) {
+  details_ = wanted_details_ = details;
+  rewinds_details_ = true;
+  revealed_ = Panel::inspector;
+  if (narrow_) requested_tab_ = Tab::inspector;
 }
 
-void Workbench::draw_scrubber(Frame& frame, Region& rest) {
-  Region bar = rest.cut(Edge::bottom, px(46) + Scrubber::branches_height(frame.view));
-  draw_panels_menu(frame.preferences, bar);
-  if (begin_region("scrubber", bar.at, bar.size, theme().ground, px(20, 6)))
-    scrubber.draw(frame.view, frame.selection, frame.actions);
-  ImGui::EndChild();
-}
-
-void Workbench::draw_left(const RunView& view, const library::LabProgress& progress,
-                          bool is_directed, Selection& selection, ActionQueue& actions) {
+void Workbench::draw_guide(Frame& frame, const library::LabProgress& progress, Region place) {
   guide.draw_controls = [&] {
-    const guide::Direction* const show = direction_of(view);
+    const guide::Direction* const show = direction_of(frame.view);
     if (show == nullptr || show->controls.empty()) return;
     gap(8);
-    settings.draw_controls(show->controls, view, actions);
+    settings.draw_controls(show->controls, frame.view, frame.actions);
     gap(4);
   };
-  guide.draw(view, progress, selection, actions, [&] {
-    gateways.draw(view, actions);
-    if (is_directed && flat_button(all_settings_ ? "Fewer settings" : "All settings"))
-      all_settings_ = !all_settings_;
-    if (is_directed && !all_settings_) return;
-    if (button("Edit system", {}, "Open this system on the canvas  Ctrl+Shift+E"))
-      actions.enqueue(OpenDialog{"edit"});
-    gap(12);
-    settings.draw(view, selection, actions);
-  });
+  if (begin_region("left", place.at, place.size, theme().ground, {0, 0}))
+    guide.draw(frame.view, progress, frame.selection, frame.actions);
+  ImGui::EndChild();
   guide.draw_controls = nullptr;
 }
 
 void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQueue& actions,
                               ImVec2 at, ImVec2 size) {
+  add_test_probe("region:stage", at, {at.x + size.x, at.y + size.y});
   topology.shows_insides = subjects.empty();
   if (!subjects.empty()) {
     Box cluster{to_point(at), to_point(at) + to_point(size)};
@@ -188,108 +130,73 @@ void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQ
   legend.draw(view, at, size);
 }
 
-void Workbench::draw_plots(const RunView& view, Selection& selection, ActionQueue& actions,
-                           ImVec2 at, ImVec2 size) {
-  if (begin_region("plots", at, size, theme().ground, {0, 0})) plots.draw(view, selection, actions);
-  ImGui::EndChild();
-}
-
-void Workbench::draw_inspector(const RunView& view, Selection& selection, ActionQueue& actions,
-                               ImVec2 at, ImVec2 size) {
-  if (begin_region("inspector", at, size, theme().ground, px(18, 12), true)) {
-    if (veiled_) draw_spoiler_placeholder("The inspector is");
-    else inspector.draw(view, selection, actions);
-  }
-  ImGui::EndChild();
-}
-
-// The plots, with the inspector below them if something is selected. If both do not fit, each new
-// selection brings the inspector to the front, and the plots are one click away.
-void Workbench::draw_right(Frame& frame, Region rest) {
-  const auto inspect = [&](const Region& place) {
-    draw_inspector(frame.view, frame.selection, frame.actions, place.at, place.size);
+// The one place for the settings and the details of whatever is selected.
+void Workbench::draw_details(Frame& frame, Region header) {
+  const RunView& view = frame.view;
+  const bool has_settings = !hides_settings(view);
+  const Details details =
+      details_ == Details::system && has_settings ? Details::system : Details::selection;
+  const Region body = header.cut(Edge::bottom, std::max(1.0f, header.size.y - px(64)));
+  draw_details_header(frame, details, header);
+  const auto draw_settings = [&] {
+    if (has_settings) settings.draw(view, frame.selection, frame.actions);
+    gap(12);
+    divider();
+    gap(10);
   };
-  if (!frame.shows(Panel::plots)) return inspect(rest);
-  const bool has_subject = frame.shows(Panel::inspector) && picked_ != InspectorSubject{};
-  if (has_subject && rest.size.y >= px(kBoth)) {
-    inspect(frame.borders.split(rest, {"border:inspector", Edge::bottom,
-                                       &frame.preferences.inspector, rest.size.y, 120, 160}));
-  } else if (has_subject) {
-    std::size_t chosen = wants_inspector_ ? 1 : 0;
-    if (begin_region("right tabs", rest.at, {rest.size.x, px(kTabBar)}, theme().ground, px(12, 8)))
-      segmented_control("tabs", {kTabs[kPlots], kTabs[kInspector]}, chosen);
-    ImGui::EndChild();
-    wants_inspector_ = chosen == 1;
-    rest = rest.cut(Edge::bottom, rest.size.y - px(kTabBar));
-    if (wants_inspector_) return inspect(rest);
+  if (begin_region("details", body.at, body.size, theme().ground, px(18, 6), true)) {
+    if (std::exchange(rewinds_details_, false)) ImGui::SetScrollY(0);
+    if (details == Details::system) {
+      gateways.draw(view, frame.actions);
+      settings.draw_system(view, frame.actions);
+    } else if (veiled_) {
+      draw_settings();
+      paragraph("The details are shown after your prediction. Lock it in, or skip it.",
+                theme().muted);
+    } else {
+      inspector.draw(view, frame.selection, frame.actions, draw_settings);
+    }
   }
-  draw_plots(frame.view, frame.selection, frame.actions, rest.at, rest.size);
-}
-
-// Tabs that a small window has no room for are reached by their shortcuts.
-void Workbench::draw_tab_bar(const RunView& view, ActionQueue& actions) {
-  const std::size_t front = low_ && cluster_ ? std::size_t{kCluster} : tab_;
-  const bool has_column_tabs = narrow_ && front != kBookmarks && front != kAsk;
-  const bool is_tight = low_ && ImGui::GetWindowWidth() < px(520);
-  const ImVec2 padding = ImGui::GetStyle().FramePadding;
-  ImGui::PushStyleVar(ImGuiStyleVar_FramePadding, ImVec2(low_ ? px(5) : padding.x, padding.y));
-  for (const Tab tab :
-       {kCluster, kSpaceTime, kRequests, kEvents, kChecks, has_column_tabs ? kPlots : kBookmarks,
-        has_column_tabs ? kInspector : kAsk, kEditors}) {
-    if ((tab == kCluster && !low_) || (tab == kRequests && is_tight)) continue;
-    if (!draw_tab_button(tab, tab == front, view)) continue;
-    cluster_ = tab == kCluster;
-    if (!cluster_) tab_ = tab;
-  }
-  ImGui::PopStyleVar();
-  if (!narrow_ && direction_of(view) != nullptr)
-    draw_layout_switch("Show only the lesson", actions);
-}
-
-// Returns true when clicked. A mark after Checks shows whether the guarantees hold.
-bool Workbench::draw_tab_button(std::size_t tab, bool is_in_front, const RunView& view) {
-  if (tab == kEditors && !editors.has_documents(view)) return false;
-  std::size_t chosen = is_in_front ? 0 : 1;
-  const bool changed = segmented_control("tabs", {kTabs[tab]}, chosen);
-  const bool clicked = changed || (ImGui::IsItemDeactivated() && ImGui::IsItemHovered());
-  if (tab == kChecks) {
-    const ImVec2 least = ImGui::GetItemRectMin(), greatest = ImGui::GetItemRectMax();
-    if (!is_in_front || veiled_) checks.poll_checks(view);
-    if (!veiled_)
-      checks.draw_tab_status_icon(view, {greatest.x + px(8), (least.y + greatest.y) / 2});
-  }
-  ImGui::SameLine(0, px(tab == kChecks ? 20 : 4));
-  return clicked;
-}
-
-void Workbench::draw_bottom(Frame& frame, Region bar) {
-  // When the window widens, the right column's panels move back there.
-  if (!narrow_ && tab_ >= kPlots) tab_ = kSpaceTime;
-  const Region body = bar.cut(Edge::bottom, bar.size.y - px(kTabBar));
-  if (begin_region("tab bar", bar.at, bar.size, theme().ground, px(12, 8)))
-    draw_tab_bar(frame.view, frame.actions);
   ImGui::EndChild();
-  if (low_ && cluster_)
-    draw_topology(frame.view, frame.selection, frame.actions, body.at, body.size);
-  else draw_tab(tab_, frame.view, frame.selection, frame.actions, body.at, body.size);
+  add_test_probe("region:details", body.at, {body.at.x + body.size.x, body.at.y + body.size.y});
 }
 
-void Workbench::draw_tab(std::size_t tab, const RunView& view, Selection& selection,
-                         ActionQueue& actions, ImVec2 at, ImVec2 size) {
-  if (begin_region("tab", at, size, theme().ground, {0, 0})) {
-    if (tab != kRequests) selection.way.clear();
-    if (tab == kSpaceTime) space_time.draw(view, selection, actions);
-    const bool waits =
-        veiled_ && (tab == kRequests || tab == kEvents || tab == kChecks || tab == kAsk);
-    if (waits) draw_spoiler_placeholder("This tab is");
-    if (tab == kRequests && !waits) requests.draw(view, selection, actions);
-    if (tab == kEvents && !waits) events.draw(view, selection, actions);
-    if (tab == kChecks && !waits) checks.draw(view, selection, actions);
-    if (tab == kBookmarks) bookmarks.draw(view, actions);
-    if (tab == kAsk && !waits) questions.draw(view, actions);
-    if (tab == kEditors) editors.draw(view, selection, actions);
-    if (tab == kPlots) draw_plots(view, selection, actions, at, size);
-    if (tab == kInspector) draw_inspector(view, selection, actions, at, size);
+void Workbench::draw_details_header(Frame& frame, Details details, Region place) {
+  const RunView& view = frame.view;
+  const SelectionTitle title =
+      details == Details::system
+          ? SelectionTitle{"System", strings::format_count(view.run.header().nodes.size(), "node") +
+                                         " \u00b7 seed " + std::to_string(view.seed)}
+          : title_of_selection(view, frame.selection);
+  if (begin_region("details header", place.at, place.size, theme().ground, px(18, 12))) {
+    const float width = ImGui::GetContentRegionAvail().x - ImGui::GetFrameHeight();
+    fitted_text(title.name, width, theme().text, ui().fonts.title);
+    ImGui::SetCursorPosY(px(38));
+    fitted_text(title.description, width, theme().muted, ui().fonts.small);
+    ImGui::SetCursorPos({px(24) + width, px(10)});
+    if (icon_button(Icon::close, "Close details", {}, "Close  Esc"))
+      frame.actions.enqueue(ClearSelection{});
+  }
+  ImGui::EndChild();
+}
+
+void Workbench::draw_tab(Frame& frame, Region place) {
+  const RunView& view = frame.view;
+  Selection& selection = frame.selection;
+  ActionQueue& actions = frame.actions;
+  if (tab_ == Tab::cluster) return draw_topology(view, selection, actions, place.at, place.size);
+  if (tab_ == Tab::plots) return draw_plots(frame, place, Edge::right);
+  if (tab_ == Tab::inspector) return draw_details(frame, place);
+  if (begin_region("tab", place.at, place.size, theme().ground, {0, 0})) {
+    if (tab_ == Tab::space_time) space_time.draw(view, selection, actions);
+    else if (tab_ == Tab::bookmarks) bookmarks.draw(view, actions);
+    else if (tab_ == Tab::editors) editors.draw(view, selection, actions);
+    // The others could tell the answer to an open prediction.
+    else if (veiled_) empty("This tab is shown after your prediction. Lock it in, or skip it.");
+    else if (tab_ == Tab::requests) requests.draw(view, selection, actions);
+    else if (tab_ == Tab::events) events.draw(view, selection, actions);
+    else if (tab_ == Tab::checks) checks.draw(view, selection, actions);
+    else questions.draw(view, actions);
   }
   ImGui::EndChild();
 }
@@ -298,6 +205,7 @@ void Workbench::draw_single_panel(const RunView& view, const library::LabProgres
                                   Selection& selection, ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
   const bool padded = only_ == "settings" || only_ == "inspector" || only_ == "scrubber";
+  const bool is_selected = selection.node != core::kNobody || selection.link_from != core::kNobody;
   if (begin_region("only", at, size, only_ == "topology" ? theme().sunken : theme().ground,
                    padded ? px(20, 18) : ImVec2(0, 0), padded)) {
     if (only_ == "topology") topology.draw(view, selection, actions);
@@ -307,7 +215,8 @@ void Workbench::draw_single_panel(const RunView& view, const library::LabProgres
     else if (only_ == "events") events.draw(view, selection, actions);
     else if (only_ == "inspector") inspector.draw(view, selection, actions);
     else if (only_ == "guide") guide.draw(view, progress, selection, actions);
-    else if (only_ == "settings") settings.draw(view, selection, actions);
+    else if (only_ == "settings" && is_selected) settings.draw(view, selection, actions);
+    else if (only_ == "settings") settings.draw_system(view, actions);
     else if (only_ == "checks") checks.draw(view, selection, actions);
     else if (only_ == "bookmarks") bookmarks.draw(view, actions);
     else if (only_ == "sql") questions.draw(view, actions);
@@ -318,19 +227,23 @@ void Workbench::draw_single_panel(const RunView& view, const library::LabProgres
 }
 
 bool Workbench::show_panel(const std::string& panel) {
-  cluster_ = panel == "topology" || panel == "legend";
+  if (panel == "free-play") return free_play = true;
   if (panel == "legend") legend.open();
-  if (cluster_) {
+  const Tab tab = panel == "legend" ? Tab::cluster : tab_named(panel);
+  if (tab == Tab::none) return false;
+  if (tab == Tab::inspector) {
+    open_details(Details::selection);
+  } else if (tab == Tab::cluster) {
     revealed_ = Panel::stage;
-  } else if (const std::size_t tab = tab_named(panel); tab != kNoTab) {
-    tab_ = tab;
-    requested_view_ = panel;
+    if (low_) requested_tab_ = tab;
+  } else if (tab == Tab::plots) {
+    revealed_ = Panel::plots;
+    close_details();
+    if (narrow_) requested_tab_ = tab;
+  } else {
     revealed_ = Panel::tabs;
-  } else if (panel == "plots" || panel == "inspector") {
-    wants_inspector_ = panel == "inspector";
-    if (narrow_) tab_ = wants_inspector_ ? kInspector : kPlots;
-    revealed_ = wants_inspector_ ? Panel::inspector : Panel::plots;
-  } else return false;
+    requested_tab_ = tab;
+  }
   return true;
 }
 
@@ -349,9 +262,10 @@ void Workbench::clear_state() {
   requests = {};
   editors = {};
   scrubber = {};
-  lesson_plots_ = {};
-  lesson_step_.reset();
-  all_settings_ = false;
+  step_plots_ = {};
+  scene_.reset();
+  picked_ = {};
+  close_details();
 }
 
 }  // namespace window

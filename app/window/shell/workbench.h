@@ -1,9 +1,11 @@
-// The Workbench page: the panels for one run, separated by draggable splitters. A lab may direct
-// which of them are shown: see lesson_layout.cc.
+// The Workbench page: the panels for one run, separated by draggable borders. Which of them are
+// shown depends on the lab's step and on the person: see workbench_layout.cc.
 #pragma once
 #include <array>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "app/window/panels/bookmarks.h"
 #include "app/window/panels/checks.h"
@@ -30,11 +32,13 @@ class Workbench {
   // Fills the rest of the current ImGui window. `progress`: the lab's progress.
   void draw(const RunView& view, const library::LabProgress& progress,
             library::Preferences& preferences, Selection& selection, ActionQueue& actions);
-  // Brings a panel to the front by name. Returns false if there is no such panel.
+  // Brings a panel to the front by name; `free-play` folds the guide away instead. Returns false if
+  // there is no such panel.
   bool show_panel(const std::string& panel);
   // Shows only this panel, at full size; empty: all panels. For screenshots.
   void show_only_panel(std::string panel) { only_ = std::move(panel); }
   void clear_state();  // Clears the panels' state when switching to another run.
+  void close_details() { wanted_details_ = Details::none; }
   bool hides_spoilers() const { return veiled_; }
 
   Topology topology;
@@ -54,50 +58,78 @@ class Workbench {
   EditorsPanel editors;
   Scrubber scrubber;
 
+  bool free_play = false;  // The guide is folded away.
+
   // The layout is about to change without further input.
   bool is_settling() const { return is_settling_; }
 
  private:
+  static constexpr float kMinColumn = 220, kMinStage = 400;
+
+  enum class Mode : std::uint8_t { free_play, lesson, all_panels };
+  // The panel below the stage. The cluster, the plots and the inspector are tabs only in a window
+  // that has no other room for them.
+  enum class Tab : std::uint8_t {
+    cluster,
+    space_time,
+    requests,
+    events,
+    checks,
+    bookmarks,
+    sql,
+    editors,
+    plots,
+    inspector,
+    none
+  };
+  enum class Details : std::uint8_t { none, selection, system };  // The column on the right.
+  enum class PlotsPlace : std::uint8_t { none, below, side, beside_tab };
+
   struct Frame {
     const RunView& view;
     library::Preferences& preferences;
     Selection& selection;
     ActionQueue& actions;
     ImVec2 size;  // Of the whole workbench.
+    Mode mode{};
+    const guide::Direction* show = nullptr;  // Null unless a step directs the picture.
+    std::vector<std::size_t> step_plots{};   // Those of `show` that have samples.
     Borders borders{};
-    bool shows(Panel panel) const { return is_shown(preferences, panel); }
-  };
-  // The places of the stage and of the panels around it. An absent one leaves its room to the others.
-  struct Arrangement {
-    std::optional<Region> stage, side, below;
-  };
-  // `below_share`: null if there is nothing below the stage.
-  static Arrangement arrange(Frame&, Region, bool has_side, float* below_share);
-  static std::size_t tab_named(std::string_view panel);
 
-  // lesson_layout.cc
-  static const guide::Direction* direction_of(const RunView&);  // Null if the lab gives none.
-  void draw_lesson(Frame&, const guide::Direction&, Region);
-  void draw_lesson_plots(Frame&, const guide::Direction&, const std::vector<std::size_t>& shown,
-                         Region, bool stacked);
-  void draw_lesson_footer(Frame&, Region);
-  static void draw_layout_switch(const std::string& label, ActionQueue&);
+    bool shows(Panel panel) const { return is_shown(preferences, panel); }
+    // Otherwise the system's default plots are shown. A lesson may ask for none at all.
+    bool has_step_plots() const {
+      return show != nullptr && (mode == Mode::lesson || !show->plots.empty());
+    }
+  };
 
   // workbench.cc
-  void draw_left(const RunView&, const library::LabProgress&, bool is_directed, Selection&,
-                 ActionQueue&);
-  void draw_tab(std::size_t tab, const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_all_panels(Frame&, Region);
-  void draw_scrubber(Frame&, Region& rest);
-  void draw_right(Frame&, Region);
+  static Tab tab_named(std::string_view panel);
+  static bool hides_settings(const RunView&);
   void track_selection(const Selection&);
+  void open_details(Details);
+  void draw_guide(Frame&, const library::LabProgress&, Region);
   void draw_topology(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_tab_bar(const RunView&, ActionQueue&);
-  bool draw_tab_button(std::size_t tab, bool is_in_front, const RunView&);
-  void draw_plots(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_inspector(const RunView&, Selection&, ActionQueue&, ImVec2 at, ImVec2 size);
-  void draw_bottom(Frame&, Region);
+  void draw_details(Frame&, Region);
+  void draw_details_header(Frame&, Details, Region);
+  void draw_tab(Frame&, Region);
   void draw_single_panel(const RunView&, const library::LabProgress&, Selection&, ActionQueue&);
+
+  // workbench_layout.cc
+  static const guide::Direction* direction_of(const RunView&);  // Null if the lab gives none.
+  void choose_tab(const Frame&);
+  void open_panels_at_rest(bool has_step_plots);
+  PlotsPlace place_of_plots(const Frame&, bool has_tab) const;
+  static float* share_below(const Frame&, bool has_tab);
+  void draw_panels(Frame&, Region);
+  // A step's plots follow each other towards this edge.
+  void draw_plots(Frame&, Region, Edge towards);
+
+  // workbench_footer.cc
+  std::vector<Tab> offered_tabs(const Frame&, float room);
+  void draw_footer(Frame&, Region& rest);
+  void draw_tab_button(Frame&, Tab);
+  void draw_footer_buttons(Frame&);
 
   // The inspector's subject.
   struct InspectorSubject {
@@ -105,23 +137,23 @@ class Workbench {
     std::size_t row = timeline::kNone;
     bool operator==(const InspectorSubject&) const = default;
   };
+  using Scene = std::pair<Mode, std::size_t>;  // With the lab's step.
 
-  std::size_t tab_ = 0;            // The bottom tab, indexing `kTabs`.
-  bool wants_inspector_ = false;   // It was opened for the selection.
-  std::optional<Panel> revealed_;  // Asked for by name, so it must not stay hidden.
-  bool narrow_ = false;            // No room for the right column.
-  bool low_ = false;         // No room for the cluster above the tabs, so it becomes the first tab.
-  bool cluster_ = true;      // That tab is in front.
-  bool veiled_ = false;      // A prediction is open.
-  InspectorSubject picked_;  // In the previous frame.
+  Tab tab_ = Tab::none;
+  std::optional<Tab> requested_tab_;  // By the person, for the next frame.
+  std::optional<Panel> revealed_;     // Asked for by name, so it must not stay hidden.
+  // The first follows the second as soon as the stage may move.
+  Details details_ = Details::none, wanted_details_ = Details::none;
+  bool narrow_ = false;  // No room for a column on the right.
+  bool low_ = false;     // Nor for the cluster above a tab.
+  bool veiled_ = false;  // A prediction is open.
   std::string only_;
-
-  std::array<PlotsPanel, 4> lesson_plots_;
-  std::optional<std::size_t> lesson_step_;     // In the previous frame.
-  std::string lesson_view_;                    // The panel below the stage; empty: the plots.
-  std::optional<std::string> requested_view_;  // By the user, for the next frame.
-  bool all_settings_ = false;
-  bool has_lesson_plots_ = false, inspects_ = false, is_settling_ = false;
+  std::array<PlotsPanel, 4> step_plots_;
+  // As of the previous frame.
+  std::optional<Scene> scene_;
+  InspectorSubject picked_;
+  bool has_step_plots_ = false, is_settling_ = false;
+  bool rewinds_details_ = false;  // They have a new subject, and scroll back to their top.
 };
 
 }  // namespace window

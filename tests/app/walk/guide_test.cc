@@ -86,7 +86,10 @@ TEST_F(Guided, AnIncidentHidesItsCauseUntilThePostmortem) {
   EXPECT_EQ(signs_of_the_cause(visitor), std::vector(9, false));
   visitor.want(ToggleAllPanels{});
   EXPECT_EQ(signs_of_the_cause(visitor), std::vector(9, false));
-  EXPECT_FALSE(visitor.sees("button:Edit system"));
+  visitor.want(SelectNode{1});
+  visitor.want(ShowPanel{"inspector"});
+  EXPECT_TRUE(visitor.sees("inspected:S1"));
+  EXPECT_FALSE(visitor.sees("button:System") || visitor.sees_part("control of "));
   visitor.run_to(60s);
   EXPECT_EQ(signs_of_the_cause(visitor), std::vector(9, true));
 }

@@ -25,6 +25,7 @@ class Hands {
       const bool is_whole_group = std::ranges::includes(ids, group_of(id));
       change(reveal_setting(node, is_whole_group, info->name), *info, set.value);
     }
+    if (visitor_.sees("button:Close details")) visitor_.click("button:Close details");
   }
   void operator()(const world::LifecycleCommand& life) {
     open_menu(select(life.who), "Life");
@@ -214,15 +215,39 @@ class Hands {
     const std::string key = (of_group ? node.group : node.name) + "." + name;
     for (const std::string& probe : {"control of step:" + key, "control of " + key})
       if (visitor_.sees(probe)) return probe;
-    if (!of_group) visitor_.click("node:" + node.name);
-    for (const std::string& probe : {std::string("button:All settings"),
-                                     of_group ? "choice:all groups" : "choice:only " + node.name})
-      if (visitor_.sees(probe)) visitor_.scroll_and_click(probe);
+    const std::string control = "control of " + key;
+    show_settings(node, of_group, name);
+    if (visitor_.sees(control)) return control;
+    const std::array<std::string, 3> folded{"choice:all nodes", "field:search settings",
+                                            "fold:known bugs to switch on"};
+    if (std::ranges::none_of(folded, [&](const auto& probe) { return visitor_.sees(probe); }))
+      visitor_.scroll_and_click("fold:All settings");
+    if (visitor_.sees("choice:all nodes"))
+      visitor_.scroll_and_click(of_group ? "choice:all nodes" : "choice:only " + node.name);
+    if (visitor_.sees(control)) return control;
     if (visitor_.sees("field:search settings")) {
       visitor_.scroll_and_click("field:search settings");
       replace_text(name);
+    } else {
+      visitor_.scroll_and_click("fold:known bugs to switch on");
     }
-    return "control of " + key;
+    return control;
+  }
+  // Opens the column of the group, or of the connection that has this setting.
+  void show_settings(const record::NodeInfo& node, bool of_group, const std::string& name) {
+    if (of_group) {
+      visitor_.click("button:System");
+      visitor_.scroll_and_click([&] {
+        return visitor_.find("button:" + node.group, visitor_.find("button:Edit system"));
+      });
+    } else {
+      visitor_.click("node:" + node.name);
+      visitor_.frame(0, 1);  // It was no double-click.
+      visitor_.settle();
+    }
+    for (const record::NodeInfo& callee : nodes_)
+      if (name.starts_with(world::connection_prefix(callee.group)))
+        return visitor_.scroll_and_click("button:to " + callee.group);
   }
   void change(const std::string& setting, const core::SettingInfo& info, const std::string& value) {
     using Type = core::SettingInfo::Type;

@@ -76,9 +76,11 @@ class Visitor {
       settle();
     }
   }
-  // Turns the wheel over the lab's text until the probe is in view, and clicks it.
+  // Turns the wheel over the lab's text or the details until the probe is in view, and clicks it.
   void scroll_and_click(const std::function<std::size_t()>& locate) {
-    input().move(8, 120);  // In its margin.
+    const TestProbe* const details = window_.stage().find("region:details");
+    const bool is_detail = details != nullptr && center(probes()[locate()]).x > details->least.x;
+    input().move(is_detail ? details->least.x + 8 : 8, 120);  // In its margin.
     frame(0);
     for (int turns = 0; turns < 100; ++turns) {
       const ImRect visible = ImGui::GetCurrentContext()->HoveredWindow->Rect();

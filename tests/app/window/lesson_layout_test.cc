@@ -99,67 +99,76 @@ TEST_F(LessonLayout, ShowsItsSubjectOnTheStageAndARowSelectsItsNode) {
 
 TEST_F(LessonLayout, ASettingThatSinglesOutANodeMarksIt) {
   whole.want(IssueCommand{"set S2 pre_vote=off"});
-  EXPECT_TRUE(whole.until([&] { return whole.sees("chip:S2:pre_vote = off"); })) << whole.all();
+  EXPECT_TRUE(whole.until([&] { return whole.sees("sign:S2:pre_vote = off"); })) << whole.all();
   whole.want(IssueCommand{"set servers pre_vote=on"});
-  EXPECT_TRUE(whole.until([&] { return count("chip:") == 0; })) << whole.all();
+  EXPECT_TRUE(whole.until([&] { return count("sign:") == 0; })) << whole.all();
 }
 
 TEST_F(LessonLayout, ItsControlChangesTheSetting) {
   whole.click("switch:Ask first");
   EXPECT_TRUE(whole.until([&] { return whole.view().status.own_commands == 1; }));
-  EXPECT_TRUE(whole.until([&] { return whole.sees("annotation:set servers pre_vote=off"); }))
+  EXPECT_TRUE(whole.until([&] { return whole.sees("mark label:Turned off pre vote for servers"); }))
       << whole.all();
 }
 
 TEST_F(LessonLayout, OneKeyShowsAllPanelsAndMessagesAndThatIsKept) {
   const std::size_t few = count("legend:");
   whole.key({kP});
-  EXPECT_TRUE(whole.sees("button:+ plot") && whole.sees("button:Edit system")) << whole.all();
+  EXPECT_TRUE(whole.sees("button:+ plot") && whole.sees("choice:Bookmarks")) << whole.all();
   EXPECT_GT(count("legend:"), few);
-  whole.click("button:Show only the lesson (P)");
-  EXPECT_FALSE(whole.sees("button:+ plot") || whole.sees("button:Edit system"));
-  whole.click("button:Show all panels (P)");
+  whole.click("button:Panels");
+  whole.click("check:Show all panels (P)");
+  EXPECT_FALSE(whole.sees("button:+ plot") || whole.sees("choice:Bookmarks"));
+  whole.key({kP});
   whole.start_again();
   EXPECT_TRUE(whole.shell().preferences.all_panels);
 }
 
 TEST_F(LessonLayout, EveryBorderFollowsTheMouseAndIsKept) {
   drag("border:guide", 60, 0);
-  drag("border:plots", -90, 0);
+  drag("border:last plot", -90, 0);
   drag("border:below", 0, -50);
+  whole.click("button:System");
+  drag("border:details", -40, 0);
+  whole.click("button:Hide guide");
+  drag("border:below", 0, -30);
   whole.key({kP});
   drag("border:side", -70, 0);
   drag("border:below", 0, 120);
-  whole.click("node:S1");
-  drag("border:inspector", 0, 40);
   const auto shares = [&] {
     const library::Preferences& p = whole.shell().preferences;
-    return std::array{p.left, p.right, p.bottom, p.lesson_plots, p.inspector, p.first_plot};
+    return std::array{p.left,       p.right,   p.bottom,       p.lesson_plots,
+                      p.plot_strip, p.details, p.step_plots[0]};
   };
   const auto dragged = shares();
   whole.start_again();
   EXPECT_EQ(shares(), dragged);
 }
 
-TEST_F(LessonLayout, StackedPlotsHaveBordersToo) {
+TEST_F(LessonLayout, FourPlotsShareTheStripBelowTheStage) {
   whole.want(OpenLab{"everything-at-once", {}, false, {}});
   whole.want(Play{true});
   ASSERT_TRUE(whole.until([&] { return count("plot:") == 4; }));
   whole.want(Play{false});
-  drag("border:last 3 plots", 0, -40);
-  drag("border:last 2 plots", 0, 30);
-  drag("border:last plot", 0, 20);
-  const auto dragged = whole.shell().preferences.stacked_plots;
+  const float stage_end = whole.window().stage().find("region:stage")->greatest.y;
+  for (const TestProbe& probe : whole.window().stage().probes())
+    EXPECT_TRUE(!probe.name.starts_with("plot:") || probe.least.y >= stage_end) << probe.name;
+  drag("border:last 3 plots", -40, 0);
+  drag("border:last 2 plots", 30, 0);
+  drag("border:last plot", 20, 0);
+  const auto dragged = whole.shell().preferences.step_plots;
   whole.start_again();
-  EXPECT_EQ(whole.shell().preferences.stacked_plots, dragged);
+  EXPECT_EQ(whole.shell().preferences.step_plots, dragged);
 }
 
 TEST_F(LessonLayout, EveryPanelCanBeHiddenAndEnlarged) {
-  const std::map<std::string, std::string> signs{{"Guide and settings", "button:Next step"},
-                                                 {"Stage", "node:S1"},
-                                                 {"Plots", "plot:Who leads"},
-                                                 {"Diagram and lists", "choice:Bookmarks"}};
+  const std::map<std::string, std::string> signs{
+      {"Guide", "button:Next step"},
+      {"Stage", "node:S1"},
+      {"Plots", "plot:Who leads"},
+      {"Diagram and lists", "text:GUARANTEES OF THE NODES"}};
   whole.key({kP});
+  whole.click("choice:Checks");
   for (const auto& [panel, sign] : signs) {
     whole.click("button:Panels");
     whole.click("check:" + panel);
@@ -172,7 +181,7 @@ TEST_F(LessonLayout, EveryPanelCanBeHiddenAndEnlarged) {
     whole.click("button:Restore");
   }
   whole.click("button:Panels");
-  whole.click("check:Inspector");
+  whole.click("check:Settings and details");
   whole.click("enlarge:Stage");
   whole.start_again();
   EXPECT_EQ(whole.shell().preferences.hidden_panels, std::vector<std::string>{"inspector"});
@@ -184,6 +193,36 @@ TEST_F(LessonLayout, ATabOfTheFooterOpensAndClosesItsPanel) {
   EXPECT_TRUE(whole.sees("text:GUARANTEES OF THE NODES"));
   whole.click("choice:Checks");
   EXPECT_FALSE(whole.sees("text:GUARANTEES OF THE NODES"));
+}
+
+TEST_F(LessonLayout, TheGuideFoldsAwayAndComesBack) {
+  whole.click("button:Next step");
+  ASSERT_TRUE(whole.until([&] { return whole.sees("plot:The logs"); }));
+  const auto stage = [&] { return *whole.window().stage().find("region:stage"); };
+  const TestProbe in_lesson = stage();
+  whole.click("button:Hide guide");
+  EXPECT_FALSE(whole.sees("guide text"));
+  EXPECT_TRUE(whole.sees("plot:The logs"));
+  EXPECT_EQ(stage().greatest.x - stage().least.x, 1600);
+  EXPECT_GT(stage().greatest.y, in_lesson.greatest.y) << "the step's list of events has gone too";
+  whole.want(RestartLab{});
+  EXPECT_FALSE(whole.sees("guide text"));
+  whole.click("button:Show guide");
+  EXPECT_TRUE(whole.sees("guide text"));
+  EXPECT_EQ(stage().least.x, in_lesson.least.x);
+}
+
+TEST_F(LessonLayout, TheSummaryOffersFreePlay) {
+  whole.want(GuideNext{});
+  whole.want(GuideNext{});
+  whole.click("button:Play freely");
+  EXPECT_TRUE(whole.until([&] { return !whole.sees("guide text") && whole.view().playing; }));
+}
+
+TEST_F(LessonLayout, ASelectionLeavesTheStepsPlotsInView) {
+  whole.click("node:S1");
+  ASSERT_TRUE(whole.until([&] { return whole.sees("inspected:S1"); }));
+  EXPECT_EQ(count("plot:"), 2u);
 }
 
 TEST_F(LessonLayout, APlotWaitsForItsFirstSample) {

@@ -78,7 +78,7 @@ TEST(Workbench, ARightClickLeavesThePlotsWhereTheyAre) {
   EXPECT_NE(shown.find("plot:"), nullptr);
   shown.click("menu:Show in the inspector");
   EXPECT_EQ(shown.find("plot:"), nullptr) << "it was asked for";
-  shown.click("choice:Plots");
+  shown.click("button:Close details");
   EXPECT_NE(shown.find("plot:"), nullptr);
 }
 
@@ -206,17 +206,11 @@ TEST(Overload, FromTheMenuOpensTheBreakerOnTheDashboardOfEverythingAtOnce) {
   Shell& shell = shown.screen.shell();
   shell.preferences.all_panels = false;
   shown.open("everything-at-once", 6s);
-  std::string leader;
-  const RunView view = shell.player()->view();
-  for (const auto& info : view.run.header().nodes)
-    if (view.run.name(view.moment.nodes[info.id - 1].spell.role) == "leader" &&
-        info.group == "stores")
-      leader = info.name;
-  shown.click("node:" + leader, 1);
-  shown.click("menu:Overload");
+  shown.click("tool:Overload");
+  shown.click("shard:orders:range 2");
   shell.enqueue(Play{true});
   EXPECT_TRUE(
-      eventually([&] { return answered(shell.player()->view(), "breaker_state", "A1") == 2; },
+      eventually([&] { return answered(shell.player()->view(), "breaker_state", "api-1") == 2; },
                  [&] { shown.screen.frame(0.05); }));
   EXPECT_EQ(std::ranges::count_if(shown.screen.stage().probes(),
                                   [](const TestProbe& probe) {

@@ -34,6 +34,7 @@ TEST(CanvasJourney, ASystemIsBuiltRunAndEditedWithoutTheKeyboard) {
   pull("service", "raft");
   screen.click("button:Run");
   ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9 && s.has("node:U1"); }));
+  screen.click("button:System");
   screen.click("button:Edit system");
   EXPECT_TRUE(screen.wait_for("line:users>service"));
   screen.click("button:Back to the run");

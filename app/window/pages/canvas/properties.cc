@@ -10,18 +10,13 @@
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/wiring.h"
-#include "labs/text/format.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 
 namespace window {
 namespace {
 
-constexpr std::size_t kAtFirst = 5;  // Settings shown initially, plus any changed ones.
 constexpr std::size_t kMaxLabs = 4, kMaxPartners = 6;
-// Every connection that makes calls has these.
-constexpr std::array<std::string_view, 5> kMainConnectionSettings{
-    "timeout", "attempt_timeout", "retry.attempts", "breakers", "use_bulkhead"};
 
 std::string validate_setting(const void* who, std::string_view setting, std::string_view value) {
   return static_cast<const world::Kind*>(who)->check_setting(setting, value);
@@ -65,11 +60,12 @@ void PropertiesPanel::draw(Draft& draft, Diagram& diagram, const std::vector<gui
                            ActionQueue& actions) {
   const Diagram::SelectedItem chosen = diagram.chosen;
   const bool group = chosen.box < draft.spots.size() && chosen.to == kNoGroup;
-  if (const std::size_t of = group ? chosen.box : kNoGroup; of != std::exchange(of_, of)) {
+  const bool is_other_box = std::exchange(of_, chosen.box) != chosen.box;
+  if (std::exchange(to_, chosen.to) != chosen.to || is_other_box) {
     holding_ = {};
     handlers_ = {};
     name_.clear();
-    search_.clear();
+    settings_ = {};
     ImGui::SetScrollY(0);
   }
   if (group) draw_group(draft, diagram, labs, actions);
@@ -268,11 +264,13 @@ void PropertiesPanel::draw_store_layout(world::Group& group) {
             .value_or(group.preload);
 }
 
-void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info) {
+void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info,
+                                   std::string_view label) {
   const std::string* const set = find_setting_override(group.settings, info.name);
   const std::string value = set != nullptr ? *set : info.initial;
   if (const auto chosen = setting_control(
-          info, {info.name, value, false, set != nullptr, validate_setting, group.kind}, holding_))
+          info, {info.name, value, false, set != nullptr, validate_setting, group.kind, {}, label},
+          holding_))
     set_setting_override(group.settings, info, *chosen);
 }
 
@@ -299,47 +297,23 @@ void PropertiesPanel::draw_routes(world::Group& group) {
   ImGui::EndPopup();
 }
 
-// Settings declared first matter most; those of a kind's parts come later.
 void PropertiesPanel::draw_settings(world::Group& group, const std::string& prefix) {
-  std::size_t plain = 0, more = 0, flaws = 0, shown = 0;
-  std::string part = setting_section_label(prefix + "any");
-  const auto belongs = [&](const core::SettingInfo& info) {
-    if (!prefix.empty()) return info.name.starts_with(prefix);
-    if (info.name.starts_with(routes::kSettingPrefix)) return !has_routes(group);
-    return !info.name.starts_with(world::kConnectionSettings) &&
-           !info.name.starts_with(handlers::kSettingPrefix);
+  SortedSettings settings = sort_settings(*group.kind, prefix);
+  // These have editors of their own.
+  std::erase_if(settings.others, [&](const core::SettingInfo* info) {
+    return info->name.starts_with(handlers::kSettingPrefix) ||
+           (info->name.starts_with(routes::kSettingPrefix) && has_routes(group));
+  });
+  if (settings.empty()) return;
+  // A table's entries, such as the weight of each endpoint, are as good as set.
+  const auto is_set = [&](const core::SettingInfo& info) {
+    return find_setting_override(group.settings, info.name) != nullptr ||
+           find_setting_override(group.contract.default_entries, info.name) != nullptr;
   };
-  // Such as the weight of each endpoint.
-  const auto is_table_entry = [&](const core::SettingInfo& info) {
-    return find_setting_override(group.contract.default_entries, info.name) != nullptr;
+  const auto draw = [&](const core::SettingInfo& info, std::string_view label) {
+    draw_setting(group, info, label);
   };
-  if (std::ranges::count_if(group.kind->settings, belongs) > 2 * std::ptrdiff_t{kAtFirst})
-    text_field("search settings", search_, "Find a setting");
-  for (const auto& info : group.kind->settings) {
-    if (!belongs(info) || (info.flaw && ++flaws > 0)) continue;
-    if (!matches_setting_search(info.name, search_) && !matches_setting_search(info.help, search_))
-      continue;
-    const std::string_view name = std::string_view(info.name).substr(prefix.size());
-    const bool first = prefix.empty() ? (core::setting_prefix(name).empty() && plain < kAtFirst) ||
-                                            is_table_entry(info)
-                                      : std::ranges::count(kMainConnectionSettings, name) > 0;
-    if (first) ++plain;
-    if (!first && !show_all_ && search_.empty() &&
-        find_setting_override(group.settings, info.name) == nullptr) {
-      ++more;
-      continue;
-    }
-    draw_section_heading_if_new(info, part);
-    draw_setting(group, info);
-    ++shown;
-  }
-  if (shown == 0 && !search_.empty()) muted_text("No setting matches.");
-  if (more > 0 && flat_button(strings::format_count(more, "more setting"))) show_all_ = true;
-  if (show_all_ && flat_button("Fewer settings")) show_all_ = false;
-  if (flaws == 0 || !collapsible_header("known bugs to switch on", flaws_, "", theme().warn))
-    return;
-  for (const auto& info : group.kind->settings)
-    if (info.flaw && belongs(info)) draw_setting(group, info);
+  if (settings_.draw_main(settings, is_set, draw)) settings_.draw_rest(settings, draw);
 }
 
 // Suggests callees and callers. Clicking one adds and connects it.

@@ -7,6 +7,7 @@
 #include "app/window/pages/canvas/diagram.h"
 #include "app/window/pages/canvas/handler_editor.h"
 #include "app/window/panels/settings/controls.h"
+#include "app/window/panels/settings/setting_list.h"
 #include "app/window/shell/view.h"
 
 namespace window {
@@ -38,7 +39,8 @@ class PropertiesPanel {
   void draw_store_layout(world::Group& group);
   // The group's own, or with a prefix those of one of its connections.
   void draw_settings(world::Group& group, const std::string& prefix = "");
-  void draw_setting(world::Group& group, const core::SettingInfo& info);
+  void draw_setting(world::Group& group, const core::SettingInfo& info,
+                    std::string_view label = {});
   void draw_suggested_peers(Draft& draft, Diagram& diagram);
   void draw_connection(Draft& draft, Diagram& diagram);
   void draw_system(Draft& draft);
@@ -47,10 +49,10 @@ class PropertiesPanel {
 
   ActiveEdit holding_;
   HandlerEditor handlers_;
-  std::size_t of_ = kNoGroup;  // The group being shown.
-  std::string name_;           // As typed; may not be a valid name yet.
-  std::string search_;         // Among its settings.
-  bool show_all_ = false, flaws_ = false, gateways_ = false;
+  SettingList settings_;
+  std::size_t of_ = kNoGroup, to_ = kNoGroup;  // The group being shown, or the ends of the line.
+  std::string name_;                           // As typed; may not be a valid name yet.
+  bool gateways_ = false;
 };
 
 }  // namespace window

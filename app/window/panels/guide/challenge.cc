@@ -90,7 +90,7 @@ bool challenge_hides_settings(const RunView& view) {
 }
 
 void GuidePanel::draw_challenge(const RunView& view, const library::LabProgress& progress,
-                                ActionQueue& actions, const std::function<void()>& below) {
+                                ActionQueue& actions) {
   const guide::Challenge* const challenge = current_challenge(view);
   if (challenge == nullptr) return empty("This lab has no such challenge.");
   if (challenge->is_incident()) return draw_incident(view, *challenge, progress, actions);
@@ -106,10 +106,6 @@ void GuidePanel::draw_challenge(const RunView& view, const library::LabProgress&
   gap(8);
   draw_rules(view, *challenge, progress);
   if (draw_controls && !challenge_hides_settings(view)) draw_controls();
-  if (below && !challenge_hides_settings(view)) {
-    gap(24);
-    below();
-  }
   ImGui::EndChild();
   begin_section("task", {at.x, at.y + size.y - task}, {size.x, task}, px(20, 14));
   draw_attempt(view, *challenge, actions);

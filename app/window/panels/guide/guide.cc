@@ -236,10 +236,9 @@ void GuidePanel::begin_section(const char* id, ImVec2 at, ImVec2 size, ImVec2 ma
 }
 
 void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
-                      Selection& selection, ActionQueue& actions,
-                      const std::function<void()>& below) {
+                      Selection& selection, ActionQueue& actions) {
   if (view.status.attempt) {
-    draw_challenge(view, progress, actions, below);
+    draw_challenge(view, progress, actions);
     return guard_resting_mouse();
   }
   memory_ = answers_for_run(view);
@@ -270,10 +269,6 @@ void GuidePanel::draw(const RunView& view, const library::LabProgress& progress,
   }
   draw_text(page, view, progress, selection, actions);
   text_below_ = ImGui::GetCursorScreenPos().y - ImGui::GetStyle().ItemSpacing.y - (at.y + room);
-  if (below) {
-    gap(24);
-    below();
-  }
   if (page.step == 0 && !page.intro && !page.questions.empty() &&
       view.lab.prose.find_first_not_of(" \n") != std::string::npos) {
     gap(24);
@@ -323,8 +318,8 @@ void GuidePanel::draw_text(const GuidePage& page, const RunView& view,
   draw_markdown(
       "- Draw a line across links to cut them.\n- Right-click a node or a link to see every fault "
       "it can have.\n"
-      "- Change the settings below while it runs.\n- Go back in time and give a command there: "
-      "that starts a branch.");
+      "- Click a node or a line to change its settings while it runs.\n"
+      "- Go back in time and give a command there: that starts a branch.");
 }
 
 void GuidePanel::draw_header(const GuidePage& page, const RunView& view) {

@@ -13,10 +13,9 @@
 namespace window {
 
 struct GuidePanel {
-  // Fills the rest of the current region. `below` draws additional scrollable content under the
-  // text.
+  // Fills the rest of the current region.
   void draw(const RunView& view, const library::LabProgress& progress, Selection& selection,
-            ActionQueue& actions, const std::function<void()>& below = {});
+            ActionQueue& actions);
   SpoilerMask spoiler_mask(const RunView& view, const library::LabProgress& progress) const;
 
   std::function<void()> draw_controls;  // The step's own, right after its instructions.
@@ -24,7 +23,7 @@ struct GuidePanel {
  private:
   // challenge.cc
   void draw_challenge(const RunView& view, const library::LabProgress& progress,
-                      ActionQueue& actions, const std::function<void()>& below);
+                      ActionQueue& actions);
   void draw_rules(const RunView& view, const guide::Challenge& challenge,
                   const library::LabProgress& progress);
   void draw_attempt(const RunView& view, const guide::Challenge& challenge, ActionQueue& actions);

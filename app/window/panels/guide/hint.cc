@@ -38,12 +38,21 @@ std::string link_menu_hint(const world::LinkFaultCommand& disturb) {
 std::string settings_hint(const world::SetCommand& set, const guide::Direction& show) {
   for (const guide::Direction::Item& control : show.controls)
     if (control.what.ends_with("." + set.name)) return "Use *" + control.words + "*.";
-  if (set.name.find("flaw.") != std::string::npos)
-    return "Open *All settings*, and then *known bugs to switch on*.";
-  const std::string where =
-      "pen *All settings* and look for `" + set.name.substr(set.name.rfind('.') + 1) + "`.";
-  const bool one_node = set.who.size() == 1 && set.who[0][0] >= 'A' && set.who[0][0] <= 'Z';
-  return one_node ? "Click " + describe_target(set.who) + ", then o" + where : "O" + where;
+  // Without a target, the name begins with a group or a kind: `users.to.cache.timeout`.
+  const std::size_t dot = set.name.find('.');
+  const bool names_owner = set.who.empty() && dot != std::string::npos;
+  const std::string name = names_owner ? set.name.substr(dot + 1) : set.name;
+  const std::string owner =
+      names_owner ? "*" + set.name.substr(0, dot) + "*" : describe_target(set.who);
+  std::string place = "Click " + owner;
+  if (name.starts_with(world::kConnectionSettings)) {
+    const std::string rest = name.substr(world::kConnectionSettings.size());
+    place = "Click the line from " + owner + " to *" + rest.substr(0, rest.find('.')) + "*";
+  }
+  if (name.find("flaw.") != std::string::npos)
+    return place + ", open *All settings*, and then *known bugs to switch on*.";
+  return place + " and look for `" + name.substr(name.rfind('.') + 1) +
+         "`, if need be under *All settings*.";
 }
 
 std::string command_hint(const world::Command& command, const guide::Direction& show) {

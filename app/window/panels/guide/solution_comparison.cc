@@ -19,7 +19,7 @@ const guide::Figure* find_statistic(const std::vector<guide::Figure>& figures,
   return it == figures.end() ? nullptr : &*it;
 }
 
-std::vector<guide::Figure> all_statistics(const guide::RunStats& facts) {
+std::vector<guide::Figure> all_statistics(const guide::LabState& facts) {
   std::vector<guide::Figure> figures = guide::figures_of(facts);
   const std::vector<guide::Figure> gauges = guide::final_gauge_figures(facts);
   figures.insert(figures.end(), gauges.begin(), gauges.end());
@@ -45,10 +45,10 @@ std::vector<ComparedStatistic> compare_with_solution(const guide::Lab& lab, std:
                                                      core::Time done_at, std::size_t commands,
                                                      const library::Task& task) {
   world::SimulatedWorld world(lab.system, seed);
-  guide::RunStats facts(world.nodes());
+  guide::LabState facts(world.nodes());
   world.add_listener(&facts);
   guide::RunOptions options;
-  options.watch = [&](const guide::RunStats&) { return !task.cancelled(); };
+  options.watch = [&](const guide::LabState&) { return !task.cancelled(); };
   const guide::LabResult result = guide::run_lab(lab, world, facts, options);
   if (!result.passed() || result.steps.empty()) return {};
   std::vector<ComparedStatistic> numbers;
@@ -57,7 +57,7 @@ std::vector<ComparedStatistic> compare_with_solution(const guide::Lab& lab, std:
   numbers.push_back({"Time", strings::format_duration(done_at.time_since_epoch()),
                      strings::format_duration(result.steps.back().ended.time_since_epoch())});
   numbers.push_back({"Commands", std::to_string(commands), std::to_string(own_commands)});
-  guide::RunStats stats(attempt.header().nodes);
+  guide::LabState stats(attempt.header().nodes);
   for (record::NameId id = 1; id < attempt.names(); ++id) stats.on_name(id, attempt.name(id));
   // Anything after the last step, while the user was still reading, is not part of the lab.
   attempt.visit(0, attempt.first_at_or_after(done_at + core::Duration(1)),

@@ -156,6 +156,10 @@ void GuidePanel::draw_next_lab(const RunView& view, ActionQueue& actions) {
     ImGui::SameLine(0, px(8));
   }
   if (button("All labs")) actions.enqueue(GoToPage{Page::labs});
+  if (flat_button("Play freely", "Hides the guide, and lets this system run on")) {
+    actions.enqueue(ShowPanel{"free-play"});
+    actions.enqueue(Play{true});
+  }
 }
 
 void GuidePanel::draw_question(const GuidePage& page, const GuidePage::Question& q,
@@ -287,9 +291,9 @@ void GuidePanel::draw_detour(const GuidePage& page, const RunView& view, ActionQ
     actions.enqueue(Play{true});
   }
   ImGui::SameLine(0, px(8));
-  if (button("Play freely", {}, "Shows all panels. The step waits for you.")) {
+  if (button("Play freely", {}, "Hides the guide. The step waits for you.")) {
     plays_freely_ = true;
-    actions.enqueue(ShowPanel{"plots"});
+    actions.enqueue(ShowPanel{"free-play"});
   }
 }
 

@@ -55,7 +55,8 @@ void draw_latest_alert(const RunView& view, const std::string& group) {
 
 }  // namespace
 
-void Inspector::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
+void Inspector::draw(const RunView& view, Selection& selection, ActionQueue& actions,
+                     const std::function<void()>& draw_settings) {
   if (line_ != view.line.unique_id()) {
     const auto unfolded = std::move(unfolded_);
     *this = {};
@@ -72,7 +73,9 @@ void Inspector::draw(const RunView& view, Selection& selection, ActionQueue& act
   ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, px(8, 4));
   if (event) draw_event(view, selection, actions);
   if (event && (node || link)) gap(18);
-  if (node) draw_node(view, selection, actions);
+  if (draw_settings && (node || link)) draw_settings();
+  // The settings may have selected one of the node's connections instead.
+  if (node && selection.node != core::kNobody) draw_node(view, selection, actions);
   else if (link) draw_link(view, selection, actions);
   ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(6, 6));
   if (ImGui::BeginPopup("field menu")) {
@@ -95,9 +98,9 @@ void Inspector::draw(const RunView& view, Selection& selection, ActionQueue& act
 void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue& actions) {
   const auto& info = *view.run.node(selection.node);
   const auto& now = view.moment.nodes[selection.node - 1];
-  text(info.name, theme().text, ui().fonts.title);
+  text(info.name, theme().text, ui().fonts.strong);
   ImGui::SameLine(0, px(10));
-  ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(5));
+  ImGui::SetCursorPosY(ImGui::GetCursorPosY() - px(2));
   const bool outdated = is_stale_leader(view, info, now);
   const std::string role = view.run.name(now.spell.role);
   if (!now.spell.up) chip("down", theme().bad);
@@ -106,11 +109,10 @@ void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue
   else
     chip(role.empty() ? "up" : role,
          is_leader_role(info.kind, role) ? theme().accent : theme().muted);
-  std::string label = info.kind + ", in group " + info.group;
+  std::string label =
+      "for " + strings::format_duration(std::max(core::Duration{}, view.at - now.spell.since));
   if (now.spell.epoch > 0)
     label += " \u00b7 " + epoch_noun(info.kind) + " " + core::text(now.spell.epoch);
-  label += " \u00b7 for " +
-           strings::format_duration(std::max(core::Duration{}, view.at - now.spell.since));
   fitted_text(label, ImGui::GetContentRegionAvail().x, theme().muted);
   add_test_probe("inspected:" + info.name, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   draw_latest_alert(view, info.group);
@@ -419,7 +421,7 @@ void Inspector::draw_event(const RunView& view, Selection& selection, ActionQueu
 void Inspector::draw_link(const RunView& view, Selection& selection, ActionQueue& actions) {
   const core::NodeId a = selection.link_from, b = selection.link_to;
   text(node_name(view.run, a) + " \u2013 " + node_name(view.run, b), theme().text,
-       ui().fonts.title);
+       ui().fonts.strong);
   add_test_probe("inspected link", ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
   draw_link_direction(view, a, b, selection, actions);
   draw_link_direction(view, b, a, selection, actions);

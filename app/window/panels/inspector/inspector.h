@@ -1,5 +1,6 @@
 // Details of the selection: a node's current fields, a link, or an event.
 #pragma once
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,7 +24,9 @@ struct CausalLinks {
 CausalLinks find_causal_links(const timeline::Timeline& line, std::size_t row);
 
 struct Inspector {
-  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
+  // `draw_settings` comes before the details of a node or a link.
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions,
+            const std::function<void()>& draw_settings = {});
 
  private:
   void draw_node(const RunView& view, Selection& selection, ActionQueue& actions);

@@ -156,19 +156,18 @@ std::optional<std::string> choice_control(const ControlRow& row, const SettingIn
   plain.shown = "";
   const ControlHeader head = draw_control_header(plain, false);
   if (head.reset) return value_after_reset(info, how);
-  float wide = 0;
-  for (const auto& choice : info.choices)
-    wide += text_size(choice).x + ImGui::GetStyle().FramePadding.x * 2 + px(4);
-  auto chosen = static_cast<std::size_t>(
-      std::find(info.choices.begin(), info.choices.end(), how.value) - info.choices.begin());
-  if (how.mixed) chosen = info.choices.size();
-  if (wide <= ImGui::GetContentRegionAvail().x) {
-    if (segmented_control(row.label, info.choices, chosen)) return info.choices[chosen];
-    return std::nullopt;
+  // As many choices on a line as fit.
+  std::optional<std::string> picked;
+  for (const std::string& choice : info.choices) {
+    if (&choice != &info.choices.front()) {
+      ImGui::SameLine(0, px(4));
+      const float width = text_size(choice).x + ImGui::GetStyle().FramePadding.x * 2;
+      if (ImGui::GetContentRegionAvail().x < width) ImGui::NewLine();
+    }
+    std::size_t chosen = choice == how.value && !how.mixed ? 0 : 1;
+    if (segmented_control(row.label, {choice}, chosen)) picked = choice;
   }
-  for (std::size_t i = 0; i < info.choices.size(); ++i)
-    if (radio(info.choices[i], i == chosen) && i != chosen) return info.choices[i];
-  return std::nullopt;
+  return picked;
 }
 
 // Non-numeric values get a permanent text field.

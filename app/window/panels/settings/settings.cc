@@ -1,18 +1,17 @@
 #include "app/window/panels/settings/settings.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "app/window/widgets/card.h"
+#include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/engine/catalog/kinds.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
 using core::SettingInfo;
-
-// A group with many settings initially shows this many, plus any changed ones.
-constexpr std::size_t kAtFirst = 4;
 
 // Declares settings that belong to no node kind, so that they can use the same sliders.
 SettingInfo duration_setting_info(const char* name, const char* high) {
@@ -59,160 +58,181 @@ std::string validate_rate(const void*, std::string_view, std::string_view value)
              : "expected operations per second such as 200, or off";
 }
 
-}  // namespace
-
-bool SettingsPanel::matches_search(const SettingInfo& info) const {
-  return search_.empty() || matches_setting_search(info.name, search_) ||
-         matches_setting_search(info.help, search_);
+// The first node of each group.
+std::vector<const record::NodeInfo*> first_nodes(const RunView& view) {
+  std::vector<const record::NodeInfo*> firsts;
+  for (const record::NodeInfo& node : view.run.header().nodes)
+    if (std::ranges::count(firsts, node.group, &record::NodeInfo::group) == 0)
+      firsts.push_back(&node);
+  return firsts;
 }
 
-std::vector<SettingsPanel::TargetGroup> SettingsPanel::target_groups(
-    const RunView& view, const Selection& selection) const {
-  std::vector<TargetGroup> parts;
-  for (const auto& info : view.run.header().nodes) {
-    const bool single_node = selection.node != core::kNobody && only_node_;
-    if (single_node && info.id != selection.node) continue;
-    const std::string name = single_node ? info.name : info.group;
-    auto it = std::find_if(parts.begin(), parts.end(),
-                           [&](const TargetGroup& p) { return p.name == name; });
-    if (it == parts.end()) {
-      const world::Kind* const kind = kind_of_node(view, info);
-      if (kind == nullptr) continue;
-      it = parts.insert(parts.end(), TargetGroup{name, kind, {}, single_node ? info.kind : ""});
+bool has_connection(const world::Kind* kind, const std::string& callee) {
+  const std::string prefix = world::connection_prefix(callee);
+  return kind != nullptr && std::ranges::any_of(kind->settings, [&](const SettingInfo& info) {
+           return info.name.starts_with(prefix);
+         });
+}
+
+// Continues the line if a button with this label fits.
+void continue_row(const std::string& label) {
+  ImGui::SameLine(0, px(6));
+  if (ImGui::GetContentRegionAvail().x < text_size(label).x + px(30)) ImGui::NewLine();
+}
+
+// The stage has no line for some connections, such as one to a companion.
+void draw_connection_links(const RunView& view, const record::NodeInfo& node,
+                           Selection& selection) {
+  bool is_first = true;
+  for (const record::NodeInfo* const callee : first_nodes(view)) {
+    if (!has_connection(kind_of_node(view, node), callee->group)) continue;
+    const std::string label = "to " + callee->group;
+    if (std::exchange(is_first, false)) {
+      gap(4);
+      section_heading("Connections");
+    } else {
+      continue_row(label);
     }
-    it->nodes.push_back(info.id);
-    if (!single_node && !view.status.attempt) ++it->count;
-    if (!single_node)
-      it->who = it->who.empty() ? info.name
-                                : it->who.substr(0, it->who.find("\u2013")) + "\u2013" + info.name;
+    if (!button(label, {}, "The timeout, retries and breaker of these calls")) continue;
+    selection.link_from = node.id;
+    selection.link_to = callee->id;
+    selection.node = core::kNobody;
   }
-  return parts;
+}
+
+}  // namespace
+
+SettingsPanel::Target SettingsPanel::target_of(const RunView& view, const record::NodeInfo& node,
+                                               bool whole_group) {
+  Target target{whole_group ? node.group : node.name, kind_of_node(view, node)};
+  for (const record::NodeInfo& other : view.run.header().nodes)
+    if (whole_group ? other.group == node.group : other.id == node.id)
+      target.nodes.push_back(other.id);
+  return target;
 }
 
 void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
-  section_heading("Settings");
-  if (view.run.header().nodes.empty()) return muted_text("This run has no nodes.");
+  if (const record::NodeInfo* const node = view.run.node(selection.node)) {
+    const Target group = target_of(view, *node, true);
+    if (group.kind == nullptr) return;
+    if (!view.status.attempt) draw_node_count(view, group, actions);
+    draw_list(view, *node, sort_settings(*group.kind), actions);
+    return draw_connection_links(view, *node, selection);
+  }
+  const record::NodeInfo *caller = view.run.node(selection.link_from),
+                         *callee = view.run.node(selection.link_to);
+  if (caller == nullptr || callee == nullptr) return;
+  // A link has no direction, and a subscriber calls its topic.
+  if (!has_connection(kind_of_node(view, *caller), callee->group)) std::swap(caller, callee);
+  if (const world::Kind* const kind = kind_of_node(view, *caller))
+    draw_list(view, *caller, sort_settings(*kind, world::connection_prefix(callee->group)),
+              actions);
+}
+
+void SettingsPanel::draw_node_count(const RunView& view, const Target& group,
+                                    ActionQueue& actions) {
+  const char* const effect =
+      view.loopback ? "Restarts the run." : "Restarts the run and replays your commands.";
+  if (const auto count =
+          node_count_control(group.name + ".count", group.nodes.size(), effect, holding_)) {
+    actions.enqueue(SetNodeCount{group.name, *count});
+    actions.enqueue(SelectNode{group.nodes.front()});  // The new run begins without a selection.
+  }
+}
+
+void SettingsPanel::draw_list(const RunView& view, const record::NodeInfo& node,
+                              const SortedSettings& settings, ActionQueue& actions) {
+  if (settings.empty()) return;
+  if (const std::string subject = node.group + "." + settings.prefix; subject != listed_) {
+    listed_ = subject;
+    list_ = {};
+    only_node_ = false;
+  }
+  const Target group = target_of(view, node, true);
+  const Target target = only_node_ ? target_of(view, node, false) : group;
   const auto& values = tracker_.settings_at(view);
-  auto parts = target_groups(view, selection);
-  // Every setting is looked up for every node in every frame, so let one node represent all nodes
-  // with the same settings.
-  const auto alike = [&](core::NodeId a, core::NodeId b) { return values[a - 1] == values[b - 1]; };
-  for (auto& part : parts)
-    part.nodes.erase(std::unique(part.nodes.begin(), part.nodes.end(), alike), part.nodes.end());
-  std::size_t count = 0;
-  for (const auto& part : parts) count += part.kind->settings.size();
-  if (count > 12) text_field("search settings", search_, "Find a setting");
-  if (selection.node != core::kNobody) draw_scope_selector(view, selection);
-  if (parts.empty()) muted_text("These nodes declare no settings.");
-  for (const auto& part : parts) draw_group_settings(view, part, values, actions);
-  if (search_.empty()) draw_link_settings(view, values, actions);
-  draw_flaw_toggles(parts, values, actions);
-  if (search_.empty()) draw_world_settings(view, actions);
+  const auto is_changed = [&](const SettingInfo& info) {
+    const GroupSettingValue now = group_value(info, values, group.nodes);
+    return now.mixed || now.value != lab_value(group, info);
+  };
+  const auto draw = [&](const SettingInfo& info, std::string_view label) {
+    draw_setting(target, info, target.name + "." + info.name, label, view, actions);
+  };
+  if (!list_.draw_main(settings, is_changed, draw)) {
+    only_node_ = false;  // Nothing would say that it is on.
+    return;
+  }
+  std::size_t scope = only_node_ ? 1 : 0;
+  if (group.nodes.size() > 1 &&
+      segmented_control("scope", {"all nodes", "only " + node.name}, scope))
+    only_node_ = scope == 1;
+  list_.draw_rest(settings, draw);
 }
 
 void SettingsPanel::draw_controls(const std::vector<guide::Direction::Item>& controls,
                                   const RunView& view, ActionQueue& actions) {
-  const auto& values = tracker_.settings_at(view);
-  std::vector<TargetGroup> parts = target_groups(view, {});
-  for (const record::NodeInfo& node : view.run.header().nodes)
-    if (const world::Kind* const kind = kind_of_node(view, node))
-      parts.push_back({node.name, kind, {node.id}, ""});
   for (const guide::Direction::Item& control : controls)
-    for (const TargetGroup& part : parts) {
-      if (!control.what.starts_with(part.name + ".")) continue;
-      const std::vector<SettingInfo>& settings = part.kind->settings;
-      const auto info = std::ranges::find(settings, control.what.substr(part.name.size() + 1),
-                                          &SettingInfo::name);
-      if (info != settings.end()) draw_setting(part, *info, values, actions, control.words);
+    for (const record::NodeInfo& node : view.run.header().nodes) {
+      const bool of_group = control.what.starts_with(node.group + ".");
+      if (!of_group && !control.what.starts_with(node.name + ".")) continue;
+      const Target target = target_of(view, node, of_group);
+      if (target.kind == nullptr) break;
+      const auto info = std::ranges::find(
+          target.kind->settings, control.what.substr(target.name.size() + 1), &SettingInfo::name);
+      if (info != target.kind->settings.end())
+        draw_setting(target, *info, "step:" + control.what, control.words, view, actions);
+      break;
     }
 }
 
-void SettingsPanel::draw_scope_selector(const RunView& view, const Selection& selection) {
-  const record::NodeInfo* const info = view.run.node(selection.node);
-  if (info == nullptr) return;
-  std::size_t chosen = only_node_ ? 0 : 1;
-  if (segmented_control("scope", {"only " + info->name, "all groups"}, chosen)) {
-    only_node_ = chosen == 0;
-    holding_ = {};
-  }
-}
-
 // The value that a reset restores.
-const std::string& SettingsPanel::lab_value(const TargetGroup& part,
-                                            const SettingInfo& info) const {
-  const NodeSettings& lab = tracker_.initial_values()[part.nodes.front() - 1];
+const std::string& SettingsPanel::lab_value(const Target& target, const SettingInfo& info) const {
+  const NodeSettings& lab = tracker_.initial_values()[target.nodes.front() - 1];
   const auto first = lab.find(info.name);
   return first == lab.end() ? info.initial : first->second;
 }
 
-void SettingsPanel::draw_group_settings(const RunView& view, const TargetGroup& part,
-                                        const std::vector<NodeSettings>& values,
-                                        ActionQueue& actions) {
-  std::vector<const SettingInfo*> shown;
-  std::size_t hidden = 0, plain = 0, changed = 0;
-  const bool show_all = !search_.empty() || all_shown_[part.name];
-  for (const auto& info : part.kind->settings) {
-    if (info.flaw || !matches_search(info)) continue;
-    // Settings made by the lab are worth showing, but do not count as changed.
-    const GroupSettingValue now = group_value(info, values, part.nodes);
-    changed += now.mixed || now.value != lab_value(part, info) ? 1 : 0;
-    if (show_all || plain < kAtFirst || now.changed || lab_value(part, info) != info.initial)
-      shown.push_back(&info);
-    else ++hidden;
-    ++plain;
-  }
-  const bool with_count =
-      part.count > 0 && matches_setting_search("number of nodes, node count", search_);
-  if (plain == 0 && !with_count) return;
-  gap(4);
-  bool open = !closed_[part.name] || !search_.empty();
-  const std::string note = changed > 0 ? std::to_string(changed) + " changed" : part.who;
-  collapsible_header(part.name, open, note);
-  if (search_.empty()) closed_[part.name] = !open;
-  if (!open) return;
-  ImGui::Indent(px(16));
-  if (with_count) {
-    const char* const effect =
-        view.loopback ? "Restarts the run." : "Restarts the run and replays your commands.";
-    if (const auto count = node_count_control(part.name + ".count", part.count, effect, holding_))
-      actions.enqueue(SetNodeCount{part.name, *count});
-  }
-  std::string head;
-  for (const auto* info : shown) {
-    draw_section_heading_if_new(*info, head);
-    draw_setting(part, *info, values, actions);
-  }
-  if (search_.empty() && plain > kAtFirst && (hidden > 0 || show_all)) {
-    const std::string text = show_all ? "Fewer" : std::to_string(hidden) + " more";
-    ImGui::PushID(part.name.c_str());
-    if (flat_button(text, "Settings of " + part.name)) all_shown_[part.name] = !show_all;
-    ImGui::PopID();
-  }
-  ImGui::Unindent(px(16));
-}
-
-void SettingsPanel::draw_setting(const TargetGroup& part, const SettingInfo& info,
-                                 const std::vector<NodeSettings>& values, ActionQueue& actions,
-                                 std::string_view label) {
-  const GroupSettingValue now = group_value(info, values, part.nodes);
-  const std::string key = (label.empty() ? "" : "step:") + part.name + "." + info.name;
-  const std::string& back = lab_value(part, info);
-  const ControlOptions how{
-      key,       now.value, now.mixed, now.mixed || now.value != back, validate_kind_setting,
-      part.kind, back,      label};
+void SettingsPanel::draw_setting(const Target& target, const SettingInfo& info,
+                                 const std::string& key, std::string_view label,
+                                 const RunView& view, ActionQueue& actions) {
+  const GroupSettingValue now = group_value(info, tracker_.settings_at(view), target.nodes);
+  const std::string& back = lab_value(target, info);
+  const ControlOptions how{.key = key,
+                           .value = now.value,
+                           .mixed = now.mixed,
+                           .changed = now.mixed || now.value != back,
+                           .refuse = validate_kind_setting,
+                           .who = target.kind,
+                           .first = back,
+                           .label = label};
   add_test_probe("control of " + key, ImGui::GetCursorScreenPos(), ImGui::GetCursorScreenPos());
   if (const auto value = setting_control(info, how, holding_))
-    actions.issue_command(world::command_text(world::SetCommand{{part.name}, info.name, *value}));
+    actions.issue_command(world::command_text(world::SetCommand{{target.name}, info.name, *value}));
 }
 
-void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<NodeSettings>& values,
-                                       ActionQueue& actions) {
-  gap(4);
-  bool open = !closed_["links and load"];
-  collapsible_header("links and load", open, "");
-  closed_["links and load"] = !open;
-  if (!open) return;
-  ImGui::Indent(px(16));
+void SettingsPanel::draw_system(const RunView& view, ActionQueue& actions) {
+  if (button("Edit system", {}, "Open this system on the canvas  Ctrl+Shift+E"))
+    actions.enqueue(OpenDialog{"edit"});
+  gap(10);
+  section_heading("Links and load");
+  draw_link_settings(view, actions);
+  gap(10);
+  draw_world_settings(view, actions);
+  gap(10);
+  section_heading("Groups");
+  for (const record::NodeInfo* const node : first_nodes(view)) {
+    if (node != &view.run.header().nodes.front()) continue_row(node->group);
+    if (!button(node->group, {}, "Show its settings and details")) continue;
+    actions.enqueue(SelectNode{node->id});
+    actions.enqueue(ShowPanel{"inspector"});  // It may have been selected already.
+  }
+  if (!view.lab.steps.empty() || strings::trim(view.lab.prose).empty()) return;
+  gap(10);
+  section_heading("About");  // It has no guide to say so.
+  draw_markdown(view.lab.prose);
+}
+
+void SettingsPanel::draw_link_settings(const RunView& view, ActionQueue& actions) {
   const LinkDelaySetting link = link_delay_setting(view);
   const std::string none = core::text(core::Duration{});
   const auto readable = [](const std::string& length) {
@@ -243,7 +263,7 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
             "Adds a random delay up to this value to every message, on top of the link's own "
             "jitter of up to " +
                 core::text(shape.jitter) + ".");
-  if (const ClientLoad load = total_client_load(view, values); load.known) {
+  if (const ClientLoad load = total_client_load(view, tracker_.settings_at(view)); load.known) {
     const SettingInfo info = load_setting_info();
     const std::string value = core::text(load.off ? 0.0 : load.rate);
     const std::string text = load.off        ? "off"
@@ -256,42 +276,10 @@ void SettingsPanel::draw_link_settings(const RunView& view, const std::vector<No
             "next operation when the previous one ends."))
       actions.issue_command("load " + (*chosen == "0" ? "off" : *chosen));
   }
-  ImGui::Unindent(px(16));
-}
-
-void SettingsPanel::draw_flaw_toggles(const std::vector<TargetGroup>& parts,
-                                      const std::vector<NodeSettings>& values,
-                                      ActionQueue& actions) {
-  std::size_t total = 0, on = 0;
-  for (const auto& part : parts)
-    for (const auto& info : part.kind->settings)
-      if (info.flaw && matches_search(info)) {
-        ++total;
-        on += group_value(info, values, part.nodes).changed ? 1 : 0;
-      }
-  if (total == 0) return;
-  gap(4);
-  bool open = flaws_open_ || !search_.empty();
-  collapsible_header("known bugs to switch on", open,
-                     on > 0 ? std::to_string(on) + " on" : std::to_string(total),
-                     on > 0 ? theme().warn : 0);
-  if (search_.empty()) flaws_open_ = open;
-  if (!open) return;
-  CardStyle how;
-  how.ground = faded(theme().warn, 0.07f);
-  how.edge = faded(theme().warn, 0.5f);
-  how.padding = 12;
-  const Card card(how);
-  paragraph("Bugs that real systems have had. Switch one on and see which check catches it.",
-            theme().muted);
-  for (const auto& part : parts)
-    for (const auto& info : part.kind->settings)
-      if (info.flaw && matches_search(info)) draw_setting(part, info, values, actions);
 }
 
 // Simulated or loopback. Switching starts a new run, so it needs confirmation.
 void SettingsPanel::draw_world_settings(const RunView& view, ActionQueue& actions) {
-  gap(10);
   section_heading("World");
   const std::size_t now = view.loopback ? 1 : 0;
   if (!world_asked_) world_ = now;

@@ -89,7 +89,9 @@ SliderScale slider_scale(const SettingInfo& info) {
   a.greatest = std::min(parsed_number(info.type, info.high, wide), std::max(wide, a.least + 1));
   if (a.least > 0 && initial > 0) a.least = std::max(a.least, std::min(initial, a.greatest) / 100);
   if (a.greatest <= a.least) a.greatest = a.least + 1;
-  a.logarithmic = a.greatest / (a.least > 0 ? a.least : a.smallest) > 100 &&
+  // On a line from 1 to 100, a quorum of 2 could not be told from one of 3.
+  const double linear_up_to = info.type == Type::count ? 50 : 100;
+  a.logarithmic = a.greatest / (a.least > 0 ? a.least : a.smallest) > linear_up_to &&
                   !(info.type == Type::real && a.greatest <= 1);
   return a;
 }

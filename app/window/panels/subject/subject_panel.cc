@@ -5,6 +5,7 @@
 
 #include "app/window/panels/subject/paint_board.h"
 #include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/system/frame_layout.h"
 #include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
@@ -48,7 +49,9 @@ void SubjectPanel::show(std::vector<guide::Direction::Item> subjects, const RunV
   boards_.clear();
   for (const guide::Direction::Item& item : subjects)
     boards_.push_back({subject::BoardReader(subject::parse_subject(item.what), view.line)});
-  if (!subjects.empty()) cluster_ = place_lab(view.run.header().nodes, view.lab, {});
+  if (subjects.empty()) return;
+  cluster_ = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
+  is_system_ = is_system(view.run.header().nodes, view.lab.system);
 }
 
 bool SubjectPanel::has_attacker(const timeline::Timeline& line) {
@@ -83,7 +86,7 @@ Box SubjectPanel::take_room(Box& stage) const {
   const auto zoom_in = [&](const Box& box) {
     return fitted_camera(cluster_, box, ui().scale, false).zoom;
   };
-  const bool is_below = above.height() >= px(290) && zoom_in(above) > zoom_in(left);
+  const bool is_below = above.height() >= px(290) && (is_system_ || zoom_in(above) > zoom_in(left));
   stage = is_below ? above : left;
   return {is_below ? Point{whole.least.x, y} : Point{x, whole.least.y}, whole.greatest};
 }

@@ -37,7 +37,8 @@ class SubjectPanel {
   std::vector<ShownBoard> boards_;  // One for each of them.
   std::uint64_t line_ = 0;
   core::Time since_{};
-  ClusterLayout cluster_;  // As it is at first, so that dragging a node does not move the boards.
+  ClusterLayout cluster_;   // As it is at first, so that dragging a node does not move the boards.
+  bool is_system_ = false;  // Its frames need the width.
 };
 
 }  // namespace window

@@ -19,17 +19,21 @@ constexpr auto kIncidentSpan = std::chrono::seconds(40);
 void CurrentRun::open(std::unique_ptr<session::Session> session, const std::string& loaded_path) {
   player_.reset();
   workbench.clear_state();
+  workbench.free_play = session->config().lab.steps.empty();
   if (const auto saved = context_.preferences.plots.find(session->config().lab.name);
       saved != context_.preferences.plots.end())
     workbench.plots.set_plot_spec_lines(saved->second);
   selection = {};
+  // A challenge is judged from its start, so its plots keep the start in view too.
+  if (const auto& config = session->config(); config.challenge)
+    selection.to = core::kStart + std::min<core::Duration>(
+                                      config.lab.challenges[*config.challenge].time, kIncidentSpan);
   if (session->symptoms()) selection.to = core::kStart + kIncidentSpan;
   player_ = std::make_unique<Player>(
       std::move(session), context_.closer,
       [this](const std::string& lab) { return context_.library.new_run_path(lab); },
       context_.platform.wake);
   context_.actions.enqueue(StopAtViolation{context_.preferences.stop_at_violation});
-  context_.actions.enqueue(SetSlowMotion{context_.preferences.slow_down});
   context_.actions.enqueue(SetRunFileSizeLimit{context_.preferences.run_limit});
   loaded_path_ = loaded_path;
 }
@@ -46,6 +50,11 @@ std::optional<RunView> CurrentRun::view() const {
 
 void CurrentRun::begin_frame(double seconds) {
   if (!player_) return;
+  // A lesson that is folded away must not slow the run down for its goals.
+  const bool skips_lesson = workbench.free_play && !player_->session().config().lab.steps.empty();
+  const bool slows_down = context_.preferences.slow_down && !skips_lesson;
+  if (player_->view().slows_down != slows_down)
+    player_->handle_action(SetSlowMotion{slows_down}, selection, context_.actions);
   player_->tick(seconds);
   for (auto& action : player_->take_notices()) context_.actions.enqueue(std::move(action));
 }
@@ -89,6 +98,7 @@ void CurrentRun::clear_selection() {
   selection.node = selection.link_from = selection.link_to = core::kNobody;
   selection.row = timeline::kNone;
   selection.range.reset();
+  workbench.close_details();
 }
 
 void CurrentRun::go_to_match(bool forward) {

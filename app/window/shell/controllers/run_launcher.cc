@@ -56,6 +56,7 @@ void RunLauncher::start_lab(const OpenLab& open) {
     if (origin.lab.is_incident() && !open.seed)
       origin.seed = seed_of_next_try(origin.lab, origin.lab.challenges.front(), progress_);
     start_run(std::move(origin));
+    if (open.free_play) context_.actions.enqueue(ShowPanel{"free-play"});
   } catch (const std::exception& why) {
     context_.actions.enqueue(ShowToast{why.what(), true});
   }
@@ -87,7 +88,9 @@ void RunLauncher::restart(bool loopback) {
   again.seed = origin.seed;
   again.settings = origin.settings;
   again.loopback = loopback;
+  const bool free_play = run_.workbench.free_play;
   start_run(std::move(again));
+  run_.workbench.free_play = free_play;
 }
 
 // Starts and records a new world. If that fails, no unfinished run file is left behind.

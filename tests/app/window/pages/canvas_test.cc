@@ -370,11 +370,7 @@ TEST(Canvas, TheSelectedBoxIsConfiguredOnTheRight) {
   save_picture(b.stage, "canvas-chosen");
   b.tester.click("button:Lab: A bad afternoon");
   EXPECT_EQ(wanted<OpenLab>(b.commands).at(0).lab, "cascade-and-recovery");
-  std::string more;
-  for (const auto& probe : b.stage.probes())
-    if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:"))
-      more = probe.name;
-  b.tester.click(more);
+  b.tester.click("fold:All settings");
   b.tester.click("switch:drop late");
   EXPECT_NE(lab_text(b.canvas.draft).find("drop_late"), std::string::npos) << b.tester.all();
   b.tester.click("switch:drop late");
@@ -413,10 +409,7 @@ TEST(Canvas, ASettingThatIsChangedReachesTheLiveRun) {
   b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
   b.tester.frame(2);
   b.tester.click("box:store");
-  if (!b.tester.sees("switch:drop late"))
-    for (const auto& probe : std::vector(b.stage.probes()))
-      if (probe.name.ends_with(" more settings") && probe.name.starts_with("button:"))
-        b.tester.click(probe.name);
+  if (!b.tester.sees("switch:drop late")) b.tester.click("fold:All settings");
   b.tester.click("switch:drop late");
   b.tester.frame(2);
   for (const IssueCommand& give : wanted<IssueCommand>(b.commands)) playing.want(give);
@@ -490,9 +483,22 @@ TEST(Canvas, NothingIsClippedAtAnySizeAndScale) {
     Building b(width, height, scale);
     const std::string name =
         std::to_string(width) + "x" + std::to_string(height) + " at " + std::to_string(scale);
-    EXPECT_EQ(b.tester.clipped(), "") << name;
+    // A sheet that is too small for its boxes is panned, so a box may reach beyond it.
+    const auto expect_whole = [&] {
+      const std::vector<TestProbe>& probes = b.stage.probes();
+      const auto is_in_box = [&](const TestProbe& text) {
+        return std::ranges::any_of(probes, [&](const TestProbe& box) {
+          return box.name.starts_with("box:") && text.least.x >= box.least.x &&
+                 text.greatest.x <= box.greatest.x && text.least.y >= box.least.y &&
+                 text.greatest.y <= box.greatest.y;
+        });
+      };
+      for (const TestProbe& probe : probes)
+        EXPECT_TRUE(!probe.clipped || is_in_box(probe)) << probe.name << " in " << name;
+    };
+    expect_whole();
     b.tester.click("box:shop");
-    EXPECT_EQ(b.tester.clipped(), "") << name;
+    expect_whole();
   }
 }
 

@@ -123,9 +123,11 @@ TEST(GatewaysInWindow, CanBeToggledOnlyInALoopbackWorld) {
   Whole whole;
   whole.want(OpenLab{"raft-elections", {}, false, {}});
   ASSERT_TRUE(whole.until([&] { return whole.shell().player() != nullptr; }));
+  whole.click("button:System");
   EXPECT_FALSE(whole.sees("switch:resp"));
   whole.want(OpenLab{"raft-elections", {}, true, {}});
   whole.want(Play{true});
+  whole.click("button:System");
   whole.click("switch:resp");
   ASSERT_TRUE(whole.until([&] { return whole.view().status.gateways.size() == 1; }));
   ASSERT_TRUE(whole.until([&] {

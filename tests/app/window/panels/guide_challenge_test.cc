@@ -73,8 +73,7 @@ crash all
 struct Trying {
   explicit Trying(const std::string& title)
       : scene(kLab), stage(420, 900), tester(stage, [this] {
-          guide.draw(scene.view(), progress, scene.selection, scene.commands,
-                     [] { button("Below"); });
+          guide.draw(scene.view(), progress, scene.selection, scene.commands);
         }) {
     scene.status.attempt.emplace().title = title;
   }
@@ -103,8 +102,9 @@ TEST(GuideChallenge, ShowsTheGoalAndTheBudgetAndNoRecipe) {
 
 TEST(GuideChallenge, ABugIsNamedAndNothingShowsWhichItIs) {
   Trying t("Find it");
+  t.guide.draw_controls = [] { button("A control"); };
   t.tester.frame();
-  EXPECT_FALSE(t.tester.sees("button:Below")) << "the settings would reveal the bug";
+  EXPECT_FALSE(t.tester.sees("button:A control")) << "the settings would reveal the bug";
   t.tester.click("radio:It forgets its vote");
   t.tester.click("button:This is the bug");
   ASSERT_EQ(wanted<GuessBug>(t.scene.commands).size(), 1u) << t.tester.all();
@@ -112,7 +112,7 @@ TEST(GuideChallenge, ABugIsNamedAndNothingShowsWhichItIs) {
   t.scene.status.attempt->state = State::won;
   t.tester.frame();
   EXPECT_TRUE(t.tester.sees("challenge:won"));
-  EXPECT_TRUE(t.tester.sees("button:Below"));
+  EXPECT_TRUE(t.tester.sees("button:A control"));
 }
 
 // The whole window, by mouse: a challenge is tried, lost, tried again and won, and its best score

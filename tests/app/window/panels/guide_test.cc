@@ -83,8 +83,7 @@ A majority elects a new leader.
 struct Walking {
   explicit Walking(const std::string& text = kTwoSteps, int width = 420, int height = 1100)
       : scene(text), stage(width, height), tester(stage, [this] {
-          guide.draw(scene.view(), progress, scene.selection, scene.commands,
-                     [] { button("Below"); });
+          guide.draw(scene.view(), progress, scene.selection, scene.commands);
         }) {
     scene.status.guide.done_at.resize(scene.lab.steps.size());
   }
@@ -345,9 +344,10 @@ TEST(GuidePanel, SaysWhereToLookForACommandButNotItsValue) {
   EXPECT_EQ(hint("skew N2 -2s\nheal"),
             "Right-click N2 and look under *Clock*. Click *Heal* on a cut.");
   EXPECT_EQ(hint("set users.to.servers.retry.jitter=full\nset users.active=on"),
-            "Open *All settings* and look for `jitter`.");
+            "Click the line from *users* to *servers* and look for `jitter`, if need be under "
+            "*All settings*.");
   EXPECT_EQ(hint("set raft.flaw.forget_log=on"),
-            "Open *All settings*, and then *known bugs to switch on*.");
+            "Click *raft*, open *All settings*, and then *known bugs to switch on*.");
 }
 
 TEST(GuidePanel, EveryActOfEveryLabHasAHint) {
@@ -615,6 +615,7 @@ TEST(GuidePanel, ARecordedRunIsReadButNotJudged) {
 // Covers content that appears and disappears by itself while the mouse is over the panel.
 TEST(GuidePanel, NothingMovesUnderTheMouse) {
   Walking p(kTwoSteps, 260, 700);
+  p.guide.draw_controls = [] { button("A control"); };
   p.go_to(1);
   p.progress.answers[{1, 0}] = 1;
   p.scene.command(milliseconds(20), "heal");
@@ -623,7 +624,7 @@ TEST(GuidePanel, NothingMovesUnderTheMouse) {
   const auto places = [&] {
     std::vector<float> all;
     for (const char* name :
-         {"button:Below", "button:Hint", "button:Do it for me", "button:Restart this step"})
+         {"button:A control", "button:Hint", "button:Do it for me", "button:Restart this step"})
       all.push_back(p.tester.center(name).y);
     return all;
   };

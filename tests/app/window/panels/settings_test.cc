@@ -47,11 +47,25 @@ struct Sliding {
           ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(20, 16));
           ImGui::BeginChild("panel", {0, 0}, false, ImGuiWindowFlags_AlwaysUseWindowPadding);
           ImGui::PopStyleVar();
-          settings.draw(scene.view(), scene.selection, scene.commands);
+          if (of_system) settings.draw_system(scene.view(), scene.commands);
+          else settings.draw(scene.view(), scene.selection, scene.commands);
           ImGui::EndChild();
         }) {
     stage.scale = scale;
+    scene.selection.node = 2;
     tester.frame();
+  }
+  void show_system() {
+    of_system = true;
+    tester.frame();
+  }
+  // The settings that have a control, from the top.
+  std::vector<std::string> controls() {
+    const std::string prefix = "control of ";
+    std::vector<std::string> all;
+    for (const TestProbe& probe : stage.probes())
+      if (probe.name.starts_with(prefix)) all.push_back(probe.name.substr(prefix.size()));
+    return all;
   }
   std::vector<std::string> given() const {
     std::vector<std::string> all;
@@ -60,9 +74,56 @@ struct Sliding {
   }
   Scene scene{kManySettings};
   SettingsPanel settings;
+  bool of_system = false;
   HeadlessUi stage;
   Tester tester;
 };
+
+TEST(MainSettings, EveryKindWithSettingsDeclaresSomeThatExist) {
+  for (const world::Kind* const kind : catalog::kinds_and_forms()) {
+    const SortedSettings sorted = sort_settings(*kind);
+    std::vector<std::string> declared, found;
+    for (const std::string_view name : kind->descriptor.main_settings)
+      if (!name.empty()) declared.emplace_back(name);
+    for (const SettingInfo* const info : sorted.main) found.push_back(info->name);
+    EXPECT_EQ(found, declared) << kind->name;
+    EXPECT_TRUE(!declared.empty() || sorted.others.empty()) << kind->name;
+  }
+}
+
+TEST(SettingsPanel, ShowsTheMainSettingsAndAnyOtherThatWasChanged) {
+  Sliding s;
+  std::vector<std::string> expected{"servers.election_timeout", "servers.heartbeat",
+                                    "servers.pre_vote", "servers.read_mode"};
+  EXPECT_EQ(s.controls(), expected);
+  s.scene.setting(milliseconds(10), 3, "flaw.forget_vote", "on");
+  s.tester.frame();
+  expected.emplace_back("servers.flaw.forget_vote");
+  EXPECT_EQ(s.controls(), expected);
+}
+
+TEST(SettingsPanel, NoControlMovesWhenItIsChanged) {
+  Sliding s;
+  s.tester.click("fold:All settings");
+  const std::vector<std::string> before = s.controls();
+  s.scene.setting(milliseconds(10), 1, "snapshot_after", "500");
+  s.tester.frame();
+  EXPECT_EQ(s.controls(), before);
+}
+
+TEST(SettingsPanel, AConnectionHasTheCallersSettingsWhicheverWayItWasSelected) {
+  Sliding s;
+  s.scene.selection.node = 4;
+  s.tester.frame();
+  for (const std::string& control : s.controls()) EXPECT_FALSE(control.starts_with("clients.to."));
+  s.tester.click("button:to servers");
+  const std::vector<std::string> controls = s.controls();
+  ASSERT_FALSE(controls.empty()) << s.tester.all();
+  EXPECT_EQ(controls.front(), "clients.to.servers.timeout");
+  std::swap(s.scene.selection.link_from, s.scene.selection.link_to);
+  s.tester.frame();
+  EXPECT_EQ(s.controls(), controls);
+}
 
 TEST(SettingsPanel, TheNumberOfNodesIsASettingThatSaysWhatChangingItDoes) {
   Sliding s;
@@ -236,15 +297,17 @@ TEST(SettingsPanel, OnlyValuesThatDifferFromTheLabAreMarked) {
 
 TEST(SettingsPanel, ASettingCanApplyToThePickedNodeOnly) {
   Sliding s;
-  s.scene.selection.node = 2;
-  s.tester.frame();
   s.tester.click("switch:pre vote");
   ASSERT_EQ(s.given().size(), 1u);
   EXPECT_EQ(s.given()[0], "set servers pre_vote=off")
       << "a node that was picked for a crash is not meant";
+  s.tester.click("fold:All settings");
   s.tester.click("choice:only S2");
   s.tester.click("switch:pre vote");
   EXPECT_EQ(s.given().back(), "set S2 pre_vote=off");
+  s.tester.click("fold:All settings");
+  s.tester.click("switch:pre vote");
+  EXPECT_EQ(s.given().back(), "set servers pre_vote=off") << "no hidden choice is in force";
 }
 
 TEST(SettingsPanel, ShowsWhenNodesDiffer) {
@@ -256,6 +319,7 @@ TEST(SettingsPanel, ShowsWhenNodesDiffer) {
 
 TEST(SettingsPanel, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
   Sliding s;
+  s.tester.click("fold:All settings");
   EXPECT_FALSE(s.tester.sees("switch:commit old term"));
   s.tester.click("fold:known bugs to switch on");
   s.tester.click("switch:commit old term");
@@ -265,15 +329,17 @@ TEST(SettingsPanel, KnownBugsAreFoldedAwayAndSwitchedOnByName) {
 
 TEST(SettingsPanel, SearchingFindsByNameAndByHelp) {
   Sliding s;
+  s.tester.click("fold:All settings");
   s.tester.click("field:search settings");
   s.tester.type("snapshot");
   EXPECT_TRUE(s.tester.sees("slider:snapshot after")) << s.tester.all();
   EXPECT_TRUE(s.tester.sees("slider:snapshot chunk"));
-  EXPECT_FALSE(s.tester.sees("slider:heartbeat"));
+  EXPECT_FALSE(s.tester.sees("slider:voters"));
 }
 
 TEST(SettingsPanel, LinksAndLoadAreCommandsForAll) {
   Sliding s;
+  s.show_system();
   EXPECT_TRUE(s.tester.sees("text:120 /s")) << s.tester.all();
   const ImVec2 knob = s.tester.center("slider:added delay");
   s.tester.drag({knob, {knob.x + 120, knob.y}});
@@ -287,6 +353,7 @@ TEST(SettingsPanel, LinksAndLoadAreCommandsForAll) {
 
 TEST(SettingsPanel, ADelayMayBeADistributionThatIsTyped) {
   Sliding s;
+  s.show_system();
   s.tester.click("value:added delay");
   s.tester.frame(2);
   s.tester.key({kCtrl, kA});
@@ -297,6 +364,7 @@ TEST(SettingsPanel, ADelayMayBeADistributionThatIsTyped) {
 
 TEST(SettingsPanel, SwitchingWorldsNeedsConfirmation) {
   Sliding s;
+  s.show_system();
   s.tester.click("choice:loopback");
   EXPECT_TRUE(wanted<RestartLab>(s.scene.commands).empty());
   s.tester.click("button:Restart in this world");
@@ -307,6 +375,9 @@ TEST(SettingsPanel, SwitchingWorldsNeedsConfirmation) {
 TEST(SettingsPanel, OnlyLongNamesAreClippedInANarrowPanel) {
   for (const float scale : {1.0f, 2.0f}) {
     Sliding s(static_cast<int>(260 * scale), static_cast<int>(2600 * scale), scale);
+    s.tester.click("fold:All settings");
+    EXPECT_EQ(s.tester.clipped(), "");
+    s.show_system();
     EXPECT_EQ(s.tester.clipped(), "");
   }
 }
