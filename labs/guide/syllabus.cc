@@ -22,12 +22,12 @@ const toml::array& required_array(const toml::node& table, const char* key) {
 }
 
 Syllabus::Entry::Picture parse_entry_picture(const toml::node& entry) {
-  const std::string name = optional_string(entry, "picture");
+  const std::string name = required_string(entry, "picture");
   if (name == "cluster") return Syllabus::Entry::Picture::cluster;
   if (name == "boxes") return Syllabus::Entry::Picture::boxes;
   if (name == "outage") return Syllabus::Entry::Picture::outage;
-  if (!name.empty()) fail_at(entry, 1, "`picture` must be cluster, boxes or outage");
-  return Syllabus::Entry::Picture::none;
+  if (name != "stage") fail_at(entry, 1, "`picture` must be stage, cluster, boxes or outage");
+  return Syllabus::Entry::Picture::stage;
 }
 
 }  // namespace
@@ -46,7 +46,8 @@ Syllabus parse_syllabus(std::string_view text) {
                                 .button = required_string(entry, "button"),
                                 .lab = optional_string(entry, "lab"),
                                 .family = optional_string(entry, "family"),
-                                .picture = parse_entry_picture(entry)});
+                                .picture = parse_entry_picture(entry),
+                                .free_play = entry.at_path("free_play").value_or(false)});
   for (const toml::node& table : required_array(file, "paths")) {
     Syllabus::Path& path = syllabus.paths.emplace_back();
     path.title = required_string(table, "title");

@@ -16,9 +16,10 @@ struct Syllabus {
   };
   // Opens `lab`, or else the first unfinished lab of `family`, or else the canvas.
   struct Entry {
-    enum class Picture : std::uint8_t { none, cluster, boxes, outage };
+    enum class Picture : std::uint8_t { stage, cluster, boxes, outage };
     std::string title, summary, button, lab, family;
-    Picture picture{};  // Without one, it is a line below the cards.
+    Picture picture{};
+    bool free_play = false;  // The lab opens with its guide folded away.
   };
   struct Path {
     std::string title, summary;
@@ -26,7 +27,7 @@ struct Syllabus {
   };
 
   std::vector<Subject> subjects;
-  std::vector<Entry> entries;
+  std::vector<Entry> entries;  // The first is a banner above the others.
   std::vector<Path> paths;
 };
 

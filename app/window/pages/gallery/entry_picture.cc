@@ -48,6 +48,36 @@ void draw_boxes_picture(ImDrawList& list, ImVec2 center) {
   }
 }
 
+// Callers, a cache, and a cluster whose leader is cut off.
+void draw_stage_picture(ImDrawList& list, ImVec2 center) {
+  const auto point = [&](float x, float y) { return ImVec2(center.x + px(x), center.y + px(y)); };
+  const auto frame = [&](ImVec2 least, ImVec2 greatest, Color edge) {
+    list.AddRectFilled(least, greatest, theme().ground, px(5));
+    list.AddRect(least, greatest, edge, px(5), 0, px(1.2f));
+  };
+  const auto load_bar = [&](float x, float y, float width, float part, Color color) {
+    list.AddRectFilled(point(x, y - 2), point(x + width, y + 2), theme().hovered, px(2));
+    list.AddRectFilled(point(x, y - 2), point(x + width * part, y + 2), color, px(2));
+  };
+  list.AddLine(point(-104, 0), point(-72, 0), theme().accent, px(3));
+  for (const auto& [y, color] : {std::pair{-40.0f, theme().accent}, {18.0f, theme().bad}})
+    list.AddBezierCubic(point(-20, 0), point(4, 0), point(0, y), point(24, y), color, px(1.8f));
+  frame(point(-144, -13), point(-104, 13), theme().strong_line);
+  frame(point(-72, -21), point(-20, 21), theme().strong_line);
+  for (const float y : {-10.0f, 0.0f, 10.0f}) load_bar(-63, y, 34, 0.45f + y / 80, theme().accent);
+  frame(point(24, -52), point(104, -28), theme().strong_line);
+  load_bar(34, -40, 60, 0.6f, theme().warn);
+  frame(point(24, -18), point(144, 54), theme().bad);
+  const ImVec2 nodes[] = {point(52, 18), point(116, 0), point(116, 36)};
+  for (std::size_t i = 0; i < std::size(nodes); ++i)
+    list.AddLine(nodes[i], nodes[(i + 1) % std::size(nodes)], theme().strong_line, px(1));
+  for (const ImVec2& node : nodes) {
+    list.AddCircleFilled(node, px(10), theme().ground);
+    list.AddCircle(node, px(10), &node == &nodes[1] ? theme().accent : theme().muted, 0, px(1.6f));
+  }
+  list.AddBezierQuadratic(point(74, -8), point(90, 18), point(74, 44), theme().bad, px(2.5f));
+}
+
 // A success rate that drops.
 void draw_outage_picture(ImDrawList& list, ImVec2 center) {
   const auto height = [&](float pixel) {
@@ -67,6 +97,7 @@ void draw_outage_picture(ImDrawList& list, ImVec2 center) {
 void draw_entry_picture(guide::Syllabus::Entry::Picture picture, ImVec2 center) {
   using Kind = guide::Syllabus::Entry::Picture;
   ImDrawList& list = *ImGui::GetWindowDrawList();
+  if (picture == Kind::stage) draw_stage_picture(list, center);
   if (picture == Kind::cluster) draw_cluster_picture(list, center);
   if (picture == Kind::boxes) draw_boxes_picture(list, center);
   if (picture == Kind::outage) draw_outage_picture(list, center);

@@ -12,15 +12,10 @@ namespace {
 constexpr float kStartTileWidth = 230;
 constexpr std::size_t kMaxContinuedLabs = 3;
 
-// The whole card is the button.
-void draw_entry_card(const guide::Syllabus::Entry& entry, const Tile& tile, bool primary) {
+// It only looks like one. The whole tile is the button.
+void draw_entry_button(const guide::Syllabus::Entry& entry, const Tile& tile, bool primary) {
   const Theme& t = theme();
   ImDrawList& list = *ImGui::GetWindowDrawList();
-  list.AddRectFilled({tile.at.x + 1, tile.at.y + 1}, {tile.end.x - 1, tile.at.y + px(116)},
-                     t.sunken, px(9), ImDrawFlags_RoundCornersTop);
-  draw_entry_picture(entry.picture, {std::floor((tile.at.x + tile.end.x) / 2), tile.at.y + px(59)});
-  tile.draw_line(128, entry.title, t.text, ui().fonts.title);
-  tile.draw_line(155, entry.summary, t.muted);
   const ImVec2 at{tile.at.x + px(18), tile.end.y - px(46)};
   const float width = std::max(px(140), text_size(entry.button, ui().fonts.strong).x + px(24));
   list.AddRectFilled(at, {at.x + width, at.y + px(30)}, primary ? t.accent : t.hovered, px(6));
@@ -28,14 +23,34 @@ void draw_entry_card(const guide::Syllabus::Entry& entry, const Tile& tile, bool
             ui().fonts.strong, 0.5f);
 }
 
-void draw_entry_line(const guide::Syllabus::Entry& entry, Tile tile) {
-  ImFont* const strong = ui().fonts.strong;
-  draw_text(*ImGui::GetWindowDrawList(), {tile.end.x - px(18), tile.at.y + px(13)}, entry.button,
-            theme().accent, strong, 1);
-  tile.end.x -= text_size(entry.button, strong).x + px(14);
-  tile.draw_line(13, entry.title, theme().text, strong);
-  tile.at.x += text_size(entry.title, strong).x + px(14);
-  if (tile.end.x - tile.at.x > px(100)) tile.draw_line(13, entry.summary, theme().muted);
+void draw_entry_card(const guide::Syllabus::Entry& entry, const Tile& tile) {
+  ImGui::GetWindowDrawList()->AddRectFilled({tile.at.x + 1, tile.at.y + 1},
+                                            {tile.end.x - 1, tile.at.y + px(116)}, theme().sunken,
+                                            px(9), ImDrawFlags_RoundCornersTop);
+  draw_entry_picture(entry.picture, {std::floor((tile.at.x + tile.end.x) / 2), tile.at.y + px(59)});
+  tile.draw_line(128, entry.title, theme().text, ui().fonts.title);
+  tile.draw_line(155, entry.summary, theme().muted);
+  draw_entry_button(entry, tile, false);
+}
+
+// The picture is on the right, if there is room for it.
+void draw_entry_banner(const guide::Syllabus::Entry& entry, Tile tile) {
+  constexpr float kPictureWidth = 340;
+  ImDrawList& list = *ImGui::GetWindowDrawList();
+  if (tile.end.x - tile.at.x >= px(2 * kPictureWidth)) {
+    const float left = tile.end.x - px(kPictureWidth);
+    list.AddRectFilled({left, tile.at.y + 1}, {tile.end.x - 1, tile.end.y - 1}, theme().sunken,
+                       px(9), ImDrawFlags_RoundCornersRight);
+    draw_entry_picture(entry.picture, {std::floor((left + tile.end.x) / 2),
+                                       std::floor((tile.at.y + tile.end.y) / 2)});
+    tile.end.x = left;
+  }
+  tile.draw_line(16, entry.title, theme().text, ui().fonts.title);
+  ImFont* const font = ui().fonts.body;
+  const ImVec4 clip{tile.at.x, tile.at.y, tile.end.x, tile.end.y - px(50)};
+  list.AddText(font, font->FontSize, {tile.at.x + px(18), tile.at.y + px(44)}, theme().muted,
+               entry.summary.c_str(), nullptr, tile.end.x - tile.at.x - px(36), &clip);
+  draw_entry_button(entry, tile, true);
 }
 
 // `3 of 9 labs · 80 minutes`
@@ -59,18 +74,20 @@ LabCards latest_unfinished_cards(LabCards cards) {
 }  // namespace
 
 void Gallery::draw_entries(const Frame& frame) const {
-  TileGrid large(kStartTileWidth, 230), lines(kStartTileWidth, 42, 1);
+  TileGrid banner(kStartTileWidth, 136, 1), grid(kStartTileWidth, 230);
   for (const guide::Syllabus::Entry& entry : syllabus_.entries) {
-    const bool is_line = entry.picture == guide::Syllabus::Entry::Picture::none;
-    const bool primary = &entry == &syllabus_.entries.front();
-    const Tile tile = (is_line ? lines : large).add("entry:" + entry.title, primary);
-    if (is_line) draw_entry_line(entry, tile);
-    else draw_entry_card(entry, tile, primary);
+    const bool is_first = &entry == &syllabus_.entries.front();
+    const Tile tile = (is_first ? banner : grid).add("entry:" + entry.title, is_first);
+    if (is_first) draw_entry_banner(entry, tile);
+    else draw_entry_card(entry, tile);
     if (!tile.pressed) continue;
     const LabCards cards = entry.family.empty() ? cards_named(frame.cards, {entry.lab})
                                                 : cards_of_family(frame.cards, entry.family);
     if (cards.empty()) frame.actions.enqueue(OpenDialog{"new"});
-    else frame.actions.enqueue(open_action(next_card(cards)));
+    else if (!entry.free_play) frame.actions.enqueue(open_action(next_card(cards)));
+    else
+      frame.actions.enqueue(
+          OpenLab{.lab = entry.lab, .seed = {}, .settings = {}, .free_play = true});
   }
 }
 

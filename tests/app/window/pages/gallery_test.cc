@@ -350,6 +350,19 @@ TEST(Gallery, ListsEveryChallengeWithItsBestScore) {
       EXPECT_TRUE(b.tester.sees("challenge:" + lab.name + ":" + std::to_string(i))) << lab.name;
 }
 
+TEST(Gallery, EverythingAtOnceComesFirstAndOpensForFreePlay) {
+  Browsing b;
+  b.progress["everything-at-once"] = done(2);
+  b.tester.frame();
+  EXPECT_LT(b.tester.center("entry:Everything at once").y,
+            b.tester.center("entry:Break a Raft cluster").y);
+  b.tester.click("entry:Everything at once");
+  const OpenLab open = wanted<OpenLab>(b.commands).at(0);
+  EXPECT_EQ(open.lab, "everything-at-once");
+  EXPECT_TRUE(open.free_play);
+  EXPECT_EQ(open.step, 0u) << "healthy, wherever its lesson was left";
+}
+
 TEST(Gallery, AsksForANewExperiment) {
   Browsing b;
   b.tester.frame();
