@@ -416,6 +416,9 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
   if (is_final(reply.status)) return end(step, call, reply, from);
   if (reply.status == Status::moved) return on_redirect(step, call, reply, from);
   if (reply.status == Status::standby) return on_standby(step, call, from);
+  // A node that is cut off from its peers cannot tell us who has taken over its shards.
+  if (reply.status == Status::unavailable && settings_.route == RoutingMode::table)
+    request_table(step);
   on_attempt_failed(step, call, reply, from);
 }
 

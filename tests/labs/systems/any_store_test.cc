@@ -212,6 +212,17 @@ TEST_P_IN_BOTH_WORLDS(AvailableStore, RecoversFromTheCrashOfAnyOneNode) {
   }
 }
 
+// The node still answers its callers, but has lost its ranges and cannot say to whom.
+TEST(RangeStore, ServesAgainWhileAnyOneNodeIsCutOffFromItsPeers) {
+  for (std::size_t node = 0; node < kind_of("ranges").descriptor.nodes; ++node) {
+    SystemRun run(users(kReadsAndWrites) + store("ranges"));
+    run.run_for(2s);
+    run.apply("isolate " + run.nodes_of("db")[node]);
+    run.run_for(4s);
+    EXPECT_EQ(run.measure(1s).all.failed, 0u) << "without node " << node + 1;
+  }
+}
+
 // --- Client libraries.
 
 struct StoreLibrary : AnyStore {};

@@ -62,7 +62,7 @@ struct RangedStore {
 TEST(RangedStore, SplitsMergesAndMovesWhileItServes) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     RangedStore store(seed);
-    store.world.run_for(1s);
+    store.world.run_for(1050ms);  // A leader that the rebalancer is replacing takes no orders.
     store.facts.begin_step();
     store.play({"send S1 split 1", "send S2 split 2", "send S3 move 3 S3 S2", "send S1 merge 3",
                 "send S4 split 4", "send S1 move 1 S1 S4", "send S1 merge 2", "send S1 merge 4"});
