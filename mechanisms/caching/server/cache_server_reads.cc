@@ -17,8 +17,14 @@ Reply make_hit_reply(const caching::ReadPath::CachedValue& cached, core::Time no
 
 // `again`: the request waited for another's fetch, and was already counted on arrival.
 void CacheServer::serve_get(Step& step, Ticket ticket, bool again) {
-  const auto& request = queue_.find(ticket)->request;
-  const std::string key = request.key;
+  const RequestQueue::OpenRequest& open = *queue_.find(ticket);
+  const std::string key = open.request.key;
+  // A caller that has given up would never use a lease, and all others would wait for it again.
+  if (again && is_cache_aside() && open.until && step.now >= *open.until) {
+    Reply reply;
+    reply.status = Status::late;
+    return answer(step, ticket, std::move(reply));
+  }
   if (const auto* dirty = back_.find(key)) {
     if (!again) {
       ++hits_;

@@ -223,6 +223,19 @@ TEST(RangeStore, ServesAgainWhileAnyOneNodeIsCutOffFromItsPeers) {
   }
 }
 
+TEST(CacheAside, ALostLeaseIsNotPassedOnToCallersThatHaveGivenUp) {
+  SystemRun run(
+      users("rate = 100, keys.count = 1, mix.reads = 1", "app") +
+      group("app", "service", 1, R"(to = ["hot", "db"])") +
+      group("hot", "cache", 1, R"(settings = { lock_timeout = "2s" })") + store("database") +
+      "[[connection]]\nfrom = \"app\"\nto = \"hot\"\nsettings = { timeout = \"50ms\" }\n");
+  run.apply("delay app <-> hot 100ms");
+  run.run_for(500ms);
+  run.apply("delay app <-> hot off");
+  run.run_for(3s);
+  EXPECT_EQ(run.measure(1s).find_connection("app", "hot")->failed, 0u);
+}
+
 // --- Client libraries.
 
 struct StoreLibrary : AnyStore {};
