@@ -65,6 +65,18 @@ std::string failure_sentence(const Requests& requests, const std::string& subjec
   return "Two " + subject + (mostly_wait ? " get no answer." : " have failed.");
 }
 
+// Follows the sentence about the worst endpoint. Empty if no other suffers.
+std::string fellow_sufferers_sentence(std::vector<Endpoint> endpoints, const std::string& worst) {
+  std::erase_if(endpoints, [&](const Endpoint& other) {
+    return other.name == worst || !suffers(other) ||
+           other.requests.failed + other.requests.overdue < kFewFailures;
+  });
+  const Endpoint* const next = worst_of(endpoints);
+  if (next == nullptr) return "";
+  return " So do " + whole_percent(next->requests.failed_share()) + " of " +
+         requests_noun(next->name) + (endpoints.size() > 1 ? ", and others." : ".");
+}
+
 // The failing connections from this group downward, each the worst of its caller.
 std::vector<const Connection*> failing_path(const Outcome& outcome, std::string group) {
   std::vector<const Connection*> path;
@@ -169,6 +181,8 @@ Story requests_story(const Outcome& outcome) {
       outcome.user_groups, {}, [](const Endpoint& users) { return users.requests.failed; });
   const std::string origin = most_failures == outcome.user_groups.end() ? "" : most_failures->name;
   story.harm = failure_sentence(*requests, subject);
+  if (!are_all_alike && requests->failed + requests->overdue >= kFewFailures)
+    story.harm += fellow_sufferers_sentence(outcome.endpoints, endpoint->name);
   story.cause = cause_sentence(outcome, origin, requests->reason);
   story.health = std::max(Health::degraded, health_of(requests->failed_share()));
   return story;

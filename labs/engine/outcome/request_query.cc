@@ -14,10 +14,13 @@ constexpr std::uint64_t kEnoughFailures = 3;
 // interval to the last one that follows without a calm second.
 class IncidentFinder {
  public:
+  void add_undecided(const RequestRow& row) {
+    enter_interval_of(row);
+    interval_.is_undecided = true;
+  }
+
   void add(const RequestRow& row, std::uint64_t count, bool is_bad) {
-    if (floor_to(row.began, kTick) != interval_.start) close_interval();
-    interval_.start = floor_to(row.began, kTick);
-    interval_.spread = row.spread();
+    enter_interval_of(row);
     interval_.requests += count;
     if (!is_bad) return;
     if (interval_.failed == 0) interval_.first_failure = row.began;
@@ -42,6 +45,7 @@ class IncidentFinder {
     core::Time start{}, first_failure{}, last_failure{};
     core::Duration spread{};
     std::uint64_t requests = 0, failed = 0;
+    bool is_undecided = false;  // Answers come before timeouts, so it looks better than it may be.
   };
   struct Outage {
     core::Time from{}, until{};
@@ -51,13 +55,19 @@ class IncidentFinder {
     bool is_over = false;  // A good interval has followed.
   };
 
+  void enter_interval_of(const RequestRow& row) {
+    if (floor_to(row.began, kTick) != interval_.start) close_interval();
+    interval_.start = floor_to(row.began, kTick);
+    interval_.spread = row.spread();
+  }
+
   void close_interval() {
     constexpr double kBadShare = 0.05;
     const Interval last = std::exchange(interval_, {});
     if (last.requests == 0) return;
     has_answers_ = has_answers_ || last.failed < last.requests;
     if (static_cast<double>(last.failed) < kBadShare * static_cast<double>(last.requests)) {
-      if (!outages_.empty()) outages_.back().is_over = true;
+      if (!outages_.empty() && !last.is_undecided) outages_.back().is_over = true;
       return;
     }
     if (outages_.empty() || (outages_.back().is_over && last.start - outages_.back().until > 1s))
@@ -184,6 +194,7 @@ std::vector<Incident> RequestQuery::incidents(core::Time from, core::Time until,
     const Verdict verdict = judge(row);
     const bool is_bad = verdict.has_failed() || verdict.is_overdue;
     if (is_bad || verdict.is_answered()) finders[row.endpoint].add(row, count, is_bad);
+    else if (verdict.status == RequestStatus::open) finders[row.endpoint].add_undecided(row);
   });
   std::vector<Incident> found;
   for (auto& [id, finder] : finders) finder.finish(log_.endpoints()[id], commands, found);

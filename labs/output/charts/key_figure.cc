@@ -37,7 +37,7 @@ double average_between(const timeline::MinMaxPyramid& samples, core::Time from, 
 double value_between(const timeline::MinMaxPyramid& samples, core::KeyMetric::Aggregation how,
                      core::Time from, core::Time to) {
   using enum core::KeyMetric::Aggregation;
-  if (how == sum || how == mean) return average_between(samples, from, to);
+  if (how == mean) return average_between(samples, from, to);
   double least = 0, greatest = 0;
   samples.value_range(from, to + core::Duration(1), least, greatest);
   return how == lowest ? least : greatest;
@@ -59,16 +59,20 @@ std::optional<KeyFigure> key_figure(const timeline::Timeline& line,
   const core::Metric* const gauge = name == 0 ? nullptr : catalog::find_metric(metric.name);
   if (gauge == nullptr) return std::nullopt;
   const bool is_state = !gauge->states.empty();
-  const core::Time from = is_state ? at : std::min(at, line.recent_outcome(at).from);
+  const outcome::Outcome& recent = line.recent_outcome(at);
+  const core::Time from = is_state ? at : std::min(at, recent.from);
   const auto how = is_state ? highest : metric.aggregation;
   double total = 0;
   int count = 0;
   for (const core::NodeId node : nodes) {
     const timeline::Series* const series = line.find(node, name);
-    if (double now = 0; series == nullptr || !series->samples.value_at(at, now)) continue;
+    double value = 0;
+    if (series == nullptr || !series->samples.value_at(at, value)) continue;
     if (const auto* const state = interval_at(line, node, at); state != nullptr && !state->up)
       continue;
-    const double value = value_between(series->samples, how, from, at);
+    // What waits is counted at the end of the stretch, like the backlog of a subscription.
+    if (how == sum) series->samples.value_at(std::min(at, recent.until), value);
+    else value = value_between(series->samples, how, from, at);
     if (!std::isfinite(value)) continue;
     if (count++ == 0) total = value;
     else if (how == highest) total = std::max(total, value);
@@ -78,7 +82,6 @@ std::optional<KeyFigure> key_figure(const timeline::Timeline& line,
   if (count == 0) return std::nullopt;
   if (is_state) return state_figure(*gauge, total, metric.caption);
   if (how == mean) total /= count;
-  if (how == sum) total = std::round(total);
   const bool is_beyond =
       gauge->better == core::BetterDirection::higher ? total < metric.limit : total >= metric.limit;
   return KeyFigure{figure_text(total, gauge->unit), metric.caption, metric.limit > 0 && is_beyond,

@@ -46,6 +46,11 @@ double measured(Measure measure, const outcome::Requests& requests) {
                                                   : 100 * (1 - requests.failed_share());
 }
 
+// Answers come before timeouts, so the newest requests would look better than they will turn out.
+bool is_undecided(const outcome::Requests& requests) {
+  return 10 * (requests.open - requests.overdue) > requests.offered();
+}
+
 double measured(Measure measure, const outcome::Backlog& backlog) {
   return measure == Measure::backlog ? static_cast<double>(backlog.waiting)
                                      : core::to_ms(backlog.oldest_age);
@@ -116,8 +121,11 @@ class OutcomeLines {
  private:
   std::vector<OutcomePiece> pieces_of(const std::vector<outcome::Requests>& series) const {
     std::vector<OutcomePiece> pieces;
-    for (const outcome::Requests& requests : series)
-      pieces.push_back({measured(measure_of(spec_), requests), requests.open > 0});
+    for (const outcome::Requests& requests : series) {
+      const double value =
+          is_undecided(requests) ? kNoCell.last : measured(measure_of(spec_), requests);
+      pieces.push_back({value, requests.open > 0});
+    }
     return pieces;
   }
 

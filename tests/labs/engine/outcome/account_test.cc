@@ -225,6 +225,16 @@ TEST(Headline, NamesTheDeepestFailingConnectionIfACallerOnlyTimesOut) {
   EXPECT_EQ(stretch.headline()->text, "56 % of checkout requests fail. Stock has no leader.");
 }
 
+TEST(Headline, LeavesOutNoEndpointThatSuffers) {
+  const Outcome stretch{.all = {.served = 902, .failed = 208},
+                        .endpoints = {{"browse", {.served = 800, .failed = 200}},
+                                      {"checkout", {.served = 100}},
+                                      {"edit", {.served = 2, .failed = 8}}}};
+  EXPECT_EQ(stretch.headline()->text,
+            "80 % of edit requests fail. So do 20 % of browse requests. Checkout requests are "
+            "unaffected.");
+}
+
 TEST(Headline, NamesTheUsersWhoSuffer) {
   const Requests all{.served = 100, .failed = 100};
   const Outcome stretch{.all = all,

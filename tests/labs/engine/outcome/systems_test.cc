@@ -44,6 +44,16 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
             "View requests failed from 3.0 s to 4.0 s, after `crash api; skew users +1ms`.");
 }
 
+TEST(Outcome, AnIncidentIsNotOverBecauseItsLatestTimeoutsAreStillToCome) {
+  SystemRun run(users_of_api("rate = 200") + kPlainApi);
+  run.run_for(3s);
+  run.apply("loss users <-> api 30%");
+  run.run_for(4s);
+  const std::vector<Incident> incidents = run.stats.account().whole_run().incidents;
+  ASSERT_EQ(incidents.size(), 1u);
+  EXPECT_FALSE(incidents[0].until) << incidents[0].text();
+}
+
 TEST(Outcome, ARareEndpointThatAlwaysFailsIsNamedAtEveryMoment) {
   SystemRun run(users_of_api("rate = 200, request = { view = 1 }") +
                 group("api", "service", 1, "on.view = [\"work 1ms\"]\non.refund = [\"bank.pay\"]") +

@@ -176,6 +176,15 @@ TEST_F(Dashboard, AnOutageShowsInItsEndpointAndItsBreaker) {
   EXPECT_EQ(rows[0].bars.back().role, "open");
 }
 
+TEST_F(Dashboard, RequestsThatStillWaitDoNotLookLikeARecovery) {
+  pass(3s, "loss users <-> api 50%");
+  for (const PlotLine& endpoint : data("outcome success").lines)
+    for (const core::Duration before : {100ms, 300ms, 500ms})
+      if (const Bucket* const cell = endpoint.at(line.end() - before)) {
+        EXPECT_FALSE(cell->last > 95) << endpoint.name << ": " << cell->last;
+      }
+}
+
 TEST_F(Dashboard, ABacklogGrowsAndAgesWhileItsSubscriberIsDown) {
   pass(4s, "crash mail");
   const PlotData backlog = data("outcome backlog");
@@ -183,6 +192,8 @@ TEST_F(Dashboard, ABacklogGrowsAndAgesWhileItsSubscriberIsDown) {
   EXPECT_LT(backlog.lines[0].at(core::kStart + 4s)->last, 5);
   EXPECT_NEAR(backlog.greatest, 100, 35);
   EXPECT_NEAR(data("outcome backlog_age").greatest, 4000, 500);
+  EXPECT_NEAR(std::stod(figure("metric queue_waiting").value),
+              std::stod(figure("outcome backlog").value), 2);
 }
 
 TEST_F(Dashboard, EachShardHasARowOfItsLeaders) {
