@@ -119,9 +119,14 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
   frame.health = trouble ? diagram::Health::failing : diagram::Health::normal;
   frame.is_selected = chosen == SelectedItem{which};
   frame.is_hovered = under_.box == which && under_.what != HitTarget::Kind::line;
+  add_test_probe("box:" + group.name, to_imvec(frame.box.least), to_imvec(frame.box.greatest));
+  // A box that reaches beyond the sheet fits its text to the part that can be seen.
+  const float beyond = px(diagram::kFramePadding - 1);
+  frame.box.least.x = std::max(frame.box.least.x, top_left_.x - beyond);
+  frame.box.greatest.x = std::min(frame.box.greatest.x, greatest_.x + beyond);
+  if (frame.box.width() <= 2 * px(diagram::kFramePadding)) return;
   DrawListPainter painter(list);
   diagram::paint_frame(painter, frame);
-  add_test_probe("box:" + group.name, to_imvec(frame.box.least), to_imvec(frame.box.greatest));
   for (const bool out : {false, true}) {
     if (out ? !has_out_port(*group.kind) : !is_callable(*group.kind)) continue;
     const ImVec2 at = port_position(draft, which, out);

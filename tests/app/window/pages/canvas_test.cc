@@ -483,22 +483,9 @@ TEST(Canvas, NothingIsClippedAtAnySizeAndScale) {
     Building b(width, height, scale);
     const std::string name =
         std::to_string(width) + "x" + std::to_string(height) + " at " + std::to_string(scale);
-    // A sheet that is too small for its boxes is panned, so a box may reach beyond it.
-    const auto expect_whole = [&] {
-      const std::vector<TestProbe>& probes = b.stage.probes();
-      const auto is_in_box = [&](const TestProbe& text) {
-        return std::ranges::any_of(probes, [&](const TestProbe& box) {
-          return box.name.starts_with("box:") && text.least.x >= box.least.x &&
-                 text.greatest.x <= box.greatest.x && text.least.y >= box.least.y &&
-                 text.greatest.y <= box.greatest.y;
-        });
-      };
-      for (const TestProbe& probe : probes)
-        EXPECT_TRUE(!probe.clipped || is_in_box(probe)) << probe.name << " in " << name;
-    };
-    expect_whole();
+    EXPECT_EQ(b.tester.clipped(), "") << name;
     b.tester.click("box:shop");
-    expect_whole();
+    EXPECT_EQ(b.tester.clipped(), "") << name;
   }
 }
 

@@ -15,6 +15,11 @@ constexpr std::size_t kMaxChips = 24;
 
 Box point_box(Point point) { return {point, point}; }
 
+// At the right.
+Box upper_edge_of(const Box& frame) {
+  return point_box({frame.greatest.x - std::min(px(64), frame.width() / 2), frame.least.y - px(2)});
+}
+
 Box anchor_of(const ActiveFault& fault, const ClusterLayout& places, const Drawing& drawing) {
   if (const Route* const route = find_route(places, drawing, fault.nodes, fault.far_ends);
       route != nullptr && (fault.nodes.size() > 1 || fault.far_ends.size() == 1 ||
@@ -26,8 +31,7 @@ Box anchor_of(const ActiveFault& fault, const ClusterLayout& places, const Drawi
   const NodeSite& site = places.site_for(fault.nodes.front());
   if (!places.is_system() || (fault.nodes.size() == 1 && site.shape != SiteShape::frame))
     return shape_of(drawing.nodes[places.site_of[fault.nodes.front() - 1]]);
-  const Box& frame = drawing.frames[site.frame].box;  // On its upper edge, at the right.
-  return point_box({frame.greatest.x - std::min(px(64), frame.width() / 2), frame.least.y - px(2)});
+  return upper_edge_of(drawing.frames[site.frame].box);
 }
 
 // The latest change of a setting in this step, on the nodes that got it. If those are many, it singles
@@ -48,7 +52,16 @@ void add_setting_chips(const RunView& view, const ClusterLayout& places, const D
   }
   const std::string text =
       view.run.name(last.event.type) + " = " + std::string(last.body.begin(), last.body.end());
-  if (sites.size() > kMaxSites || text.size() > kMaxLength) return;
+  if (sites.empty() || text.size() > kMaxLength) return;
+  const GroupLayout& group = places.groups[places.sites[*sites.begin()].group];
+  std::set<std::size_t> of_group;
+  for (const core::NodeId id : group.nodes) of_group.insert(places.site_of[id - 1]);
+  if (places.is_system() && sites == of_group) {
+    const Box& frame = drawing.frames[places.sites[*sites.begin()].frame].box;
+    return chips.push_back(
+        {drawing.nodes[*sites.begin()].name, text, Health::normal, upper_edge_of(frame)});
+  }
+  if (sites.size() > kMaxSites) return;
   for (const std::size_t site : sites)
     chips.push_back(
         {drawing.nodes[site].name, text, Health::normal, shape_of(drawing.nodes[site])});
@@ -116,7 +129,10 @@ class ChipPlacer {
     return shared_area(box, room_) >= box.width() * box.height() - 1 &&
            TextSpace::is_free(to_imvec(around.least), to_imvec(around.greatest)) &&
            std::ranges::none_of(drawing_.nodes, [&](const DrawnNode& node) {
-             return node.shape != SiteShape::frame && shared_area(box, shape_of(node)) > 0;
+             // A chip may lie on the edge of a frame, unless that holds nothing but its name.
+             const Box shape = shape_of(node);
+             const bool has_margin = node.shape == SiteShape::frame && shape.height() > px(36);
+             return !has_margin && shared_area(box, shape) > 0;
            });
   }
 
