@@ -181,7 +181,7 @@ const std::vector<Trial> kTrials{
     {"lease-and-slow-clock"},
     {"stragglers"},
     {"the-liar", kFillsSessions},
-    {"two-hold-the-lock", 4'000'000},
+    {"two-hold-the-lock", 8'000'000},
     {"who-is-dead"},
     {"wrong-index", kFillsSessions},
     {"wrong-index", 2 * kFillsSessions, "table", "replicated-table"}};
