@@ -78,7 +78,8 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
       [](const Seen& s) { return s.number("place") == 1 && s.number("step_done") == 1; }));
   const std::string first_run = screen.seen().facts["run"];
   screen.click("button:Next step");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("step") == 1; }));
+  ASSERT_TRUE(
+      screen.wait([](const Seen& s) { return s.number("step") == 1 && s.number("playing") == 1; }));
 
   // Cut the leader off by a line that is drawn across its links.
   screen.key("space");

@@ -21,6 +21,19 @@ struct OnScreen : testing::Test {
   }
 };
 
+// A lesson pauses by itself once its first step is done, and Space would then resume it. So this
+// waits for that pause first. After it, only the keys start and stop the run.
+void resume_and_pause_by_key(Screen& screen) {
+  ASSERT_TRUE(screen.wait(
+      [](const Seen& s) { return s.number("step_done") == 1 && s.number("playing") == 0; }));
+  const double paused_at = screen.seen().number("at");
+  screen.key("space");
+  ASSERT_TRUE(screen.wait(
+      [&](const Seen& s) { return s.number("playing") == 1 && s.number("at") > paused_at; }));
+  screen.key("space");
+  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
+}
+
 TEST_F(OnScreen, TheWindowOpensOnTheGalleryAndTheKeyboardReachesEverything) {
   Screen screen({});
   EXPECT_EQ(screen.seen().number("place"), 0);
@@ -29,11 +42,9 @@ TEST_F(OnScreen, TheWindowOpensOnTheGalleryAndTheKeyboardReachesEverything) {
   screen.type("losing");
   ASSERT_TRUE(screen.wait_for("found:Losing the leader"));
   screen.key("Return");
-  ASSERT_TRUE(
-      screen.wait([](const Seen& s) { return s.number("place") == 1 && s.number("at") > 1e9; }));
+  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("place") == 1; }));
+  ASSERT_NO_FATAL_FAILURE(resume_and_pause_by_key(screen));
   EXPECT_EQ(screen.seen().facts["lab"], "raft-losing-the-leader");
-  screen.key("space");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
   EXPECT_TRUE(screen.quit());
 }
 
@@ -89,10 +100,7 @@ TEST_F(OnScreen, KeysFollowTheKeyboardLayout) {
 
 TEST_F(OnScreen, APausedWindowGoesToSleep) {
   Screen screen({"open", "raft-losing-the-leader"});
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9; }));
-  screen.key("space");
-  ASSERT_TRUE(
-      screen.wait([](const Seen& s) { return s.number("playing") == 0 && !s.has("said:"); }));
+  ASSERT_NO_FATAL_FAILURE(resume_and_pause_by_key(screen));
   ASSERT_GT(screen.context_switches(), 0);
   // After its last frames, nothing wakes the window, and no other thread spins.
   EXPECT_TRUE(screen.wait([&](const Seen&) {
