@@ -28,7 +28,7 @@ class Scripts : public ::testing::Test {
  protected:
   Scripts() {
     for (const char* script : {"app/run", "app/build", "app/setup.sh", "tests/run",
-                               "tests/bench/run", "labs/families/family.cmake"})
+                               "tests/bench/run", "labs/families/family.cmake", ".ci/run"})
       folder_.file(script, program::text_of(kRoot + "/" + script), true);
     folder_.file("CMakePresets.json",
                  R"({"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja",
@@ -346,6 +346,39 @@ TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
   EXPECT_TRUE(has(ran.err, "apt-get update && apt-get install nlohmann-json3-dev\n")) << ran.err;
   EXPECT_TRUE(std::regex_search(asked(), std::regex("\napt-get .* update\n"))) << asked();
   EXPECT_FALSE(fs::exists(folder_ / "build"));
+}
+
+// The tests pass, and the bare system ends with the given status. The script's clock is Bash's
+// SECONDS, which starts at its value in the environment.
+class CiScript : public Scripts {
+ protected:
+  Ran run_ci(int minutes_passed, int bare_system_status) {
+    folder_.file("tests/run", "#!/bin/sh\necho '7 passed, 0 failed'\n", true);
+    folder_.file("tests/fresh_machine", "#!/bin/sh\nexit " + std::to_string(bare_system_status),
+                 true);
+    tool("timeout", "echo \"$1\" >>\"$LOG\"; shift; exec \"$@\"");
+    How how = with_tools();
+    how.environment.push_back("SECONDS=" + std::to_string(minutes_passed * 60));
+    return program::run({folder_ / ".ci/run"}, how);
+  }
+};
+
+TEST_F(CiScript, TheBareSystemCountsAsOneMoreTest) {
+  const Ran good = run_ci(0, 0);
+  EXPECT_EQ(good.code, 0);
+  EXPECT_EQ(program::lines_of(good.out).back(), "8 passed, 0 failed, 0 skipped");
+  const Ran bad = run_ci(0, 1);
+  EXPECT_EQ(bad.code, 1);
+  EXPECT_EQ(program::lines_of(bad.out).back(), "7 passed, 1 failed, 0 skipped");
+}
+
+TEST_F(CiScript, TheBareSystemEndsBeforeTheLimitAndIsThenReportedAsSkipped) {
+  constexpr int kTimedOut = 124;
+  const Ran ran = run_ci(40, kTimedOut);
+  ASSERT_NE(asked(), "") << "it has no deadline";
+  EXPECT_LT(40 * 60 + std::stoi(asked()), 90 * 60);
+  EXPECT_TRUE(has(ran.out, "Skipped: the rest of the bare Debian 13")) << ran.out;
+  EXPECT_EQ(program::lines_of(ran.out).back(), "7 passed, 0 failed, 1 skipped");
 }
 
 // A partial installation is worse than none, so the current one finishes and the next call
