@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cmath>
 #include <functional>
 #include <memory>
 #include <string>
@@ -46,7 +47,7 @@ class Whole {
     window().draw_until_stable();
   }
   void click(const std::string& name) {
-    ASSERT_TRUE(until([&] { return sees(name); })) << name << " is not on the screen:" << all();
+    ASSERT_TRUE(until([&] { return rests(name); })) << name << " is not on the screen:" << all();
     const TestProbe at = *window().stage().find(name);
     InputQueue& input = window().stage().input;
     input.move((at.least.x + at.greatest.x) / 2, (at.least.y + at.greatest.y) / 2);
@@ -72,6 +73,16 @@ class Whole {
   std::string data(const std::string& below) const { return folder_ / ("data/" + below); }
 
  private:
+  // What has just appeared may still move, because a panel learns its height by drawing. The frame
+  // that shows this is so short that the run hardly moves on.
+  bool rests(const std::string& name) {
+    if (!sees(name)) return false;
+    const ImVec2 before = window().stage().find(name)->least;
+    window().frame(0.001);
+    const TestProbe* const now = window().stage().find(name);
+    return now != nullptr && std::hypot(now->least.x - before.x, now->least.y - before.y) < 1;
+  }
+
   static HeadlessShell::Setup setup(const std::string& home) {
     HeadlessShell::Setup setup;
     setup.outside.program = "faultline test";
