@@ -16,7 +16,7 @@ using gateways::OperationResult;
 using namespace std::chrono_literals;
 
 struct ClusterClient : testing::Test {
-  world::LoopbackWorld world{resp_test::raft_of_three({{"give_up", "500ms"}}), 1};
+  world::LoopbackWorld world{resp_test::raft_of_three(), 1};
   guide::LabState facts{world.nodes()};
   gateways::ClusterClient asker{world, 4};
   std::vector<OperationResult> told;

@@ -22,7 +22,7 @@ struct KeyCommands : testing::Test {
   std::vector<std::string> told;
 
   static world::System two_clients() {
-    auto system = resp_test::raft_of_three({{"give_up", "300ms"}});
+    auto system = resp_test::raft_of_three();
     system.groups.back().count = 2;
     return system;
   }

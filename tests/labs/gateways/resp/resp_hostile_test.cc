@@ -100,7 +100,7 @@ TEST(RespHostile, AHundredThousandUnreadRepliesTakeLittleMemoryAndThenTheConnect
 TEST(RespHostile, PendingRequestsHaveATotalLimit) {
   gateways::Limits limits;
   limits.memory = 2u << 20;
-  Cluster cluster(raft_of_three({{"give_up", "1m"}}), 4, limits);
+  Cluster cluster(raft_of_three({{"deadline", "1m"}}), 4, limits);
   Client good(cluster.world, cluster.port());
   EXPECT_EQ(cluster.ask(good, "SET k v"), "OK");
   const auto taken = [&] {

@@ -311,7 +311,7 @@ TEST(RespFaults, ARequestPendingInALeaderCrashIsAnsweredByTheNextLeader) {
 }
 
 TEST(RespFaults, ARequestPendingInAPartitionHasAnUnknownOutcome) {
-  Cluster cluster(raft_of_three({{"give_up", "300ms"}}), 4);
+  Cluster cluster(raft_of_three(), 4);
   Client client(cluster.world, cluster.port());
   // There is a leader.
   ASSERT_TRUE(cluster.comes([&] { return cluster.ask(client, "SET k v") == "OK"; }));
@@ -346,7 +346,7 @@ TEST(RespFaults, ARequestPendingInAClientNodeCrashHasAnUnknownOutcome) {
 
 // The gateway's operations during leader crashes are recorded, and the recorded history is checked.
 TEST(RespFaults, TheHistoryOfALeaderCrashIsLinearizable) {
-  Cluster cluster(raft_of_three({{"give_up", "2s"}}), 4);
+  Cluster cluster(raft_of_three({{"deadline", "2s"}}), 4);
   guide::LabState facts(cluster.world.nodes());
   cluster.world.add_listener(&facts);
   std::vector<std::unique_ptr<Client>> clients;
