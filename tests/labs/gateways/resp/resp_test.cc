@@ -231,19 +231,27 @@ TEST(RespCounting, NothingIsLostBetweenManyConnectionsAndTwoGateways) {
   for (int i = 0; i < 20; ++i)
     clients.push_back(
         std::make_unique<Client>(cluster.world, i % 2 == 0 ? cluster.port() : second->ports()[0]));
-  for (auto& client : clients)
-    for (int i = 0; i < 20; ++i) client->send("INCR n\r\nSETNX once x\r\n");
-  int firsts = 0;
-  for (auto& client : clients)
-    for (int i = 0; i < 20; ++i) {
-      EXPECT_NE(cluster.next(*client)[0], '-');
-      firsts += cluster.next(*client) == "1" ? 1 : 0;
-    }
-  EXPECT_EQ(firsts, 1);
-  EXPECT_EQ(cluster.ask(*clients[0], "GET n"), "\"400\"");
-  EXPECT_EQ(cluster.ask(*clients[0], "INFO stats").find("swaps_tried_again:0\r\n"),
-            std::string::npos)
+  int firsts = 0, rounds = 0;
+  const auto race = [&] {
+    ++rounds;
+    for (auto& client : clients)
+      for (int i = 0; i < 20; ++i) client->send("INCR n\r\nSETNX once x\r\n");
+    for (auto& client : clients)
+      for (int i = 0; i < 20; ++i) {
+        EXPECT_NE(cluster.next(*client)[0], '-');
+        firsts += cluster.next(*client) == "1" ? 1 : 0;
+      }
+  };
+  const auto lost_a_race = [&](Client& via) {
+    const std::string info = cluster.ask(via, "INFO stats"), word = "swaps_tried_again:";
+    return std::stoi(info.substr(info.find(word) + word.size())) > 0;
+  };
+  // Whether the gateways meet in a round, and which of them then loses, is up to chance.
+  EXPECT_TRUE(
+      eventually([&] { return lost_a_race(*clients[0]) || lost_a_race(*clients[1]); }, race))
       << "the two gateways never met";
+  EXPECT_EQ(firsts, 1);
+  EXPECT_EQ(cluster.ask(*clients[0], "GET n"), '"' + std::to_string(400 * rounds) + '"');
 }
 
 TEST(RespCounting, AStoreWithoutCasIncrementsByTakingTurns) {
