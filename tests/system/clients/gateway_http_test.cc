@@ -1,15 +1,18 @@
-// `faultline run --gateway http`, tested with the real curl and wrk.
+// The HTTP gateway, tested with the real curl and wrk.
 #include <gtest/gtest.h>
 
 #include <regex>
 
 #include "open_gateways.h"
+#include "real_client.h"
 #include "tests/support/wait.h"
 
 namespace {
 
 using program::OpenGateways;
 using program::Words;
+using visits::RealClient;
+using visits::Town;
 
 // The body, followed by the status on its own line.
 std::string curl(Words words) {
@@ -20,10 +23,9 @@ std::string curl(Words words) {
 // Counts of 2xx, 503 or 504, and other responses, plus wrk's own output.
 struct Wrk {
   long good = 0, cut_off = 0, others = 0;
-  double rate = 0;
   std::string said;
 };
-Wrk wrk(const std::string& url, const std::string& method) {
+Wrk wrk(Town& town, const std::string& url, const std::string& method) {
   const program::Folder folder;
   const std::string script = folder.file("wrk.lua", "wrk.method = '" + method + R"('
 wrk.body = wrk.method == 'PUT' and 'x' or nil
@@ -41,16 +43,13 @@ end
 )");
   Wrk seen;
   seen.said =
-      program::run({"wrk", "-t", "1", "-c", "20", "-d", "2", "--timeout", "5", "-s", script, url})
-          .out;
+      RealClient(town, "wrk -t 1 -c 20 -d 2 --timeout 5 -s '" + script + "' " + url).finish();
   std::smatch found;
   if (std::regex_search(seen.said, found, std::regex("counted (\\d+) (\\d+) (\\d+)"))) {
     seen.good = std::stol(found[1]);
     seen.cut_off = std::stol(found[2]);
     seen.others = std::stol(found[3]);
   }
-  if (std::regex_search(seen.said, found, std::regex("Requests/sec: +([0-9.]+)")))
-    seen.rate = std::stod(found[1]);
   return seen;
 }
 
@@ -87,30 +86,43 @@ TEST(GatewayHttp, CurlReadsWritesAppendsAndRemoves) {
 }
 
 TEST(GatewayHttp, WrkIsServedWhileTheStoreIsUpAndAfterItRecovers) {
-  OpenGateways gateways(program::kCachedLab, {"http"},
-                        "wait 9s\npartition store | cache\nwait 7s\nheal\n");
-  const std::string url = "http://" + gateways.address("http") + "/kv/a", other = url + "nother";
-  ASSERT_EQ(curl({"-X", "PUT", "-d", "x", url}) + curl({"-X", "PUT", "-d", "kept", other}),
-            "\n204\n204");
-  const Wrk reads = wrk(url, "GET"), writes = wrk(url, "PUT");
-  for (const Wrk& healthy : {reads, writes}) {
+  world::System system = visits::users_before_a_cache();
+  for (const std::size_t server : {0, 1})
+    system.groups[server].settings.emplace_back("workers", "32");
+  Town town(system);
+  const std::string url = "http://127.0.0.1:" + std::to_string(town.open("http")) + "/kv/a",
+                    other = url + "nother";
+  const auto ask = [&](const std::string& arguments) {
+    return RealClient(town, "curl -s -w '\\n%{http_code}' " + arguments).finish();
+  };
+  const auto expect_served = [&](const std::string& method) {
+    const Wrk healthy = wrk(town, url, method);
     EXPECT_GT(healthy.good, 0) << healthy.said;
     EXPECT_EQ(healthy.cut_off, 0) << healthy.said;
     EXPECT_EQ(healthy.others, 0) << healthy.said;
     EXPECT_EQ(healthy.said.find("Socket errors"), std::string::npos) << healthy.said;
-  }
-  ASSERT_TRUE(eventually([&] { return curl({"-X", "PUT", "-d", "x", url}).ends_with("\n504"); }));
-  const Wrk cut = wrk(url, "PUT");
-  EXPECT_EQ(cut.good, 0) << cut.said;
-  EXPECT_GT(cut.cut_off, 0) << cut.said;
-  EXPECT_EQ(cut.others, 0) << cut.said;
-  EXPECT_EQ(curl({url}), "the request timed out\n\n504")
+  };
+  ASSERT_EQ(ask("-X PUT -d x " + url) + ask("-X PUT -d kept " + other), "\n204\n204");
+  expect_served("GET");
+  expect_served("PUT");
+
+  town.world.apply("partition store | cache");
+  EXPECT_EQ(ask("-X PUT -d x " + url),
+            "outcome unknown: the write may have been applied, or may still be\n\n504");
+  // wrk keeps the wall's time. If the world stalls, wrk ends before any request has timed out.
+  EXPECT_TRUE(eventually([&] {
+    const Wrk cut = wrk(town, url, "PUT");
+    EXPECT_EQ(cut.good, 0) << cut.said;
+    EXPECT_EQ(cut.others, 0) << cut.said;
+    return cut.cut_off > 0;
+  }));
+  EXPECT_EQ(ask(url), "the request timed out\n\n504")
       << "a write that may have been done made the cache forget it";
-  EXPECT_EQ(curl({other}), "kept\n200") << "this one the cache still has";
-  ASSERT_TRUE(eventually([&] { return curl({"-X", "PUT", "-d", "y", url}).ends_with("\n204"); }));
-  const Wrk again = wrk(url, "PUT");
-  EXPECT_GT(again.good, 0) << again.said;
-  EXPECT_EQ(again.cut_off + again.others, 0) << again.said;
+  EXPECT_EQ(ask(other), "kept\n200") << "this one the cache still has";
+
+  town.world.apply("heal");
+  ASSERT_TRUE(eventually([&] { return ask("-X PUT -d y " + url).ends_with("\n204"); }));
+  expect_served("PUT");
 }
 
 }  // namespace
