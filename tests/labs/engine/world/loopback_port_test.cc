@@ -8,6 +8,7 @@
 
 #include "labs/engine/world/loopback/loopback.h"
 #include "tests/labs/engine/world/tally_log.h"
+#include "tests/support/real_time.h"
 
 namespace {
 
@@ -31,6 +32,9 @@ struct LoopbackPort : testing::Test {
     socket.non_blocking(true);
     return socket;
   }
+  void await_rejections(std::size_t count) {
+    EXPECT_TRUE(eventually_in(world, [&] { return world.rejected_connections() >= count; }));
+  }
   // How the node has answered so far: would_block means not at all.
   static asio::error_code answer(tcp::socket& socket) {
     asio::error_code error;
@@ -45,19 +49,17 @@ struct LoopbackPort : testing::Test {
 TEST_F(LoopbackPort, ACorrectGreetingPrefixIsAnsweredLikeAWrongOne) {
   const std::string right = "faultln1";
   std::vector<tcp::socket> guesses;
-  for (std::size_t known = 0; known <= right.size(); ++known)
-    guesses.push_back(connect(2, right.substr(0, known) + std::string(10 - known, 'x')));
-  world.run_for(200ms);
-  for (auto& guess : guesses)
-    EXPECT_EQ(answer(guess), asio::error::would_block) << "what is not whole is not judged";
-  for (int i = 0; i < 500 && world.rejected_connections() < guesses.size(); ++i)
-    world.run_for(10ms);
+  EXPECT_TRUE(takes_at_least(1s, [&] {
+    for (std::size_t known = 0; known <= right.size(); ++known)
+      guesses.push_back(connect(2, right.substr(0, known) + std::string(10 - known, 'x')));
+    await_rejections(1);
+  })) << "what is not whole is not judged, but times out";
+  await_rejections(guesses.size());
   for (auto& guess : guesses) EXPECT_EQ(answer(guess), asio::error::connection_reset);
 
   auto wrong_at_once = connect(2, std::string(32, 'x')),
        right_until_the_secret = connect(2, right + std::string(24, 'x'));
-  for (int i = 0; i < 500 && world.rejected_connections() < guesses.size() + 2; ++i)
-    world.run_for(10ms);
+  await_rejections(guesses.size() + 2);
   EXPECT_EQ(answer(wrong_at_once), asio::error::connection_reset);
   EXPECT_EQ(answer(right_until_the_secret), asio::error::connection_reset);
 }
