@@ -34,6 +34,7 @@ std::string asks(std::int32_t number, std::int32_t code, const std::string& path
                  bool watch = false) {
   return text(big(number, 4) + big(code, 4) + text(path) + big(watch ? 1 : 0, 1));
 }
+std::string ping() { return text(big(-2, 4) + big(11, 4)); }
 std::int64_t number_at(const std::string& of, std::size_t at, std::size_t size) {
   std::uint64_t value = 0;
   for (std::size_t i = 0; i < size; ++i)
@@ -79,7 +80,7 @@ TEST_F(Zookeeper, ASessionIsOpenedAndNodesAreCreated) {
   EXPECT_EQ(read.substr(16, 7), text("one"));
   EXPECT_EQ(read.size(), 16u + 7 + 68);
   EXPECT_EQ(error(ask(visitor, text(big(11, 4) + big(999, 4)))), -6) << "not known";
-  EXPECT_EQ(number_at(ask(visitor, text(big(-2, 4) + big(11, 4))), 0, 4), -2) << "a ping";
+  EXPECT_EQ(number_at(ask(visitor, ping()), 0, 4), -2);
 }
 
 TEST_F(Zookeeper, ClientsFromBeforeAndAfterAPauseSeeTheSameTimes) {
@@ -163,6 +164,7 @@ TEST_F(Zookeeper, HostileClientsDoNoHarm) {
     if (rng.chance(0.3)) words.resize(rng.below(words.size()));
     stranger.says(words);
     town.world.run_for(2ms);
+    EXPECT_EQ(error(ask(regular, ping())), 0);
   }
   Visitor large = town.visitor(port);
   large.says(big(0x7fffffff, 4) + "x");

@@ -60,10 +60,12 @@ TEST(GatewayMetrics, PrometheusScrapesIt) {
   }));
   EXPECT_TRUE(eventually([&] { return has(asked("faultline_node_up == 0"), "\"node\":\"S2\""); }))
       << asked("faultline_node_up");
-  EXPECT_FALSE(has(asked("consensus_term"), "\"node\":\"S2\""))
-      << "a node that is down measures nothing";
-  EXPECT_TRUE(has(asked("consensus_term"), "\"node\":\"S1\""));
-  EXPECT_TRUE(has(asked("faultline_gateway_connections"), "\"gateway\":\"metrics\""));
+  // After a scrape that timed out, Prometheus has no series at all until the next one.
+  std::string terms;
+  EXPECT_TRUE(eventually([&] { return has(terms = asked("consensus_term"), "\"node\":\"S1\""); }));
+  EXPECT_FALSE(has(terms, "\"node\":\"S2\"")) << "a node that is down measures nothing";
+  EXPECT_TRUE(eventually(
+      [&] { return has(asked("faultline_gateway_connections"), "\"gateway\":\"metrics\""); }));
 }
 
 }  // namespace

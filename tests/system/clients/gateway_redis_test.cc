@@ -5,10 +5,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <fstream>
 #include <regex>
-#include <thread>
 
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
@@ -20,7 +18,6 @@ using program::Folder;
 using program::has;
 using program::Ran;
 using program::Words;
-using namespace std::chrono_literals;
 
 // Runs the program with an open gateway in a child process until the test ends.
 class Served {
@@ -40,15 +37,15 @@ class Served {
       ::execv(raw[0], raw.data());
       ::_exit(127);
     }
-    for (int i = 0; i < 1000 && ports_.empty(); ++i) {
-      std::this_thread::sleep_for(10ms);
+    eventually([&] {
       const std::string told = program::text_of(out);
       const std::regex address("127\\.0\\.0\\.1:([0-9]+)");
       if (const auto line = told.find("gateway resp open at");
           line != told.npos && told.find('\n', line) != told.npos)
         for (std::sregex_iterator it(told.begin(), told.end(), address), end; it != end; ++it)
           ports_.push_back((*it)[1]);
-    }
+      return !ports_.empty();
+    });
     EXPECT_FALSE(ports_.empty()) << program::text_of(out);
     if (ports_.empty()) ports_.push_back("1");
   }
@@ -140,9 +137,10 @@ TEST(GatewayRedis, RedisBenchmarkMeasuresTheCluster) {
 TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
   const Folder folder;
   auto words = raft();
-  const std::string script = folder.file("crash.txt",
-                                         "at 1500ms crash leader\nat 2500ms restart all\nat 3500ms "
-                                         "crash leader\nat 4500ms restart all\n");
+  // The crashes go on, so that the benchmark meets two of them however late it starts.
+  std::string crashes = "wait 500ms\n";
+  for (int i = 0; i < 40; ++i) crashes += "wait 1s\ncrash leader\nwait 1s\nrestart all\n";
+  const std::string script = folder.file("crash.txt", crashes);
   for (const std::string& word :
        {std::string("--set"), std::string("clients.deadline=3s"), std::string("--script"), script,
         std::string("--record"), folder / "a.run"})

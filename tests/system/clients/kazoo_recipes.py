@@ -192,9 +192,11 @@ def queues(a, b):
 def a_session_comes_back(a):
     a.create("/mine", ephemeral=True)
     session = a.client_id[0]
+    states = []
+    a.add_listener(states.append)
     a._connection._socket.shutdown(2)
-    wait_for(lambda: not a.connected, "the connection to break")
-    wait_for(lambda: a.connected, "the session to come back")
+    wait_for(lambda: len(states) >= 2, "the connection to break and the session to come back")
+    assert states[:2] == ["SUSPENDED", "CONNECTED"], states
     assert a.client_id[0] == session
     assert a.exists("/mine").ephemeralOwner == session
 
