@@ -121,7 +121,6 @@ TEST_F(ClusterClient, ALightSourceDoesNotWaitBehindAHeavyOne) {
                    [&order, letter](const OperationResult&) { order += letter; });
   };
   ask_for(much, 5000, 'm');
-  world.run_for(1ms);
   ask_for(little, 3, 'l');
   ASSERT_TRUE(comes([&] { return order.size() == 5003; })) << order.size();
   EXPECT_LT(order.rfind('l'), 3 * gateways::ClusterClient::kMaxOpen)
