@@ -50,10 +50,12 @@ TEST(RecordWithALimit, KeepsTheNewestPartWithinTheLimit) {
   EXPECT_LE(std::filesystem::file_size(folder / "a.run"), 4u << 20);
 }
 
-// Applies `$1` to the files as soon as the log holds part of the run.
+// Applies `$1` to the files as soon as the log holds part of the run. The log's first 32 bytes are
+// a header, which SQLite syncs before it writes more.
 const std::string kDisturb =
     "disturb() { faultline run raft-elections --for 120s --speed 50 --record $F/a.run & run=$!\n"
-    "while [ ! -s $F/a.run-wal ]; do sleep 0.01; done; sleep 0.1; eval \"$1\"; wait $run; }\n";
+    "while [ ! -s $F/a.run-wal ]; do sleep 0.01; done; sleep 0.1\n"
+    "while [ $(wc -c < $F/a.run-wal) -le 32 ]; do sleep 0.01; done; eval \"$1\"; wait $run; }\n";
 
 TEST(RecordWhileOthers, RemoveTheFileSaysThatTheRunIsNotSaved) {
   const Folder folder;
