@@ -171,17 +171,21 @@ TEST(MaelstromNode, RaftIsLinearizableThroughPartitionsAndTheIsolationOfItsLeade
 }
 
 TEST(MaelstromNode, WithoutSessionsALossyNetworkAppliesRetriesTwice) {
-  const auto judged = [](const program::Words& words, std::chrono::milliseconds time) {
+  const auto judged = [](const program::Words& words, bool awaits_anomaly) {
     Workbench bench(3, words);
     bench.net = {5ms, 0.3};
     Clients clients(bench, 8, 1);
-    bench.run_for(time);
+    bench.run_for(6s);
     EXPECT_TRUE(bench.run_until([&] { return clients.done() > 30; }, kWaitLimit));
+    // It takes luck for a client to see a write that was applied twice.
+    if (awaits_anomaly)
+      eventually([&] { return clients.judge().answer == Verdict::Answer::broken; },
+                 [&] { bench.run_for(500ms); });
     return clients.judge().answer;
   };
-  EXPECT_EQ(judged({"--mechanism", "raft", "--set", "raft.flaw.no_sessions=on"}, 6s),
+  EXPECT_EQ(judged({"--mechanism", "raft", "--set", "raft.flaw.no_sessions=on"}, true),
             Verdict::Answer::broken);
-  EXPECT_EQ(judged({"--mechanism", "raft"}, 6s), Verdict::Answer::kept);
+  EXPECT_EQ(judged({"--mechanism", "raft"}, false), Verdict::Answer::kept);
 }
 
 TEST(MaelstromNode, PaxosIsLinearizableThroughAPartition) {
