@@ -76,6 +76,8 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
   screen.click("entry:Break a Raft cluster");
   ASSERT_TRUE(screen.wait(
       [](const Seen& s) { return s.number("place") == 1 && s.number("step_done") == 1; }));
+  // The lesson pauses after more than 1 s, so the branch below starts within this step.
+  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("playing") == 0; }));
   const std::string first_run = screen.seen().facts["run"];
   screen.click("button:Next step");
   ASSERT_TRUE(

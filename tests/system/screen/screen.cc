@@ -203,7 +203,8 @@ void Screen::click(const std::string& name, int which) {
     // Off screen, so the mouse cannot reach it.
     if (box.y() >= before.number("height")) return false;
     std::this_thread::sleep_for(120ms);
-    for (const int beside : {-1, 1, 0}) move(box.x() + beside, box.y());
+    // A lesson ignores a click on a new button until the mouse has moved by more than 4 px.
+    for (const int beside : {-8, 1, 0}) move(box.x() + beside, box.y());
     const Seen after = seen();
     return after.has(name) && after.boxes.at(name).x() == box.x() &&
            after.boxes.at(name).y() == box.y();
