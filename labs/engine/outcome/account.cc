@@ -155,7 +155,7 @@ void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
   if (function == core::Function::send && member.has_libraries) return;
   std::string_view endpoint = core::is_read(function) ? kReads : kWrites;
   if (function == core::Function::call) endpoint = invocation.value;
-  requests.begin(now, node, member.group, invocation.id, endpoint);
+  requests.begin(now, node, member, invocation.id, endpoint);
 }
 
 void Account::Impl::on_metric(const record::Event& event) {

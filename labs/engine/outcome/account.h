@@ -44,6 +44,7 @@ struct RequestFilter {
   std::vector<std::string> endpoints{};  // Empty: all.
   // Selects the requests that ended in the stretch, as for a throughput, and not those made in it.
   bool by_end = false;
+  core::Region region{};  // In which the users have started. None: any.
 };
 
 struct AccountOptions {

@@ -106,7 +106,11 @@ std::string connection_sentence(const Connection& connection) {
                                     : "Calls" + ends + " fail.";
 }
 
+// A name such as `servers` would not agree with the verb that follows it.
 std::string reason_sentence(std::string reason) {
+  if (const std::size_t end = reason.find('`', 1);
+      reason.starts_with('`') && end != reason.npos && reason[end - 1] == 's')
+    reason = "the " + reason.insert(end, " group");
   std::erase(reason, '`');
   return strings::capitalize(reason) + ".";
 }
@@ -149,13 +153,24 @@ struct Story {
   Health health{};
 };
 
+// A group of users that spans regions counts as one part in each: `users in Tokyo`.
+std::vector<Endpoint> parts_of_users(const Outcome& outcome) {
+  if (outcome.localities.size() <= outcome.user_groups.size()) return outcome.user_groups;
+  std::vector<Endpoint> parts;
+  for (const Locality& locality : outcome.localities)
+    parts.push_back({locality.group + " in " + std::string(core::title_of(locality.region)),
+                     locality.requests});
+  return parts;
+}
+
 // Names the narrowest set of requests that holds all that suffer.
 Story requests_story(const Outcome& outcome) {
   const Endpoint* const endpoint = worst_of(outcome.endpoints);
-  const Endpoint* const group = worst_of(outcome.user_groups);
+  const std::vector<Endpoint> parts = parts_of_users(outcome);
+  const Endpoint* const group = worst_of(parts);
   if (endpoint == nullptr && group == nullptr) return {};
   const std::vector<std::string> spared_endpoints = unaffected_names(outcome.endpoints),
-                                 spared_groups = unaffected_names(outcome.user_groups);
+                                 spared_groups = unaffected_names(parts);
   const bool are_all_alike =
       endpoint == nullptr || outcome.endpoints.size() == 1 ||
       std::ranges::all_of(outcome.endpoints, [&](const Endpoint& other) {

@@ -47,7 +47,10 @@ double Outcome::per_second(std::uint64_t count) const {
   return until > from ? 1000 * static_cast<double>(count) / core::to_ms(until - from) : 0;
 }
 
-const Requests* Outcome::requests_of(std::string_view group) const {
+const Requests* Outcome::requests_of(std::string_view group, core::Region region) const {
+  for (const Locality& locality : localities)
+    if (locality.group == group && locality.region == region) return &locality.requests;
+  if (region != core::Region::none) return nullptr;
   const auto found = std::ranges::find(user_groups, group, &Endpoint::name);
   return found == user_groups.end() ? nullptr : &found->requests;
 }

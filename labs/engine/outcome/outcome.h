@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/location.h"
 #include "mechanisms/core/time.h"
 
 namespace outcome {
@@ -57,6 +58,13 @@ struct Requests {
 // Also for a group of users.
 struct Endpoint {
   std::string name;  // For a store: `reads` or `writes`.
+  Requests requests{};
+};
+
+// The users of one group who have started in one region.
+struct Locality {
+  std::string group;
+  core::Region region{};
   Requests requests{};
 };
 
@@ -117,14 +125,15 @@ struct Outcome {
   Requests all{};
   std::vector<Endpoint> endpoints{};  // Sorted by name.
   std::vector<Endpoint> user_groups{};
+  std::vector<Locality> localities{};  // Empty in a system without regions.
   std::vector<Connection> connections{};
   std::vector<Subscription> subscriptions{};
   std::vector<NodeLoad> nodes{};  // By ID - 1.
   std::vector<Incident> incidents{};
 
   double per_second(std::uint64_t count) const;
-  // The requests of one group of users. Null if it has made none.
-  const Requests* requests_of(std::string_view group) const;
+  // The requests of one group of users, or of its part in a region. Null if it has made none.
+  const Requests* requests_of(std::string_view group, core::Region region = {}) const;
   // Empty if it has had no requests.
   Requests endpoint(std::string_view name) const;
   const Connection* find_connection(std::string_view caller, std::string_view callee) const;

@@ -19,7 +19,8 @@ core::Duration round_latency(core::Duration latency) {
 }
 
 auto merge_key(const RequestRow& row) {
-  return std::tuple(row.began, row.group, row.endpoint, row.status, row.reason, row.latency);
+  return std::tuple(row.began, row.group, row.region, row.endpoint, row.status, row.reason,
+                    row.latency);
 }
 
 RequestStatus status_of(const core::Completion& completion) {
@@ -43,11 +44,14 @@ RequestLog::RequestLog(std::size_t max_rows)
     : max_rows_(std::max<std::size_t>(max_rows, 16)),
       capacity_(std::max<std::size_t>(max_rows / 16, 16)) {}
 
-void RequestLog::begin(core::Time now, core::NodeId node, GroupId group, std::uint64_t operation,
-                       std::string_view endpoint) {
+void RequestLog::begin(core::Time now, core::NodeId node, const Members::Node& user,
+                       std::uint64_t operation, std::string_view endpoint) {
   if (rows_.size() >= capacity_) make_room(now);
   const OpenRequest request{.began = now, .row = rows_.size()};
-  RequestRow row{.began = now, .group = group, .endpoint = endpoints_.intern(endpoint)};
+  RequestRow row{.began = now,
+                 .group = user.group,
+                 .endpoint = endpoints_.intern(endpoint),
+                 .region = user.location.region};
   // Once the current tick is coarse, its further rows must be too, or they would be out of order.
   if (!rows_.empty() && rows_.back().ticks > 0 &&
       now < rows_.back().began + rows_.back().spread()) {

@@ -39,6 +39,7 @@ struct RequestRow {
   GroupId group = 0;
   WordTable::Id endpoint = 0, reason = 0;
   RequestStatus status{};
+  core::Region region{};
 
   core::Duration spread() const { return ticks == 0 ? core::Duration(1) : kTick * ticks; }
   bool is_answered() const {
@@ -50,7 +51,7 @@ class RequestLog {
  public:
   explicit RequestLog(std::size_t max_rows);
 
-  void begin(core::Time now, core::NodeId node, GroupId group, std::uint64_t operation,
+  void begin(core::Time now, core::NodeId node, const Members::Node& user, std::uint64_t operation,
              std::string_view endpoint);
   // Ignores an operation that it does not know.
   void end(core::Time now, core::NodeId node, const core::Completion& completion);

@@ -161,6 +161,7 @@ Requests RequestQuery::sum(core::Time from, core::Time until, const RequestFilte
   log_.visit(filter.by_end ? core::kStart : from, until, [&](const RequestRow& row, auto count) {
     if (!is_wanted[row.endpoint]) return;
     if (!filter.group.empty() && members_.group_name(row.group) != filter.group) return;
+    if (filter.region != core::Region::none && row.region != filter.region) return;
     const Verdict verdict = judge(row);
     const core::Time ended = row.began + verdict.waited;
     if (filter.by_end && (verdict.status == RequestStatus::open || ended < from || ended >= until))
@@ -174,10 +175,13 @@ void RequestQuery::fill(Outcome& outcome) {
   Tally all;
   std::map<WordTable::Id, Tally> endpoints;
   std::map<GroupId, Tally> groups;
+  std::map<std::pair<GroupId, core::Region>, Tally> localities;
   log_.visit(outcome.from, outcome.until, [&](const RequestRow& row, std::uint64_t count) {
     const Verdict verdict = judge(row);
     for (Tally* tally : {&all, &endpoints[row.endpoint], &groups[row.group]})
       tally->add(row, verdict, count);
+    if (row.region != core::Region::none)
+      localities[{row.group, row.region}].add(row, verdict, count);
   });
   outcome.all = finish(all);
   for (auto& [id, tally] : endpoints)
@@ -185,6 +189,8 @@ void RequestQuery::fill(Outcome& outcome) {
   std::ranges::sort(outcome.endpoints, {}, &Endpoint::name);
   for (auto& [id, tally] : groups)
     outcome.user_groups.push_back({.name = members_.group_name(id), .requests = finish(tally)});
+  for (auto& [key, tally] : localities)
+    outcome.localities.push_back({members_.group_name(key.first), key.second, finish(tally)});
 }
 
 std::vector<Incident> RequestQuery::incidents(core::Time from, core::Time until,

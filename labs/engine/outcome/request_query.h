@@ -27,7 +27,7 @@ class RequestQuery {
       : log_(log), members_(members), rules_(rules) {}
 
   Requests sum(core::Time from, core::Time until, const RequestFilter& filter);
-  // Fills in the requests of its stretch: all, by endpoint and by group.
+  // Fills in the requests of its stretch: all, by endpoint, by group and by region.
   void fill(Outcome& outcome);
   std::vector<Incident> incidents(core::Time from, core::Time until,
                                   const std::vector<GivenCommand>& commands);

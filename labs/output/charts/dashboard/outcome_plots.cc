@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <set>
 #include <span>
 
 #include "labs/engine/catalog/kinds.h"
@@ -92,14 +93,18 @@ class OutcomeLines {
       });
   }
 
+  // A group that spans regions has a line for each.
   void add_user_groups() {
-    for (const std::string& group : user_groups(line_.recording(), spec_))
-      add(group, "group", [&](core::Time from, std::size_t count) {
-        std::vector<outcome::Requests> series;
-        for (; series.size() < count; from += grid_.step)
-          series.push_back(line_.account().requests(from, from + grid_.step, {.group = group}));
-        return pieces_of(series);
-      });
+    for (const std::string& group : user_groups(line_.recording(), spec_)) {
+      std::set<core::Region> regions;
+      for (const record::NodeInfo& node : line_.recording().header().nodes)
+        if (node.group == group) regions.insert(node.location.region);
+      if (regions.size() < 2) add_users(group, {.group = group});
+      else
+        for (const core::Region region : regions)
+          add_users(group + " in " + std::string(core::title_of(region)),
+                    {.group = group, .region = region});
+    }
   }
 
   void add_subscriptions() {
@@ -119,6 +124,15 @@ class OutcomeLines {
   }
 
  private:
+  void add_users(const std::string& name, const outcome::RequestFilter& filter) {
+    add(name, "group", [&](core::Time from, std::size_t count) {
+      std::vector<outcome::Requests> series;
+      for (; series.size() < count; from += grid_.step)
+        series.push_back(line_.account().requests(from, from + grid_.step, filter));
+      return pieces_of(series);
+    });
+  }
+
   std::vector<OutcomePiece> pieces_of(const std::vector<outcome::Requests>& series) const {
     std::vector<OutcomePiece> pieces;
     for (const outcome::Requests& requests : series) {

@@ -223,6 +223,10 @@ TEST(Headline, NamesTheDeepestFailingConnectionIfACallerOnlyTimesOut) {
             "56 % of checkout requests fail. Calls from orders to stock fail.");
   stretch.all.reason = "`stock` has no leader";
   EXPECT_EQ(stretch.headline()->text, "56 % of checkout requests fail. Stock has no leader.");
+  stretch.connections.clear();
+  stretch.all.reason = "`shards` is overloaded";
+  EXPECT_EQ(stretch.headline()->text,
+            "56 % of checkout requests fail. The shards group is overloaded.");
 }
 
 TEST(Headline, LeavesOutNoEndpointThatSuffers) {
@@ -242,6 +246,18 @@ TEST(Headline, NamesTheUsersWhoSuffer) {
                         .user_groups = {{"europe", {.failed = 100}}, {"asia", {.served = 100}}}};
   EXPECT_EQ(stretch.headline()->text,
             "100 % of reads from europe fail. Requests from asia are unaffected.");
+}
+
+TEST(Headline, NamesTheRegionOfTheUsersWhoSuffer) {
+  const Requests all{.served = 100, .failed = 100};
+  const Outcome stretch{.all = all,
+                        .endpoints = {{"reads", all}},
+                        .user_groups = {{"users", all}},
+                        .localities = {{"users", core::Region::virginia, {.served = 100}},
+                                       {"users", core::Region::ireland, {.failed = 100}}}};
+  EXPECT_EQ(
+      stretch.headline()->text,
+      "100 % of reads from users in Ireland fail. Requests from users in Virginia are unaffected.");
 }
 
 }  // namespace
