@@ -4,6 +4,7 @@
 #include <cmath>
 #include <span>
 
+#include "labs/engine/world/node_selection.h"
 #include "labs/guide/direction.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/text.h"
@@ -269,7 +270,7 @@ ConditionState evaluate(const Condition& c, const LabState& facts) {
       const auto& role_info = facts.node_role(node->id);
       const std::string role = role_info.up ? role_info.role : "down";
       // `leader is not S3` asks who the leader is; `S3 is leader` what S3 is.
-      const bool same = role == c.what || node->name == c.what;
+      const bool same = role == c.what || world::find_named_node(facts.nodes(), c.what) == node;
       return {same != c.negated, node->name == c.node ? role : node->name};
     }
     case Condition::Kind::compare: {

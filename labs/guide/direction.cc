@@ -4,7 +4,7 @@
 #include <set>
 
 #include "labs/analysis/subject/subject.h"
-#include "labs/engine/world/node_name_prefix.h"
+#include "labs/engine/world/node_selection.h"
 #include "labs/guide/system_toml.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"

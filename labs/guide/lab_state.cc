@@ -7,6 +7,7 @@
 #include "labs/engine/catalog/metric_traits.h"
 #include "labs/engine/timeline/percentile.h"
 #include "labs/engine/timeline/quantile_index.h"
+#include "labs/engine/world/node_selection.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 

@@ -1,4 +1,3 @@
-// Resolves a command's node selectors.
 #include "labs/engine/world/node_selection.h"
 
 #include <algorithm>
@@ -10,6 +9,33 @@
 namespace world {
 namespace {
 
+char initial_of(const std::string& group) {
+  const char first = group.empty() ? 'N' : group.front();
+  return first >= 'a' && first <= 'z' ? static_cast<char>(first - 'a' + 'A') : first;
+}
+
+// Also one that the system spells out as a group of its own.
+bool is_companion(const Group& group, const System& system) {
+  return !group.owner.empty() || std::ranges::any_of(system.groups, [&](const Group& other) {
+    return other.kind->descriptor.companion.kind == group.kind->name;
+  });
+}
+
+bool has_initials(const System& system) {
+  std::set<char> initials;
+  for (const Group& group : system.groups) {
+    if (group.kind->calls_interfaces() && !group.kind->descriptor.generates_load()) return false;
+    if (group.owner.empty() && !initials.insert(initial_of(group.name)).second) return false;
+  }
+  return true;
+}
+
+// Whether the word is the node's initial and number.
+bool abbreviates(std::string_view word, const record::NodeInfo& node) {
+  return word.size() > 1 && word.front() == initial_of(node.group) &&
+         node.name == node.group + "-" + std::string(word.substr(1));
+}
+
 bool parse_node_id(std::string_view word, std::uint32_t& id) {
   const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), id);
   return error == std::errc() && end == word.data() + word.size();
@@ -19,9 +45,12 @@ bool parse_node_id(std::string_view word, std::uint32_t& id) {
 core::NodeId find_node(const Candidates& candidates, std::string_view word) {
   std::uint32_t id = 0;
   if (parse_node_id(word, id) && id >= 1 && id <= candidates.size()) return id;
-  for (const auto& candidate : candidates)
+  std::vector<core::NodeId> abbreviated;
+  for (const auto& candidate : candidates) {
     if (candidate.info->name == word) return candidate.info->id;
-  return 0;
+    if (abbreviates(word, *candidate.info)) abbreviated.push_back(candidate.info->id);
+  }
+  return abbreviated.size() == 1 ? abbreviated.front() : core::kNobody;
 }
 
 std::optional<core::Location> place_named(std::string_view word) {
@@ -92,6 +121,21 @@ std::vector<core::NodeId> resolve_selector(const Candidates& candidates, const s
 }
 
 }  // namespace
+
+std::string node_name_prefix(const Group& group, const System& system) {
+  if (is_companion(group, system) || !has_initials(system)) return group.name + "-";
+  return std::string(1, initial_of(group.name));
+}
+
+const record::NodeInfo* find_named_node(const std::vector<record::NodeInfo>& nodes,
+                                        std::string_view word) {
+  if (const auto named = std::ranges::find(nodes, word, &record::NodeInfo::name);
+      named != nodes.end())
+    return &*named;
+  const auto is_meant = [&](const record::NodeInfo& node) { return abbreviates(word, node); };
+  if (std::ranges::count_if(nodes, is_meant) != 1) return nullptr;
+  return &*std::ranges::find_if(nodes, is_meant);
+}
 
 std::vector<std::vector<core::NodeId>> resolve_selectors(const Candidates& candidates,
                                                          const std::vector<NodeSelector>& groups) {

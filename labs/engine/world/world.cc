@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "labs/engine/world/crypto/host_crypto.h"
-#include "labs/engine/world/node_name_prefix.h"
+#include "labs/engine/world/node_selection.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
@@ -33,25 +33,12 @@ System connected(System system) {
   return system;
 }
 
-char initial_of(const Group& group) {
-  const char first = group.name.empty() ? 'N' : group.name.front();
-  return first >= 'a' && first <= 'z' ? static_cast<char>(first - 'a' + 'A') : first;
-}
-
 void seed_node(NodeSlot& s, std::uint64_t seed) {
   s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
   s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
 }
 
 }  // namespace
-
-std::string node_name_prefix(const Group& group, const System& system) {
-  std::set<char> initials;
-  bool is_ambiguous = !group.owner.empty();
-  for (const Group& other : system.groups)
-    if (other.owner.empty() && !initials.insert(initial_of(other)).second) is_ambiguous = true;
-  return is_ambiguous ? group.name + "-" : std::string(1, initial_of(group));
-}
 
 World::World(const World&) = default;
 

@@ -227,9 +227,9 @@ TEST_F(LessonLayout, ASelectionLeavesTheStepsPlotsInView) {
 
 TEST_F(LessonLayout, APlotWaitsForItsFirstSample) {
   whole.want(OpenLab{"first-message", {}, false, {}});
-  ASSERT_TRUE(whole.until([&] { return whole.sees("node:C1"); }));
+  ASSERT_TRUE(whole.until([&] { return whole.sees("node:client-1"); }));
   EXPECT_EQ(count("plot:"), 0u);
-  whole.want(IssueCommand{"send C1 put x 1"});
+  whole.want(IssueCommand{"send client-1 put x 1"});
   whole.want(Play{true});
   EXPECT_TRUE(whole.until([&] { return count("plot:") > 0; }));
 }

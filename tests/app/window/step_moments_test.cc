@@ -186,7 +186,7 @@ void open_at_the_question(Whole& whole) {
 TEST(StepMoments, NumbersEventsAndTheInspectorWaitForThePrediction) {
   Whole whole;
   open_at_the_question(whole);
-  whole.shell().select_node("C1");
+  whole.shell().select_node("client-1");
   whole.want(ShowPanel{"events"});
   const auto waiting = [&] {
     const auto& probes = whole.window().stage().probes();
@@ -195,7 +195,7 @@ TEST(StepMoments, NumbersEventsAndTheInspectorWaitForThePrediction) {
     });
   };
   EXPECT_EQ(waiting(), 2) << whole.all();
-  EXPECT_TRUE(whole.sees("node:C1"));
+  EXPECT_TRUE(whole.sees("node:client-1"));
   EXPECT_FALSE(whole.sees("text:100 %")) << "the client's success rate";
   whole.click("button:Skip");
   EXPECT_EQ(waiting(), 0);
@@ -207,9 +207,9 @@ TEST(StepMoments, TheMomentIsNamedBesideTheNodeWhereItHappens) {
   open_at_the_question(whole);
   whole.click("button:Skip");
   whole.want(SetSlowMotion{true});
-  whole.want(IssueCommand{"loss C1 -> S1 99%"});
+  whole.want(IssueCommand{"loss client-1 -> server-1 99%"});
   whole.want(Play{true});
-  const std::string name = "moment at C1:Messages are lost";
+  const std::string name = "moment at client-1:Messages are lost";
   ASSERT_TRUE(whole.until([&] { return whole.sees(name); })) << whole.all();
   whole.want(Play{false});
   ASSERT_TRUE(whole.sees(name)) << "it stays while one takes a closer look";
@@ -220,9 +220,10 @@ TEST(StepMoments, TheMomentIsNamedBesideTheNodeWhereItHappens) {
     return Box{to_point(whole.window().stage().find(probe)->least),
                to_point(whole.window().stage().find(probe)->greatest)};
   };
-  EXPECT_FALSE(overlap(box(name), box("node:C1")) || overlap(box(name), box("node:S1")));
-  EXPECT_LT(distance(box(name).center(), box("node:C1").center()),
-            distance(box(name).center(), box("node:S1").center()));
+  EXPECT_FALSE(overlap(box(name), box("node:client-1")) ||
+               overlap(box(name), box("node:server-1")));
+  EXPECT_LT(distance(box(name).center(), box("node:client-1").center()),
+            distance(box(name).center(), box("node:server-1").center()));
 }
 
 TEST(StepMoments, PlotsAndChecksWaitForThePrediction) {

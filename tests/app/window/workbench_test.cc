@@ -148,8 +148,8 @@ double answered(const RunView& view, const std::string& metric, const std::strin
 TEST(Overload, FillsTheQueueOfANodeWithWorkersAndThenEnds) {
   Playing playing("retry-storm");
   playing.run_to(2s);
-  const auto command = overload_of(playing, "S1");
-  EXPECT_TRUE(command.give.starts_with("send U1 surge ")) << command.give;
+  const auto command = overload_of(playing, "servers-1");
+  EXPECT_TRUE(command.give.starts_with("send users-1 surge ")) << command.give;
   EXPECT_EQ(command.relax, "");
   playing.want(IssueCommand{command.give});
   playing.run_to(7s);
@@ -159,12 +159,12 @@ TEST(Overload, FillsTheQueueOfANodeWithWorkersAndThenEnds) {
   ASSERT_NE(queue, nullptr);
   queue->samples.value_at(playing.view().at, length);
   EXPECT_GT(length, 200);
-  EXPECT_EQ(overload_of(playing, "S1").relax, "send U1 surge off");
-  const double during = answered(playing.view(), "user_requests_total", "U1");
-  playing.want(IssueCommand{"send U1 surge off"});
+  EXPECT_EQ(overload_of(playing, "servers-1").relax, "send users-1 surge off");
+  const double during = answered(playing.view(), "user_requests_total", "users-1");
+  playing.want(IssueCommand{"send users-1 surge off"});
   playing.run_to(9s);
-  EXPECT_LT(answered(playing.view(), "user_requests_total", "U1"), during / 2);
-  EXPECT_EQ(overload_of(playing, "S1").relax, "");
+  EXPECT_LT(answered(playing.view(), "user_requests_total", "users-1"), during / 2);
+  EXPECT_EQ(overload_of(playing, "servers-1").relax, "");
 }
 
 TEST(Overload, MultipliesTheRequestsOfANodeWithoutWorkers) {

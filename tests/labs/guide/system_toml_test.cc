@@ -284,7 +284,7 @@ TEST(SystemToml, EveryFuzzDrawIsAccepted) {
 
 // A fault that matches no node is skipped, so a wrong name would weaken the search in silence.
 TEST(SystemToml, EveryFuzzDrawNamesOnlyNodesThatItHas) {
-  const std::regex node_name("[A-Z][0-9]+");
+  const std::regex node_name("([A-Z]|[a-z]+-)[0-9]+");
   for (const auto& target : catalog::fuzz_targets())
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       core::Rng rng(seed);

@@ -65,14 +65,14 @@ TEST(Tls, RefusesABadCertificateOfEitherEndAndSaysWhy) {
                                        {"misnamed", " was issued to `somebody-else`"},
                                        {"self-signed", " was issued by"},
                                        {"malformed", " is malformed"}})
-    for (const std::string node : {"W1", "U1"}) {
+    for (const std::string node : {"web-1", "users-1"}) {
       SystemRun run(site(R"(keep_alive = "100ms", resumption = false)"));
       run.run_for(1s);
-      run.apply("send A1 misissue " + node + " " + defect);
+      run.apply("send authority-1 misissue " + node + " " + defect);
       run.run_for(1s);
       EXPECT_EQ(run.measure(1s).all.answered(), 0u) << defect;
       EXPECT_TRUE(run.stats.log_contains("the certificate of " + node + reason)) << defect;
-      run.apply(node == "U1" ? "set authority.tls=server" : "send A1 renew");
+      run.apply(node == "users-1" ? "set authority.tls=server" : "send authority-1 renew");
       EXPECT_TRUE(run.is_healthy(1s)) << defect;
     }
 }

@@ -106,10 +106,10 @@ TEST(Users, UseTheInstancesThatARegistryLists) {
       {"servers service 2 time=1ms", "front registry 1 >servers ttl=200ms", kClosedLoop});
   system.run("wait 500ms");  // The registry starts empty.
   EXPECT_TRUE(system.run("wait 1s").shows("ops ok > 100; ops unknown == 0"));
-  system.run("send F1 deregister S1; wait 500ms; crash S1");
+  system.run("send front-1 deregister servers-1; wait 500ms; crash servers-1");
   EXPECT_TRUE(system.run("wait 1s").shows(
       "ops ok > 100; gained(upstream_timeouts_total) == 0; ops unknown == 0"));
-  EXPECT_TRUE(system.run("crash F1; wait 1s").shows("ops ok > 100; ops unknown == 0"));
+  EXPECT_TRUE(system.run("crash front-1; wait 1s").shows("ops ok > 100; ops unknown == 0"));
 }
 
 }  // namespace

@@ -162,10 +162,11 @@ TEST(Discovery, SidecarsAreToldOfAChangeAtOnceAndFailOnlyTheirOwnClient) {
                  "other proxy 1 >registries", "app users 1 >left rate=50",
                  "batch users 1 >other rate=50"});
   mesh.run("wait 1200ms");
-  EXPECT_TRUE(mesh.run("send registries deregister S1; wait 20ms; crash S1; wait 2s")
+  EXPECT_TRUE(mesh.run("send registries deregister servers-1; wait 20ms; crash servers-1; wait 2s")
                   .shows("ops ok > 100; gained(upstream_timeouts_total) == 0"));
-  EXPECT_TRUE(mesh.run("crash left; wait 4s")
-                  .shows("user_success_percent of A1 == 0; user_success_percent of B1 == 100"));
+  EXPECT_TRUE(
+      mesh.run("crash left; wait 4s")
+          .shows("user_success_percent of app-1 == 0; user_success_percent of batch-1 == 100"));
 }
 
 TEST(Discovery, AClientThatIgnoresTheTtlKeepsADeadAddress) {

@@ -228,7 +228,7 @@ TEST(WorkQueuePicture, ShowsWhoHasEachJobInFlight) {
        "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=500ms"});
   const auto jobs = s.run("send P1 send k a; wait 300ms").picture("Q1").locks;
   ASSERT_EQ(jobs.size(), 1u);
-  EXPECT_EQ(jobs[0].held, std::vector<std::string>{"W1 attempt 1"});
+  EXPECT_EQ(jobs[0].held, std::vector<std::string>{"workers-1 attempt 1"});
   EXPECT_TRUE(s.run("wait 500ms").picture("Q1").locks.empty());
 }
 

@@ -197,7 +197,7 @@ TEST(Regions, ACacheOrABackupAbroadIsOneToo) {
         group("db", "database", 1) +
         group("copy", kind, 1, "to = [\"db\"]\nplace = [\"us-east-1\"]"));
     run.run_for(6s);
-    EXPECT_PRED2(mentions, run.stats.violation(), "C1 in Virginia has a copy") << kind;
+    EXPECT_PRED2(mentions, run.stats.violation(), "copy-1 in Virginia has a copy") << kind;
   }
 }
 

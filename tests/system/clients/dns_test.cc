@@ -17,10 +17,10 @@ TEST(Dns, DigSeesInstancesComeAndGo) {
             "127.1.0.1\n127.1.0.2\n");
   EXPECT_NE(visits::RealClient(town, dig + "other.faultline").finish().find("NXDOMAIN"),
             std::string::npos);
-  town.world.apply("crash S1");
+  town.world.apply("crash servers-1");
   town.world.run_for(std::chrono::seconds(2));
   EXPECT_EQ(visits::RealClient(town, dig + "+short +tcp servers.faultline TXT").finish(),
-            "\"S2\"\n");
+            "\"servers-2\"\n");
   town.world.apply("crash registry");
   EXPECT_NE(visits::RealClient(town, dig + "servers.faultline").finish().find("SERVFAIL"),
             std::string::npos);

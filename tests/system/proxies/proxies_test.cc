@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 using enum RealProxy::Program;
 using systems::group;
 
-// Its backends a, b and c are S1, S2 and S3.
+// Its backends a, b and c are servers-1, servers-2 and servers-3.
 class OurProxy : public systems::SystemRun {
  public:
   explicit OurProxy(const std::string& settings)
@@ -34,14 +34,14 @@ class OurProxy : public systems::SystemRun {
       return at(core::NodeId(backend + 1), "requests_answered_total");
     };
     const std::array before{answers(0), answers(1), answers(2)};
-    apply("send U1 get k");
+    apply("send users-1 get k");
     run_for(time);
     for (std::uint32_t i = 0; i < before.size(); ++i)
       if (answers(i) > before[i]) return "abc"[i];
     return RealProxy::kRefused;
   }
   void send_at_once(int count) {
-    for (int i = 0; i < count; ++i) apply("send U1 get k");
+    for (int i = 0; i < count; ++i) apply("send users-1 get k");
     run_for(10ms);
   }
   double passed() const { return metric("servers", "requests_total"); }
@@ -119,7 +119,7 @@ TEST(Nginx, AfterThreeFailuresProbesWithSingleRequestsAndNoClientSeesAnError) {
       nginx_site("server unix:@/a max_fails=3 fail_timeout=2s; server unix:@/b; server unix:@/c;"),
       always);
   OurProxy ours("to.servers = { " + kPassiveChecks + " }");
-  ours.apply("set S1 errors=1");
+  ours.apply("set servers-1 errors=1");
   for (int i = 0; i < 2000 && real.visits_of_a().size() < 5; ++i) {
     ASSERT_NE(real.get(), RealProxy::kRefused);
     std::this_thread::sleep_for(10ms);
@@ -137,9 +137,9 @@ TEST(Nginx, UsesABackupOnlyWhenTheOthersFail) {
                        nginx_site("server unix:@/a; server unix:@/b down; server unix:@/c backup;"),
                        [](std::size_t request) { return request >= 5; });
   OurProxy ours("to.servers = { pool.backups = 1, " + kPassiveChecks + " }");
-  ours.apply("send P1 maint S2");
+  ours.apply("send proxy-1 maint servers-2");
   std::string answers = answers_of(ours, 5);
-  ours.apply("set S1 errors=1");
+  ours.apply("set servers-1 errors=1");
   answers += answers_of(ours, 5);
   EXPECT_EQ(answers, "aaaaaccccc");
   EXPECT_EQ(answers_of(real, 10), answers);
@@ -147,8 +147,8 @@ TEST(Nginx, UsesABackupOnlyWhenTheOthersFail) {
 
 std::string our_weighted_order() {
   OurProxy ours("to.servers.balance.policy = \"weighted_round_robin\"");
-  ours.apply("send P1 weigh S1 5");
-  ours.apply("send P1 weigh S2 2");
+  ours.apply("send proxy-1 weigh servers-1 5");
+  ours.apply("send proxy-1 weigh servers-2 2");
   return answers_of(ours, 80);
 }
 
@@ -205,10 +205,10 @@ TEST(HAProxy, TakesAServerOutAfterThreeChecksAndBackAfterTwo) {
       "to.servers.health = { interval = \"200ms\", timeout = \"1ms\", fall = 3, rise = 2 }");
   for (const auto phase : {60ms, 120ms, 170ms}) {
     ours.run_for(1s + phase);
-    ours.apply("crash S1");
+    ours.apply("crash servers-1");
     EXPECT_NEAR(core::to_ms(ours.time_until_healthy(2)), 500, 80);
     ours.run_for(1s + phase);
-    ours.apply("restart S1");
+    ours.apply("restart servers-1");
     EXPECT_NEAR(core::to_ms(ours.time_until_healthy(3)), 280, 70);
   }
 }

@@ -44,10 +44,11 @@ check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string
                      users,
                      {"database", require_kind("service"), 1, {}, {{"time", "1ms"}}}},
                     std::chrono::milliseconds(100), rng, flaws);
-  draw.faults.insert(draw.faults.end(), {{"crash R1", "restart all"},
-                                         {"partition R1 | servers", "heal"},
+  draw.faults.insert(draw.faults.end(), {{"crash registries-1", "restart all"},
+                                         {"partition registries-1 | servers", "heal"},
                                          {"crash proxy", "restart all"},
-                                         {"send R1 deregister S1", "send R1 register S1"},
+                                         {"send registries-1 deregister servers-1",
+                                          "send registries-1 register servers-1"},
                                          {"partition $ | database", "heal"}});
   return draw;
 }

@@ -25,8 +25,8 @@ check::Scenario steering_scenario(core::Rng& rng, const std::vector<std::string>
   draw.faults.insert(draw.faults.end(),
                      {{"crash us-east-1", "restart all"},
                       {"isolate eu-central-1", "heal"},
-                      {"crash R1", "restart all"},
-                      {"send R1 weigh eu-west-1 0", "send R1 weigh eu-west-1 2"}});
+                      {"crash registry-1", "restart all"},
+                      {"send registry-1 weigh eu-west-1 0", "send registry-1 weigh eu-west-1 2"}});
   return draw;
 }
 

@@ -30,8 +30,8 @@ check::Scenario pubsub_scenario(core::Rng& rng, const std::vector<std::string>& 
     draw.promises.push_back(check::Promise::lossless);
     draw.drain = {"set publishers active=off"};
   }
-  draw.faults.push_back({"crash C1", "restart all"});
-  draw.faults.push_back({"isolate C1", "heal"});
+  draw.faults.push_back({"crash clients-1", "restart all"});
+  draw.faults.push_back({"isolate clients-1", "heal"});
   return draw;
 }
 

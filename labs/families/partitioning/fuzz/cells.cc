@@ -28,12 +28,14 @@ check::Scenario cells_scenario(core::Rng& rng, const std::vector<std::string>& f
   stores.cells = 3;
   check::Scenario draw =
       make_scenario({routers, stores, users}, std::chrono::milliseconds(100), rng, flaws);
-  draw.faults.insert(draw.faults.end(), {{"crash eu-west-1a", "restart all"},
-                                         {"isolate eu-central-1", "heal"},
-                                         {"clog R1 -> stores", "clog R1 -> stores off"}});
+  draw.faults.insert(draw.faults.end(),
+                     {{"crash eu-west-1a", "restart all"},
+                      {"isolate eu-central-1", "heal"},
+                      {"clog routers-1 -> stores", "clog routers-1 -> stores off"}});
   for (const std::string key : {"k0", "k1", "eu-west-1/k0"})
     for (const char* cell : {" 2", " 3"})
-      draw.faults.push_back({"send R1 move " + key + cell, "send R1 move " + key + " 1"});
+      draw.faults.push_back(
+          {"send routers-1 move " + key + cell, "send routers-1 move " + key + " 1"});
   return draw;
 }
 

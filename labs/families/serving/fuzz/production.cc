@@ -33,7 +33,7 @@ check::Scenario gateway_scenario(core::Rng& rng, const std::vector<std::string>&
   check::Scenario draw =
       make_scenario({app, shadow, db, gateway, users}, std::chrono::milliseconds(100), rng, flaws);
   draw.faults.insert(draw.faults.end(),
-                     {{"crash G1", "restart all"},
+                     {{"crash gateway-1", "restart all"},
                       {"crash shadow", "restart all"},
                       {"set gateway.route.buy=shadow", "set gateway.route.buy=app"}});
   return draw;

@@ -22,11 +22,11 @@ check::Scenario backup_scenario(core::Rng& rng, const std::vector<std::string>& 
       make_scenario({store, backup, users}, std::chrono::milliseconds(200), rng, flaws);
   draw.promises = {check::Promise::linearizable};
   for (int i = 0; i < 3; ++i)
-    draw.faults.insert(draw.faults.end(), {{"crash B1", "restart all"},
-                                           {"disk B1 torn", "restart all"},
-                                           {"jump B1 -300ms", ""},
-                                           {"send B1 corrupt", ""},
-                                           {"send B1 restore -300ms", ""}});
+    draw.faults.insert(draw.faults.end(), {{"crash backup-1", "restart all"},
+                                           {"disk backup-1 torn", "restart all"},
+                                           {"jump backup-1 -300ms", ""},
+                                           {"send backup-1 corrupt", ""},
+                                           {"send backup-1 restore -300ms", ""}});
   return draw;
 }
 

@@ -34,7 +34,7 @@ check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>&
   check::Scenario draw =
       make_scenario({workers, sources, job}, std::chrono::milliseconds(200), rng, flaws);
   draw.unserved = {"recovering", "lagging"};
-  for (const std::string node : {"S1", "J1"})
+  for (const std::string node : {"sources-1", "job-1"})
     draw.faults.insert(draw.faults.end(), {{"crash " + node, "restart all"},
                                            {"disk " + node + " torn", "restart all"},
                                            {"pause " + node, "resume all"},
@@ -44,7 +44,7 @@ check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>&
                                          {"set job.tolerance=0s", "set job.tolerance=300ms"},
                                          {"set job.size=130ms", "set job.gap=20ms"},
                                          {"set job.window=session", "set job.window=sliding"},
-                                         {"set S1 rate=0", "set S1 rate=100"}});
+                                         {"set sources-1 rate=0", "set sources-1 rate=100"}});
   return draw;
 }
 

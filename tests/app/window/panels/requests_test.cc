@@ -31,7 +31,7 @@ TEST_F(RequestsOfAPath, TheSlowestIsExplainedWithoutAClick) {
   tester.frame(2);
   EXPECT_NE(seen("request:"), "") << tester.all();
   EXPECT_NE(seen("trace:").find(" % "), std::string::npos) << seen("trace:");
-  EXPECT_NE(seen("hop:P1"), "");
+  EXPECT_NE(seen("hop:proxies-1"), "");
   EXPECT_GE(selection.way.size(), 2u) << "its way is marked on the stage";
 }
 
@@ -46,7 +46,7 @@ TEST_F(RequestsOfAPath, AClickChoosesAnotherAndAHopIsAnEvent) {
   tester.click(all[2]);
   tester.frame();
   EXPECT_NE(seen("trace:"), before);
-  tester.click(seen("hop:P1"));
+  tester.click(seen("hop:proxies-1"));
   ASSERT_LT(selection.row, playing.view().run.size());
   EXPECT_EQ(playing.view().run.at(selection.row).event.kind, record::EventKind::send);
 }
@@ -82,8 +82,8 @@ TEST(KeyLanes, ShowTheVersionAndWriterOfEachCopyIncludingCaches) {
       return probe.name.starts_with(begin) && probe.name.ends_with(end);
     });
   };
-  EXPECT_TRUE(sees("kept:S1:", "v2 by W1")) << tester.all();
-  EXPECT_TRUE(sees("kept:C1:", " by W1"));
+  EXPECT_TRUE(sees("kept:store-1:", "v2 by writer-1")) << tester.all();
+  EXPECT_TRUE(sees("kept:cache-1:", " by writer-1"));
   EXPECT_TRUE(sees("origin:v2", ""));
   EXPECT_TRUE(sees("fault:set cache", ""));
   save_picture(stage, "key-lanes");
@@ -127,8 +127,8 @@ TEST(Waterfall, HasRowsForTheTimeInAQueueAndForEachDelivery) {
   playing.want(IssueCommand{"set workers.poison=1"});
   playing.run_to(2s);
   tester.frame(2);
-  EXPECT_TRUE(shows(stage, "hop:W", "attempt 2:failed after")) << tester.all();
-  EXPECT_TRUE(shows(stage, "wait:stored at Q1", "waited"));
+  EXPECT_TRUE(shows(stage, "hop:workers-", "attempt 2:failed after")) << tester.all();
+  EXPECT_TRUE(shows(stage, "wait:stored at queue-1", "waited"));
 }
 
 TEST_F(RequestsOfAPath, ARequestIsShownAloneInTheSpaceTimeDiagram) {

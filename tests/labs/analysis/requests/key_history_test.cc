@@ -142,19 +142,19 @@ TEST_F(FollowedKey, ACacheHasALaneFromItsFillToItsNextMissAndAProxyHasNone) {
   system.groups.push_back(
       {"writer", catalog::find_kind("users"), 1, {"store"}, {{"active", "off"}}});
   begin(system);
-  tell("send W1 put tea green");
-  tell("send U1 get tea");
-  tell("send W1 put tea black");
-  tell("send U1 get tea", 3s);
-  tell("send U1 get tea");
-  tell("send U1 get tea");
+  tell("send writer-1 put tea green");
+  tell("send users-1 get tea");
+  tell("send writer-1 put tea black");
+  tell("send users-1 get tea", 3s);
+  tell("send users-1 get tea");
+  tell("send users-1 get tea");
   const auto tea = followed("tea");
   ASSERT_EQ(tea.replica_values().size(), 2u);
   EXPECT_EQ(values(tea.replica_values().at(1)), (std::vector<std::string>{"green", "black"}));
   const auto& cached = tea.replica_values().at(2);
   ASSERT_EQ(values(cached), (std::vector<std::string>{"green", "", "black"}));
   EXPECT_LE(cached[0].since, tea.accesses()[1].end) << "since the fill, not since the first hit";
-  EXPECT_EQ(run->node(tea.accesses()[cached[2].writes.at(0)].client)->name, "W1");
+  EXPECT_EQ(run->node(tea.accesses()[cached[2].writes.at(0)].client)->name, "writer-1");
   EXPECT_GT(tea.accesses()[3].stale, core::Duration{});
 }
 

@@ -423,7 +423,8 @@ TEST_F(Relayed, APublicationIsFollowedToEverySubscriber) {
   record_for(system, 2s);
   for (const auto& trace : traces(core::Function::call, 100ms, 1s)) {
     EXPECT_EQ(trace.hops.at(0).end, Hop::HopOutcome::answered);
-    EXPECT_EQ(receivers(trace, Hop::HopOutcome::delivered), (std::set{node("R1"), node("R2")}));
+    EXPECT_EQ(receivers(trace, Hop::HopOutcome::delivered),
+              (std::set{node("readers-1"), node("readers-2")}));
   }
 }
 
@@ -487,8 +488,9 @@ TEST_F(Followed, ACacheSaysWhetherItHadTheKeyAndAFillIsNoRetry) {
     system.groups.push_back(
         group("users", "users", 1, {aside ? "front" : "cache"}, {{"active", "off"}}));
     record_for(system, 0s);
-    for (const char* const command : {"send U1 put tea green", "crash C1", "restart C1",
-                                      "send U1 get tea", "send U1 get tea"}) {
+    for (const char* const command :
+         {"send users-1 put tea green", "crash cache-1", "restart cache-1", "send users-1 get tea",
+          "send users-1 get tea"}) {
       world->apply(command);
       world->run_for(200ms);
     }
@@ -497,7 +499,7 @@ TEST_F(Followed, ACacheSaysWhetherItHadTheKeyAndAFillIsNoRetry) {
     std::vector<std::string> notes;
     for (std::size_t i = 1; i < all.all().size(); ++i)
       for (const Hop& hop : requests::trace_request(*line, all.all()[i]).hops)
-        if (hop.to == node("C1")) notes.push_back(hop.note + std::to_string(hop.attempt));
+        if (hop.to == node("cache-1")) notes.push_back(hop.note + std::to_string(hop.attempt));
     using Notes = std::vector<std::string>;
     EXPECT_EQ(notes, (aside ? Notes{"miss1", "put1", "hit1"} : Notes{"miss1", "hit1"}));
   }

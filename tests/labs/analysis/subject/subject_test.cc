@@ -79,10 +79,10 @@ std::string note_of(const Board& board, const std::string& name) {
 
 TEST(Subject, AValueIsStoredThoughItsClientWasNeverTold) {
   PlayedLab lab("first-message", 3);
-  EXPECT_EQ(tiles_of(lab.board("values server")), "S1: blue");
-  EXPECT_EQ(tiles_of(lab.board("operations client")), "C1: put color blue, outcome unknown");
-  lab.play("crash S1", 1ms);
-  EXPECT_EQ(tiles_of(lab.board("values server")), "S1: ") << "it was only in memory";
+  EXPECT_EQ(tiles_of(lab.board("values server")), "server-1: blue");
+  EXPECT_EQ(tiles_of(lab.board("operations client")), "client-1: put color blue, outcome unknown");
+  lab.play("crash server-1", 1ms);
+  EXPECT_EQ(tiles_of(lab.board("values server")), "server-1: ") << "it was only in memory";
 }
 
 TEST(Subject, CopiesAreNotSaidToAgreeWhileOneIsMissing) {
@@ -93,7 +93,7 @@ TEST(Subject, CopiesAreNotSaidToAgreeWhileOneIsMissing) {
 
 TEST(Subject, AStaleCopyStandsOut) {
   const Board board = PlayedLab("cache-aside-race", 2).board("values store cache");
-  EXPECT_EQ(tiles_of(board), "S1: three; C1: two");
+  EXPECT_EQ(tiles_of(board), "store-1: three; cache-1: two");
   EXPECT_EQ(board.rows[1].tiles[0].tone, Tone::pending);
 }
 
@@ -107,7 +107,7 @@ TEST(Subject, InALargeGroupOnlyTheNodesThatDifferHaveTheirOwnRows) {
 
 TEST(Subject, AnOverwrittenValueStandsOut) {
   const Board board = PlayedLab("three-bad-combinations", 1).board("changes orders");
-  EXPECT_EQ(tiles_of(board), "O1: order1, , shipped; O1: order1, shipped, paid");
+  EXPECT_EQ(tiles_of(board), "orders-1: order1, , shipped; orders-1: order1, shipped, paid");
   EXPECT_EQ(count_tiles(board, Tone::bad), 1);
 }
 

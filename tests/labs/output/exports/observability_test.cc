@@ -39,7 +39,7 @@ struct WatchedShop : RecordedSystem {
 TEST(Collector, ALineWithoutSettingsGivesTracesLogsAndAlertsOnTheTimeline) {
   WatchedShop shop;
   EXPECT_TRUE(shop.serves());
-  EXPECT_EQ(shop.rows_of("trace"), "G1;  O1;    P1;M1;");
+  EXPECT_EQ(shop.rows_of("trace"), "gateway-1;  orders-1;    payment-1;mail-1;");
   EXPECT_EQ(shop.rows_of("objectives"), "gateway.buy;mail.events.sold;orders.buy;payment.charge;");
   shop.apply("set watch.search=\"level=error by service\"");
   shop.play("set orders.errors=1");
@@ -70,12 +70,12 @@ TEST(Collector, UsersGiveAnObjectiveToWhateverTheyCall) {
 TEST(Collector, AHopThatDropsTheContextSplitsTheTrace) {
   WatchedShop shop("search = 'service=payment'");
   shop.play("set orders.propagate_trace=off", 3s);
-  EXPECT_EQ(shop.rows_of("trace"), "P1;");
+  EXPECT_EQ(shop.rows_of("trace"), "payment-1;");
 }
 
 TEST(Collector, StoresEveryErrorOnceDespiteLossAndItsOwnCrashUntilItExpires) {
   WatchedShop shop("search = 'level=error service=payment'");
-  for (const char* command : {"set payment.errors=0.5", "loss W1 <-> P1 50%", "crash W1",
+  for (const char* command : {"set payment.errors=0.5", "loss W1 <-> payment-1 50%", "crash W1",
                               "restart W1", "loss all off", "set payment.errors=0"})
     shop.play(command);
   EXPECT_GT(shop.metric("watch", "logging_matches"), 100);

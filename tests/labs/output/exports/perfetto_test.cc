@@ -182,7 +182,7 @@ TEST(ExportPerfetto, EachHopOfARequestIsASpanAtTheCallerAndOneAtTheServer) {
     EXPECT_LT(call.begin, work.begin);
     hops.insert(call.node + ">" + work.node);
   }
-  EXPECT_EQ(hops, (std::set<std::string>{"S1>B1", "U1>S1"}));
+  EXPECT_EQ(hops, (std::set<std::string>{"services-1>backends-1", "users-1>services-1"}));
 }
 
 TEST(ExportPerfetto, AnEmptyRunGivesAnEmptyTrace) {

@@ -258,7 +258,7 @@ TEST(ExportHtml, TheReportSaysWhatWasRunDoneAndKept) {
       << lab << " " << judged << " " << other << " " << weaker;
   EXPECT_EQ(times(html, "<td>linearizable</td>"), 1u);
   EXPECT_EQ(times(html, "checked against the model of a key-value store"), 1u);
-  EXPECT_EQ(times(html, "<svg "), 2u);
+  EXPECT_EQ(times(html, "<svg "), 3u) << "the system, the plots and the space-time diagram";
   EXPECT_EQ(times(html, "prefers-color-scheme:dark"), 1u);
 }
 

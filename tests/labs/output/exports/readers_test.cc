@@ -159,7 +159,7 @@ TEST(ExportOtlp, EverySpanBelongsToARequestAndLiesWithinItsParent) {
       EXPECT_TRUE(spans.emplace(trace + id, span).second) << "two spans of one number";
     }
   }
-  EXPECT_EQ(nodes, (std::set<std::string>{"S1", "U1"}));
+  EXPECT_EQ(nodes, (std::set<std::string>{"servers-1", "users-1"}));
   const auto time = [](const nlohmann::json& span, const char* end) {
     return std::stoll(span.at(end).get<std::string>());
   };
