@@ -18,6 +18,7 @@ struct KnownNames {
 KnownNames collect_names(const world::System& system) {
   KnownNames names;
   names.messages.emplace_back("any");
+  names.metrics.emplace_back(kSuccess);
   for (const auto& group : system.groups)
     names.messages.insert(names.messages.end(), group.kind->messages.begin(),
                           group.kind->messages.end());
@@ -62,6 +63,10 @@ void check_operand(const Condition& c, const Condition::Operand& o, const KnownN
     case Measure::elapsed:
       return;
   }
+  if (o.what == kSuccess && (o.term == Measure::sum || o.term == Measure::gained))
+    throw BadLab(
+        "line " + std::to_string(c.line) + ": `" + c.text +
+        "`: `success` is a percentage; use `success of NODE`, `min(success)` or `max(success)`");
   if (std::find(valid_names->begin(), valid_names->end(), o.what) != valid_names->end()) return;
   const std::string near = core::closest_match(o.what, *valid_names);
   throw BadLab("line " + std::to_string(c.line) + ": `" + c.text + "`: there is no " + noun + " `" +

@@ -202,7 +202,20 @@ const record::NodeInfo* LabState::find(std::string_view word) const {
         (best == nullptr || node_role.epoch > roles_[best->id - 1].epoch))
       best = &info;
   }
-  return best;
+  return best != nullptr ? best : world::find_named_node(nodes_, word);
+}
+
+const std::map<core::NodeId, double>& LabState::recent_success() const {
+  const outcome::Account::RecentVersion version = account_.recent_version(now_);
+  if (std::exchange(success_version_, version) == version) return success_;
+  const outcome::Outcome recent = account_.recent(now_);
+  success_.clear();
+  for (const record::NodeInfo& node : nodes_)
+    if (const outcome::Requests* const requests =
+            recent.requests_of(node.group, node.location.region);
+        requests != nullptr && requests->ended() + requests->overdue > 0)
+      success_[node.id] = 100 * (1 - requests->failed_share());
+  return success_;
 }
 
 std::size_t LabState::count_role(std::string_view role) const {
@@ -213,6 +226,7 @@ std::size_t LabState::count_role(std::string_view role) const {
 }
 
 const std::map<core::NodeId, double>* LabState::latest_values(std::string_view name) const {
+  if (name == kSuccess) return &recent_success();
   const Series* const found = find_series(name);
   return found == nullptr ? nullptr : &found->last;
 }

@@ -14,6 +14,10 @@
 
 namespace guide {
 
+// Conditions read it like a gauge of each user: the percentage of recent requests that have succeeded.
+// It comes from the outcome, so it is the figure that the stage and the plots show.
+inline constexpr std::string_view kSuccess = "success";
+
 // What conditions will ask of a run's past.
 struct Retention {
   bool history = false;             // Its operations, to check promises.
@@ -114,6 +118,7 @@ class LabState : public record::Listener {
   };
   std::string_view name(record::NameId id) const { return names_[id]; }
   const Series* find_series(std::string_view metric) const;  // Null if no node has reported it.
+  const std::map<core::NodeId, double>& recent_success() const;
   void on_metric(const record::Event& event);
   void on_note(std::string_view text);
   bool keeps_history() const { return !retention_ || retention_->history; }
@@ -122,6 +127,8 @@ class LabState : public record::Listener {
   std::vector<record::NodeInfo> nodes_;
   std::vector<NodeRole> roles_;
   outcome::Account account_;
+  mutable std::map<core::NodeId, double> success_;  // A cache, and what it is for.
+  mutable outcome::Account::RecentVersion success_version_{};
   std::vector<std::string> names_{""};
   core::Time now_{}, step_began_{};
   std::map<std::string, record::NameId, std::less<>> metrics_;

@@ -31,6 +31,7 @@ std::string describe_value(const guide::Lab& lab, const Condition::Operand& o, d
   if (o.term == Term::elapsed || catalog::is_in_milliseconds(o.what))
     return describe_duration(
         core::Duration(static_cast<std::int64_t>(std::clamp(value, -1e12, 1e12) * 1e6)));
+  if (o.what == guide::kSuccess) return strings::format_count(std::round(value)) + " %";
   if (metric == nullptr) return strings::format_count(value);
   if (!metric->flag.empty()) return value != 0 ? "yes" : "no";
   if (metric->unit == "percent") return strings::format_count(value) + " %";
