@@ -1,6 +1,7 @@
 #include "app/window/widgets/painter.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "app/window/widgets/widgets.h"
@@ -11,9 +12,8 @@ namespace {
 
 ImFont* chart_font(charts::Font font) {
   const Fonts& fonts = ui().fonts;
-  return font == charts::Font::small        ? fonts.small
-         : font == charts::Font::small_mono ? fonts.small_mono
-                                            : fonts.strong;
+  const std::array by_font{fonts.small, fonts.small_mono, fonts.strong, fonts.title};
+  return by_font[static_cast<std::size_t>(font)];
 }
 
 }  // namespace

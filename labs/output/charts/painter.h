@@ -20,7 +20,7 @@ struct Segment {
   Vertex from, to;
   Color color;
 };
-enum class Font : std::uint8_t { small, small_mono, strong };
+enum class Font : std::uint8_t { small, small_mono, strong, large };
 
 class Painter {
  public:

@@ -11,8 +11,6 @@ constexpr float kMinGap = 14, kMaxGap = 30;  // Between the boxes of a layer.
 constexpr float kLaneWidth = 4, kAlikeWidths = 1.5f;
 constexpr float kMaxLineLength = 190, kMaxDownwardLineLength = 72;
 
-Point transposed(Point p) { return {p.y, p.x}; }
-
 // Gives coordinates to a layering whose layers are columns, from left to right.
 class ColumnPlacer {
  public:
@@ -170,15 +168,6 @@ class ColumnPlacer {
   std::vector<float> exits_, entries_;  // By edge: the height at which it leaves and arrives.
 };
 
-void transpose(Layout& layout) {
-  for (Box& box : layout.boxes) box = {transposed(box.least), transposed(box.greatest)};
-  for (Route& route : layout.routes) {
-    route.a = transposed(route.a);
-    route.b = transposed(route.b);
-    for (Point& corner : route.corners) corner = transposed(corner);
-  }
-}
-
 // The least factors by which the centers must move apart. Two boxes part along the axis on which they
 // are farther from each other already.
 Point separating_factors(const std::vector<Point>& centers, const std::vector<Point>& sizes) {
@@ -206,6 +195,15 @@ Box Layout::bounds() const {
   return all;
 }
 
+void Layout::transpose() {
+  for (Box& box : boxes) box = {transposed(box.least), transposed(box.greatest)};
+  for (Route& route : routes) {
+    route.a = transposed(route.a);
+    route.b = transposed(route.b);
+    for (Point& corner : route.corners) corner = transposed(corner);
+  }
+}
+
 Arrangement::Arrangement(std::size_t boxes, std::vector<Edge> edges, std::vector<Point> centers)
     : edges_(std::move(edges)), centers_(std::move(centers)) {
   if (centers_.empty()) layering_ = make_layering(boxes, edges_);
@@ -226,7 +224,7 @@ Layout Arrangement::lay_out(const std::vector<Point>& sizes, Direction direction
   ColumnPlacer placer(layering_, sizes, direction);
   if (direction == Direction::rightward) return placer.place(room, kMaxLineLength, edges_);
   Layout layout = placer.place(transposed(room), kMaxDownwardLineLength, edges_);
-  transpose(layout);
+  layout.transpose();
   return layout;
 }
 

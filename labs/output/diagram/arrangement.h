@@ -19,6 +19,7 @@ struct Layout {
   std::vector<Route> routes;  // By edge.
 
   Box bounds() const;
+  void transpose();  // Swaps the two axes.
 };
 
 class Arrangement {

@@ -14,6 +14,7 @@ struct Point {
 inline Point operator+(Point a, Point b) { return {a.x + b.x, a.y + b.y}; }
 inline Point operator-(Point a, Point b) { return {a.x - b.x, a.y - b.y}; }
 inline Point operator*(Point a, float k) { return {a.x * k, a.y * k}; }
+inline Point transposed(Point p) { return {p.y, p.x}; }
 inline float length(Point a) { return std::sqrt(a.x * a.x + a.y * a.y); }
 inline float distance(Point a, Point b) { return length(a - b); }
 inline Point normalized(Point a) {
@@ -48,6 +49,10 @@ inline Box grown(const Box& box, float margin) {
   return {box.least - Point{margin, margin}, box.greatest + Point{margin, margin}};
 }
 inline Box moved(const Box& box, Point by) { return {box.least + by, box.greatest + by}; }
+inline float shared_area(const Box& a, const Box& b) {
+  return std::max(0.0f, std::min(a.greatest.x, b.greatest.x) - std::max(a.least.x, b.least.x)) *
+         std::max(0.0f, std::min(a.greatest.y, b.greatest.y) - std::max(a.least.y, b.least.y));
+}
 inline bool overlap(const Box& a, const Box& b) {
   return a.least.x <= b.greatest.x && b.least.x <= a.greatest.x && a.least.y <= b.greatest.y &&
          b.least.y <= a.greatest.y;

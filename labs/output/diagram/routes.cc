@@ -7,6 +7,8 @@ namespace {
 
 Point point_along(Point a, Point b, float share) { return a + (b - a) * share; }
 
+}  // namespace
+
 Route with_round_corners(const std::vector<Point>& way, float radius) {
   constexpr int kParts = 6;
   Route rounded{way.front(), way.back()};
@@ -24,8 +26,6 @@ Route with_round_corners(const std::vector<Point>& way, float radius) {
   }
   return rounded;
 }
-
-}  // namespace
 
 // Liang and Barsky, 1984.
 bool enters_box(Point a, Point b, const Box& box) {

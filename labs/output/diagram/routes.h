@@ -12,6 +12,8 @@ bool enters_box(Point a, Point b, const Box& box);
 // its ends. Empty if there is no way.
 std::vector<Point> shortest_way(Point from, Point to, const std::vector<Box>& obstacles);
 
+// `way` has both of its ends.
+Route with_round_corners(const std::vector<Point>& way, float radius);
 // An S that leaves and arrives horizontally.
 Route gentle_curve(Point from, Point to);
 // From the right edge of one box to the left edge of another. It is a gentle curve if that touches no

@@ -28,7 +28,7 @@ class FramePainter {
     paint_outline();
     if (height < kLowestStrip) return paint_tag();
     const bool is_strip = height < kLowestCard && !frame_.is_open;
-    paint_header(is_strip ? 6 : 9);
+    paint_header(is_strip || frame_.is_container ? 6 : 9);
     if (frame_.is_open) return;
     if (is_strip && height < kLowestWithSubtitle) return paint_summary(25);
     if (is_strip) {
@@ -37,7 +37,7 @@ class FramePainter {
       return;
     }
     if (frame_.figures.empty()) write(32, frame_.subtitle, theme_.muted);
-    else paint_figures();
+    else paint_figures(height >= kTallCardHeight - 1);
     write(height - 23, frame_.status, color_of(frame_.status_health, theme_.muted, theme_));
   }
 
@@ -63,7 +63,8 @@ class FramePainter {
     painter_.rect(area_of(frame_.box),
                   color_of(frame_.health, frame_.is_selected ? theme_.accent : quiet, theme_),
                   rounding);
-    painter_.rect(area_of(grown(frame_.box, -border)), theme_.ground, rounding - border);
+    painter_.rect(area_of(grown(frame_.box, -border)),
+                  frame_.is_container ? theme_.sunken : theme_.ground, rounding - border);
   }
 
   void paint_tag() const {
@@ -88,15 +89,15 @@ class FramePainter {
       painter_.text({end, top(offset + 1)}, frame_.note, theme_.muted, Font::small, 1);
   }
 
-  void paint_figures() const {
+  void paint_figures(bool is_large) const {
+    const Font font = is_large ? Font::large : Font::strong;
     float x = left_;
     for (const Figure& figure : frame_.figures) {
       const float width =
-          std::max(width_of(figure.value, Font::strong), width_of(figure.caption, Font::small));
+          std::max(width_of(figure.value, font), width_of(figure.caption, Font::small));
       if (x + width > right_ + painter_.px(4)) return;
-      painter_.text({x, top(32)}, figure.value, color_of(figure.health, theme_.text, theme_),
-                    Font::strong);
-      painter_.text({x, top(49)}, figure.caption, theme_.muted);
+      painter_.text({x, top(32)}, figure.value, color_of(figure.health, theme_.text, theme_), font);
+      painter_.text({x, top(is_large ? 58 : 49)}, figure.caption, theme_.muted);
       x += std::max(width + painter_.px(12), (right_ - left_) / 2);
     }
   }
@@ -200,7 +201,7 @@ void paint_line(charts::Painter& painter, const Line& line) {
       color_of(line.health, line.is_idle ? theme.strong_line : theme.accent, theme);
   const float width = painter.px(line.width), arrow = painter.px(7) + width / 2;
   const Point way = line.last_direction(), side = right_normal({}, way) * (arrow * 0.6f);
-  const Route shaft{line.a, line.b - way * (arrow - 1), line.corners};
+  const Route shaft{line.a, line.has_arrow ? line.b - way * (arrow - 1) : line.b, line.corners};
   if (line.is_highlighted)
     paint_stroke(painter, line, charts::faded(color, 0.25f), width + painter.px(9));
   if (line.is_broken) {
@@ -216,6 +217,7 @@ void paint_line(charts::Painter& painter, const Line& line) {
   } else {
     paint_stroke(painter, shaft, color, width);
   }
+  if (!line.has_arrow) return;
   const Point left = line.b - way * arrow - side, right = line.b - way * arrow + side;
   painter.polygon({{line.b.x, line.b.y}, {right.x, right.y}, {left.x, left.y}}, color);
 }

@@ -15,6 +15,7 @@ using outcome::Health;
 
 // At scale 1. A frame shows as much as its height allows.
 inline constexpr float kHeaderHeight = 32, kCardHeight = 90, kStripHeight = 48, kTagHeight = 28;
+inline constexpr float kTallCardHeight = 106;  // From here on, its figures are large.
 inline constexpr float kFramePadding = 12, kIconWidth = 22;
 
 struct Figure {
@@ -30,6 +31,7 @@ struct Frame {
   float reserved = 0;  // This much of the header, at its right, is left for its companions.
   // An open frame shows only its header, and leaves the rest to its nodes.
   bool is_open = false;
+  bool is_container = false;      // A region or a cell, which is open and holds other frames.
   std::string subtitle{};         // What kind of thing it is. Figures take its place.
   std::vector<Figure> figures{};  // At most two.
   std::string status{};           // Its last line: a problem, or a summary of its settings.
@@ -45,6 +47,7 @@ struct Line : Route {
   bool is_broken = false;         // Nothing gets through: dashed.
   bool is_idle = false;           // Nothing is sent: gray.
   bool is_highlighted = false;
+  bool has_arrow = true;
 };
 
 // From what the kind declares. It is a character of the icon font, Font Awesome 4.

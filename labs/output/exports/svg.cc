@@ -37,7 +37,10 @@ constexpr Theme kClassTheme = [] {
   return theme;
 }();
 
-float font_size(charts::Font font) { return font == charts::Font::strong ? 13 : 11; }
+float font_size(charts::Font font) {
+  if (font == charts::Font::large) return 20;
+  return font == charts::Font::strong ? 13 : 11;
+}
 
 void append_one_decimal(std::string& out, float number) {
   const auto tenths = static_cast<std::int64_t>(std::llround(static_cast<double>(number) * 10));
