@@ -11,6 +11,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/outcome/account.h"
 #include "labs/guide/promises.h"
+#include "labs/output/diagram/system_graph.h"
 #include "labs/output/exports/html_page.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
@@ -126,6 +127,7 @@ class ReportPage {
 
   std::string render() {
     put_head();
+    put_system();
     put_setup();
     put_commands();
     put_results();
@@ -190,6 +192,22 @@ class ReportPage {
                          : std::to_string(broken) + (broken == 1 ? " guarantee was broken."
                                                                  : " guarantees were broken."));
     out_ += "</b></p>\n";
+  }
+
+  // A single cluster needs no picture.
+  void put_system() {
+    constexpr float kMargin = 8;
+    constexpr std::size_t kFewestGroups = 3;
+    if (!lab_ || lab_->system.groups.size() < kFewestGroups) return;
+    world::System system = lab_->system;
+    for (world::Group& group : system.groups)  // A setting of the run may have changed it.
+      group.count = static_cast<std::size_t>(
+          std::ranges::count(run_.header().nodes, group.name, &record::NodeInfo::group));
+    put_heading("The system");
+    SvgPainter svg("The system");
+    const float height =
+        diagram::paint_system(svg, system, {kMargin, kMargin}, kPictureWidth - 2 * kMargin);
+    out_ += svg.to_document(height + 2 * kMargin, false);
   }
 
   void put_setup() {
