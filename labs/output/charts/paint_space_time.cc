@@ -5,6 +5,7 @@
 #include <cmath>
 #include <optional>
 
+#include "labs/output/charts/marks/command_label.h"
 #include "labs/output/charts/message_style.h"
 
 namespace charts {
@@ -358,6 +359,15 @@ ArrowStyle arrow_style(const Theme& theme, std::string_view type) {
   return {theme.series[style_of_message(type).series], dash_of_message(type)};
 }
 
+static std::string label_of_command(const std::string& text, const timeline::Timeline& line,
+                                    std::size_t row) {
+  try {
+    return command_label(world::parse_command(text), line, row);
+  } catch (const world::BadCommand&) {  // From an untrusted file, or a later version.
+    return text;
+  }
+}
+
 std::vector<LabeledMark> labeled_marks(const timeline::Timeline& line, const TimeAxis& time,
                                        float apart) {
   std::vector<LabeledMark> out;
@@ -371,7 +381,9 @@ std::vector<LabeledMark> labeled_marks(const timeline::Timeline& line, const Tim
       out.push_back({glyph, "a guarantee is broken"});
     } else if (command != marks.end()) {
       const auto row = line.recording().at(command->row);
-      out.push_back({glyph, std::string(row.body.begin(), row.body.end())});
+      const std::string text(row.body.begin(), row.body.end());
+      const bool is_alert = command->kind == timeline::Mark::Kind::alert;
+      out.push_back({glyph, is_alert ? text : label_of_command(text, line, command->row)});
     }
   }
   return out;

@@ -63,8 +63,12 @@ void paint_action_labels(ImDrawList& list, const timeline::Timeline& line,
   constexpr std::size_t kLongestAlert = 60;
   std::vector<charts::MarkLabel> labels;
   // What was done last matters most.
-  for (auto mark = marks.rbegin(); mark != marks.rend(); ++mark)
-    labels.push_back(charts::label_of(actions, *mark));
+  std::vector<std::string> numbers;  // A long label stands over other marks too.
+  for (auto mark = marks.rbegin(); mark != marks.rend(); ++mark) {
+    numbers.push_back(charts::mark_number(*mark) + " ");
+    for (std::string& text : labels.emplace_back(charts::label_of(actions, *mark)).texts)
+      text.insert(0, numbers.back());
+  }
   for (const MarkGlyph& glyph : merge_marks_into_glyphs(line.marks(), time, px(4))) {
     const Mark& first = line.marks()[glyph.first];
     if (first.kind != Mark::Kind::alert) continue;
@@ -77,10 +81,12 @@ void paint_action_labels(ImDrawList& list, const timeline::Timeline& line,
   for (std::size_t i = 0; i < labels.size(); ++i) {
     const charts::MarkLabel& label = labels[i];
     if (label.text.empty()) continue;
-    draw_text(list, {label.left, top}, label.text, i < marks.size() ? theme().text : theme().bad,
-              font);
-    add_test_probe("mark label:" + label.text, {label.left, top},
-                   {label.right, top + font->FontSize});
+    const std::string number = i < marks.size() ? numbers[i] : "";
+    const std::string text = label.text.substr(number.size());
+    if (!number.empty()) draw_text(list, {label.left, top}, number, theme().warn, font);
+    draw_text(list, {label.left + text_size(number, font).x, top}, text,
+              number.empty() ? theme().bad : theme().text, font);
+    add_test_probe("mark label:" + text, {label.left, top}, {label.right, top + font->FontSize});
   }
 }
 
