@@ -18,7 +18,7 @@ namespace {
 using requests::RequestReach;
 using RequestSample = std::vector<RequestReach>;
 
-constexpr double kTimesCapacity = 2;
+constexpr double kTimesCapacity = 2, kLeastTimesCapacity = 1.3;
 constexpr double kTimesUsual = 10;  // For nodes that declare no capacity.
 constexpr double kMinExtraRate = 100, kMaxExtraRate = 20'000;
 constexpr std::size_t kSurgeKeys = 4, kSampleRows = 100'000;
@@ -121,6 +121,39 @@ SurgePlan plan_surge(const RunView& view, const RequestSample& sample, Ids nodes
           .share = share > 0 ? share : 1};
 }
 
+struct Headroom {
+  std::string group{};
+  double rate = kMaxExtraRate;  // More requests per second that it can take from the client.
+};
+
+// The smallest, among the groups that the client's requests pass on their way to these nodes.
+Headroom headroom_in_front(const RunView& view, RequestSample sample, const Ids& nodes,
+                           const std::vector<NodeSettings>& now) {
+  constexpr double kUsable = 0.85;
+  const std::string& target = view.run.node(nodes.front())->group;
+  std::erase_if(sample, [&](const RequestReach& request) { return !reaches_any(request, nodes); });
+  std::map<std::string, Ids> groups;
+  for (const record::NodeInfo& node : view.run.header().nodes)
+    groups[node.group].push_back(node.id);
+  std::set<std::string> in_front{target};
+  for (std::size_t round = 0; round < groups.size(); ++round)
+    for (const world::Group& group : view.lab.system.groups)
+      if (std::ranges::any_of(group.to, [&](const auto& to) { return in_front.contains(to); }))
+        in_front.insert(group.name);
+  in_front.erase(target);
+  const auto& loads = view.line.recent_outcome(view.at).nodes;
+  Headroom least;
+  for (const std::string& group : in_front) {
+    const Ids& members = groups[group];
+    const double capacity = capacity_of(view, members, now);
+    if (capacity == 0 || share_reaching(sample, members) < 0.5 || members[0] > loads.size())
+      continue;
+    const double rate = capacity * (kUsable - loads[members[0] - 1].utilization.value_or(0));
+    if (rate < least.rate) least = {group, rate};
+  }
+  return least;
+}
+
 // Two digits, as a person would type it.
 std::string extra_rate_text(double rate) {
   rate = std::clamp(rate, kMinExtraRate, kMaxExtraRate);
@@ -177,9 +210,12 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
     keep_keys_of_shard(view, std::min(begin, end), nodes.front(), *shard, of_shard);
     plan.keys = busiest_keys(of_shard, nodes);
   }
-  const std::string rate =
-      extra_rate_text(capacity > 0 ? kTimesCapacity * capacity / plan.share
-                                   : kTimesUsual * static_cast<double>(sample.size()) / seconds);
+  const Headroom front = headroom_in_front(view, sample, nodes, now);
+  const double full = capacity / plan.share;
+  const double extra =
+      capacity > 0 ? std::clamp(front.rate, kLeastTimesCapacity * full, kTimesCapacity * full)
+                   : kTimesUsual * static_cast<double>(sample.size()) / seconds;
+  const std::string rate = extra_rate_text(extra);
 
   const world::Kind& kind = *kind_of_node(view, client->id);
   if (std::ranges::any_of(kind.admin_commands, [](const core::AdminCommand& command) {
@@ -193,7 +229,8 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
     return {.give = surge + rate + (plan.only_puts ? " put" : "") + plan.keys + " on " +
                     strings::join(target_names(view, nodes, shard.has_value()), " ") +
                     (shard ? "/" + std::to_string(*shard) : ""),
-            .relax = is_surging ? surge + "off" : ""};
+            .relax = is_surging ? surge + "off" : "",
+            .bottleneck = front.rate < full ? front.group : ""};
   }
   // Other clients can only raise their rate as a whole.
   const std::string setting(kind.descriptor.load.rate);

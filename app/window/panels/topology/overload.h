@@ -1,5 +1,6 @@
 // Overload: more requests from the system's own clients, of the kind that
-// has lately been reaching the chosen nodes. Nodes with workers get twice what they can serve.
+// has lately been reaching the chosen nodes. Nodes with workers get twice what they can serve, or less if
+// that would overload the groups in front of them.
 #pragma once
 #include <string>
 #include <vector>
@@ -11,8 +12,9 @@
 namespace window {
 
 struct OverloadCommand {
-  std::string give;   // Empty if the system has no running client.
-  std::string relax;  // Ends that client's additional load; empty if there is none.
+  std::string give;          // Empty if the system has no running client.
+  std::string relax;         // Ends that client's additional load; empty if there is none.
+  std::string bottleneck{};  // A group in front of the nodes that cannot pass on so many requests.
 };
 // `now`, `first`: all nodes' current and initial settings, indexed by node ID - 1. With `shard`,
 // only that shard of these nodes gets the requests.
