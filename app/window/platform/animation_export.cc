@@ -109,7 +109,7 @@ Picture AnimationExport::Renderer::render(core::Time at, double speed, double pa
     Box room{{0, 0}, {kAnimationWidth, kAnimationHeight - kCaptionHeight}};
     boards.show(step.show.subjects, view);
     if (!boards.empty()) {
-      begin_animation_region("boards", boards.take_room(room));
+      begin_animation_region("boards", boards.take_room(view, room));
       boards.draw(view, selection);
       ImGui::End();
     }

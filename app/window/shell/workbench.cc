@@ -114,7 +114,7 @@ void Workbench::draw_topology(const RunView& view, Selection& selection, ActionQ
   topology.shows_insides = subjects.empty();
   if (!subjects.empty()) {
     Box cluster{to_point(at), to_point(at) + to_point(size)};
-    const Box boards = subjects.take_room(cluster);
+    const Box boards = subjects.take_room(view, cluster);
     if (begin_region("subject", to_imvec(boards.least), {boards.width(), boards.height()},
                      theme().sunken, {0, 0}))
       subjects.draw(view, selection);

@@ -1,6 +1,6 @@
 // In every lab at 1280x800, when it opens, at the end of each step and throughout each challenge or
 // incident, in both layouts: no text or toast covers other text, and no plot is empty. In the
-// lab's own layout, a system's frames and lines are as stage_geometry.h demands.
+// lab's own layout, the frames, nodes and lines are as stage_geometry.h demands.
 #include "app/window/platform/headless_shell.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
@@ -53,7 +53,7 @@ struct Uncluttered : testing::TestWithParam<std::string> {
       const std::string name = GetParam() + "-" + moment + (all_panels ? "-all" : "");
       std::string clutter = clutter_in(screen.stage().probes());
       if (!all_panels)
-        clutter += system_flaws(screen.shell().workbench().topology, screen.stage().probes());
+        clutter += stage_flaws(screen.shell().workbench().topology, screen.stage().probes());
       screen.shell().enqueue(ShowToast{});
       if (clutter.empty()) continue;
       ADD_FAILURE() << name << clutter;

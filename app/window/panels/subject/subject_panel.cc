@@ -6,6 +6,7 @@
 #include "app/window/panels/subject/paint_board.h"
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/panels/topology/system/frame_layout.h"
+#include "app/window/panels/topology/tools/tool_bar.h"
 #include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
@@ -49,6 +50,7 @@ void SubjectPanel::show(std::vector<guide::Direction::Item> subjects, const RunV
   boards_.clear();
   for (const guide::Direction::Item& item : subjects)
     boards_.push_back({subject::BoardReader(subject::parse_subject(item.what), view.line)});
+  compared_ = {};
   if (subjects.empty()) return;
   cluster_ = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
   is_system_ = is_system(view.run.header().nodes, view.lab.system);
@@ -75,7 +77,7 @@ bool SubjectPanel::is_dismissed(const RunView& view) {
   return dismissed_at_ > 0;
 }
 
-Box SubjectPanel::take_room(Box& stage) const {
+Box SubjectPanel::take_room(const RunView& view, Box& stage) {
   std::size_t rows = 0;
   for (const ShownBoard& shown : boards_) rows = std::max(rows, shown.reader.usual_rows());
   const Box whole = stage;
@@ -86,9 +88,21 @@ Box SubjectPanel::take_room(Box& stage) const {
   const auto zoom_in = [&](const Box& box) {
     return fitted_camera(cluster_, box, ui().scale, false).zoom;
   };
-  const bool is_below = above.height() >= px(290) && (is_system_ || zoom_in(above) > zoom_in(left));
-  stage = is_below ? above : left;
-  return {is_below ? Point{whole.least.x, y} : Point{x, whole.least.y}, whole.greatest};
+  const auto area_in = [&](const Box& box) {
+    const Point tools{ToolBar::width(view, box.greatest - box.least), 0};
+    const Box room = room_for_frames({box.least + tools, box.greatest}, ui().scale);
+    return framed_area(view.run.header().nodes, view.lab,
+                       (room.greatest - room.least) * (1 / ui().scale));
+  };
+  // A wide board is easier to read, so a system must gain much by having it at its side.
+  constexpr float kClearGain = 1.6f;
+  const std::pair sizes{left.greatest - left.least, above.greatest - above.least};
+  if (std::exchange(compared_, sizes) != sizes)
+    is_below_ =
+        above.height() >= px(290) && (is_system_ ? kClearGain * area_in(above) >= area_in(left)
+                                                 : zoom_in(above) > zoom_in(left));
+  stage = is_below_ ? above : left;
+  return {is_below_ ? Point{whole.least.x, y} : Point{x, whole.least.y}, whole.greatest};
 }
 
 void SubjectPanel::draw(const RunView& view, Selection& selection) {

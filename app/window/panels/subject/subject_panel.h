@@ -14,7 +14,7 @@ class SubjectPanel {
   void show(std::vector<guide::Direction::Item> subjects, const RunView& view);
   bool empty() const { return boards_.empty(); }
   // Takes its room from the stage, at the right or at the bottom: whichever leaves the cluster larger.
-  Box take_room(Box& stage) const;
+  Box take_room(const RunView& view, Box& stage);
   void draw(const RunView& view, Selection& selection);
   bool is_reading() const;  // Another frame will show more.
   const std::vector<guide::Direction::Item>& shown_subjects() const { return subjects_; }
@@ -37,8 +37,10 @@ class SubjectPanel {
   std::vector<ShownBoard> boards_;  // One for each of them.
   std::uint64_t line_ = 0;
   core::Time since_{};
-  ClusterLayout cluster_;   // As it is at first, so that dragging a node does not move the boards.
-  bool is_system_ = false;  // Its frames need the width.
+  ClusterLayout cluster_;  // As it is at first, so that dragging a node does not move the boards.
+  bool is_system_ = false;
+  std::pair<Point, Point> compared_;  // The sizes of the two stages that it could leave,
+  bool is_below_ = false;             // and the choice between them.
 };
 
 }  // namespace window

@@ -83,13 +83,10 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
   if (quiet && wrong.empty() && asked.empty() && selection.node == core::kNobody &&
       selection.link_from == core::kNobody)
     return;
-  const auto first_of = [&](const NodeSite& s) {
-    return s.node != core::kNobody ? s.node : places.groups[s.group].nodes.front();
-  };
   for (std::size_t i = 0; i < places.sites.size(); ++i)
     for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
       const NodeSite &a = places.sites[i], &b = places.sites[j];
-      const core::NodeId x = first_of(a), y = first_of(b);
+      const core::NodeId x = a.nodes.front(), y = b.nodes.front();
       const auto [there, back] = wrong_of(i, j);
       const bool well = there == nullptr && back == nullptr;
       const bool selected = (selection.link_from == x && selection.link_to == y) ||
@@ -102,10 +99,6 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
       const GroupLayout& group_layout = places.groups[a.group];
       if (well && !selected && a.group == b.group && !group_layout.to.empty() &&
           group_layout.nodes.size() > kFew)
-        continue;
-      // Among regions, a line between two shards would suggest that data crosses over.
-      if (well && !places.frames.empty() && a.group == b.group &&
-          view.line.first_peer(x) != view.line.first_peer(y))
         continue;
       const Box span = box_around(lens.camera.to_screen(a.at), lens.camera.to_screen(b.at));
       if (!overlap(span, lens.window)) continue;
@@ -137,7 +130,6 @@ void add_links(const RunView& view, const Selection& selection, const ClusterLay
 // lose their color, so that the legend explains every color.
 static void add_legend_of_dots(const NameCache& names, const Viewport& lens, Drawing& out) {
   constexpr std::size_t kMaxColors = 3;
-  out.paths = false;
   std::set<record::NameId> types;
   if (lens.hidden != nullptr)
     for (const std::string& name : *lens.hidden) types.insert(names.find(name));
@@ -157,8 +149,6 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
   out.connections.clear();
   out.links.clear();
   out.flows.clear();
-  out.switches.clear();
-  out.gates.clear();
   out.crosses.clear();
   out.nodes.clear();
   out.legend.clear();
@@ -173,10 +163,7 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
   add_traffic(view, places, names, lens, out);
   add_request_path(selection, places, lens, out);
   if (places.is_system()) return add_legend_of_dots(names, lens, out);
-  add_breakers_and_limiters(places, lens, out);
-  out.paths = lens.flow > 0.5f && std::any_of(out.flows.begin(), out.flows.end(),
-                                              [](const auto& flow) { return flow.both; });
-  for (std::size_t id = 1; id < names.size() && !out.paths; ++id) {
+  for (std::size_t id = 1; id < names.size(); ++id) {
     const NameEntry& name = names.at(static_cast<record::NameId>(id));
     if (name.message && name.sent && (lens.messages == nullptr || lens.messages->shows(name.text)))
       out.legend.push_back({static_cast<record::NameId>(id), name.text,

@@ -29,8 +29,6 @@ void add_connections(const RunView& view, const Selection& selection, const Clus
                      const Viewport& lens, Drawing& out);
 void add_frames(const RunView& view, const Selection& selection, const ClusterLayout& places,
                 const Viewport& lens, Drawing& out);
-// After the traffic.
-void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out);
 // After all else, which the padlocks avoid.
 void add_encryption(const RunView& view, SettingsTracker& settings, const ClusterLayout& places,
                     const Viewport& lens, Drawing& out);

@@ -20,7 +20,6 @@ using Nodes = std::vector<record::NodeInfo>;
 using Ids = std::vector<core::NodeId>;
 
 inline constexpr float kNodeRadius = 34;       // In plane units.
-inline constexpr Point kHalfCard{88, 58};      // Likewise.
 inline constexpr std::size_t kMaxNodes = 110;  // Above this, each group is drawn as one glyph.
 
 // What a site is in the diagram of a system.
@@ -32,29 +31,50 @@ enum class SiteShape : std::uint8_t {
   pill,    // or a companion.
 };
 
-// One drawn item: a node or a collapsed group.
+// One drawn item: a node, or several of one group.
 struct NodeSite {
-  core::NodeId node = core::kNobody;  // kNobody: the whole group.
+  core::NodeId node = core::kNobody;  // kNobody: it stands for several.
+  Ids nodes{};
   std::size_t group = 0;
-  Point at;
-  bool box = false;   // Clients: a box instead of a circle.
-  bool card = false;  // A larger box with room for workers, a queue and a problem.
-  Point room{};  // For a card: how far it can extend from its center without touching the next.
-  // In a system, `room` is exactly half the size of a box.
+  Point at{};
+  bool box = false;  // Otherwise a circle.
   SiteShape shape = SiteShape::free;
+  // In a system.
+  Point room{};  // Half the size of a box.
   std::size_t frame = 0;
-  Box label{};  // For a circle in a frame: the room for its role. It may be empty.
+  Box label{};  // For a circle: the room for its role. It may be empty.
+
+  bool is_client_box() const { return box && shape == SiteShape::free; }
 };
 
+// The nodes that a group has in one region or cell, or all of them.
+struct GroupPart {
+  std::size_t group = 0;
+  Ids nodes{};
+};
+
+// The frame of a group, or a container: a region or a cell, which holds such frames.
 struct GroupFrame {
-  std::vector<std::size_t> groups;  // Its own, and then its companions.
+  std::string name{};
+  // Its own, and then its companions. A container has all that are in it.
+  std::vector<GroupPart> parts{};
+  std::optional<std::size_t> parent{};  // The container that it is in. That comes before it.
+  bool is_container = false;
+  core::Region region{};
+  std::size_t cell = 0;  // From 1; 0: it is not part of just one.
+
   Box box{};
   bool is_open = false;
   bool shows_links = false;  // Between its nodes.
   float pills_width = 0;     // At the right of its header.
   Box shards{};              // The room for a tile for each shard. It may be empty.
+
+  bool is_region() const { return is_container && region != core::Region::none; }
+  const GroupPart& owner() const { return parts.front(); }  // Not for a container.
 };
 
+// Between two frames in the same container or in none. All that goes from one container to another
+// shares one line.
 struct FrameLine {
   std::size_t from = 0, to = 0;  // Frames.
   Route route;
@@ -68,13 +88,14 @@ struct GroupLayout {
   std::vector<std::size_t> asks;  // Groups it uses only to find out where to send requests.
   // A client group: nothing calls it, and its nodes do not talk to each other.
   bool clients = false;
-  bool cards = false;  // Its nodes serve requests or call nodes that do.
+  bool works = false;  // Its nodes have workers and a queue.
   bool is_sidecar = false;
   bool collapsed = false;     // One glyph.
   bool can_collapse = false;  // The user can collapse and expand it.
   Point center;
   float radius = 0;  // The radius of its outermost ring.
   std::size_t cells = 1, shards = 1;
+  std::size_t host = 0;  // In a system: the group in whose frame it lives, or itself.
 
   std::size_t shard_of(core::NodeId node) const {
     return (node - nodes.front()) * cells * shards / nodes.size();
@@ -88,44 +109,37 @@ struct ClusterLayout {
   std::vector<GroupLayout> groups;
   std::vector<NodeSite> sites;
   std::vector<std::size_t> site_of;  // Indexed by node ID - 1.
-  // Both are empty unless it is a system.
+  float node_radius = kNodeRadius;
+  float shortest_link = 0;  // Between the centers of two circles of a ring; 0: there is none.
+  // The rest is empty unless it is a system.
   std::vector<GroupFrame> group_frames{};
   std::vector<FrameLine> lines{};
-  float node_radius = kNodeRadius;
-  // The corners found so far, by the indexes of two sites.
-  mutable std::map<std::pair<std::size_t, std::size_t>, std::vector<Point>> detours{};
-  // Both are empty in a system without regions: see regions/region_layout.h.
-  PlaceFrames frames{};
-  std::vector<core::Location> locations{};  // Indexed by node ID - 1.
-  std::vector<Box> cell_frames{};           // Only in a system without regions.
+  std::set<std::pair<std::size_t, std::size_t>> connections{};  // From host to host.
+  PlaceFrames frames{};  // Each region's container, and the buttons of its zones.
+  std::vector<core::Location> locations{};  // Indexed by node ID - 1, if it has regions.
+  // While the system is being edited: the room for what does not run yet, by the names of groups.
+  std::map<std::string, Box> added_boxes{};
+  std::map<std::pair<std::string, std::string>, Route> added_lines{};
 
-  // Of the line from one of `sites` to another, if a card or a region is in the way.
-  std::vector<Point> corners_between(const NodeSite& a, const NodeSite& b) const;
   bool is_system() const { return !group_frames.empty(); }
-  // The line between two frames, from the first to the second if there is one each way; or null.
+  // The line between two frames or their containers, from the first to the second if there is one each
+  // way; or null.
   const FrameLine* line_between(std::size_t from, std::size_t to) const;
-  // The nodes at an end of such a line: those of the frame's own group, and their sidecars.
+  // The nodes at an end of a line: those of the frame's own group, and their sidecars.
   Ids line_end(std::size_t frame) const;
   // Whether a line is drawn between these sites themselves.
   bool shows_link(const NodeSite& a, const NodeSite& b) const;
   // Whether the first node's group calls the second's.
   bool calls(core::NodeId from, core::NodeId to) const;
-  bool has_cards() const { return std::ranges::any_of(groups, &GroupLayout::cards); }
-  bool has_frames() const { return !frames.empty() || !cell_frames.empty(); }
-  bool has_detours() const {
-    return is_system() || has_cards() || (has_frames() && sites.size() <= 30);
+  // Its group has nodes in other frames too.
+  bool is_divided(const GroupFrame& frame) const {
+    return frame.is_container || frame.owner().nodes != groups[frame.owner().group].nodes;
   }
   const NodeSite& site_for(core::NodeId node) const { return sites[site_of[node - 1]]; }
   const GroupLayout& group_of(core::NodeId node) const { return groups[site_for(node).group]; }
-  // The node that stands for this one in lines: itself, or the first of its collapsed group.
-  core::NodeId representative_of(core::NodeId node) const {
-    const NodeSite& site = site_for(node);
-    return site.node != core::kNobody ? site.node : groups[site.group].nodes.front();
-  }
   // True if two nodes can talk: they are in the same non-client group, or in connected groups,
   // and not in different cells.
   bool linked(core::NodeId a, core::NodeId b) const;
-  bool linked(const NodeSite& a, const NodeSite& b) const;
   Box bounds() const;
 };
 

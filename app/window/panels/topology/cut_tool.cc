@@ -17,11 +17,6 @@ constexpr std::size_t kMaxLabeledPairs = 3;
 
 Point mouse_position() { return to_point(ImGui::GetIO().MousePos); }
 
-float overlap_area(const Box& a, const Box& b) {
-  return std::max(0.0f, std::min(a.greatest.x, b.greatest.x) - std::max(a.least.x, b.least.x)) *
-         std::max(0.0f, std::min(a.greatest.y, b.greatest.y) - std::max(a.least.y, b.least.y));
-}
-
 // The best place for a label: near its curve, but clear of it and of what is `taken`, and away from
 // the `ring`'s center, where the links are.
 Box place_label(const std::vector<Point>& curve, Point half, Point ring,
@@ -39,7 +34,7 @@ Box place_label(const std::vector<Point>& curve, Point half, Point ring,
         const Point nearest{std::clamp(end.x, box.least.x, box.greatest.x),
                             std::clamp(end.y, box.least.y, box.greatest.y)};
         float cost = distance(end, nearest) - 0.25f * std::min(distance(at, ring), px(300));
-        for (const Box& other : taken) cost += overlap_area(box, other) * per_covered_area;
+        for (const Box& other : taken) cost += shared_area(box, other) * per_covered_area;
         for (const Point p : curve) cost += box.contains(p) ? px(20) : 0;
         if (cost < least - 1) {
           least = cost;

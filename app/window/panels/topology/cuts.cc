@@ -5,7 +5,7 @@
 #include <numbers>
 #include <set>
 
-#include "app/window/panels/topology/regions/region_layout.h"
+#include "app/window/panels/topology/regions/region_state.h"
 
 namespace window {
 namespace {
@@ -151,13 +151,13 @@ std::vector<std::pair<Ids, Ids>> take_isolated_regions(const ClusterLayout& plac
     const Ids inside = nodes_in(places, frame->place);
     Ids outside;
     bool is_new = false, is_whole = true;
-    for (const NodeSite& site : places.sites) {
-      if (contains_id(inside, site.node)) continue;
-      outside.push_back(site.node);
+    for (core::NodeId other = 1; other <= places.site_of.size(); ++other) {
+      if (contains_id(inside, other)) continue;
+      outside.push_back(other);
       for (const core::NodeId id : inside) {
-        if (!places.linked(id, site.node)) continue;
-        is_new = is_new || cut.has(id, site.node);
-        is_whole = is_whole && all.has(id, site.node);
+        if (!places.linked(id, other)) continue;
+        is_new = is_new || cut.has(id, other);
+        is_whole = is_whole && all.has(id, other);
       }
     }
     if (!is_new || !is_whole) continue;
@@ -193,9 +193,6 @@ std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vect
     reach.least = {std::min(reach.least.x, p.x), std::min(reach.least.y, p.y)};
     reach.greatest = {std::max(reach.greatest.x, p.x), std::max(reach.greatest.y, p.y)};
   }
-  const auto members = [&](const NodeSite& site) {
-    return site.node != core::kNobody ? Ids{site.node} : places.groups[site.group].nodes;
-  };
   const auto crosses = [&](const Route& route) {
     bool found = false;
     route.for_each_leg([&](Point from, Point to) {
@@ -205,7 +202,8 @@ std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vect
   };
   const auto add = [&](const Ids& some, const Ids& others) {
     for (const auto x : some)
-      for (const auto y : others) crossed.push_back(ordered_pair(x, y));
+      for (const auto y : others)
+        if (places.linked(x, y)) crossed.push_back(ordered_pair(x, y));
   };
   for (const FrameLine& connection : places.lines)
     if (crosses(connection.route))
@@ -213,8 +211,7 @@ std::vector<NodePair> crossed_links(const ClusterLayout& places, const std::vect
   for (std::size_t i = 0; i < places.sites.size(); ++i)
     for (std::size_t j = i + 1; j < places.sites.size(); ++j) {
       const NodeSite &a = places.sites[i], &b = places.sites[j];
-      if (places.shows_link(a, b) && crosses({a.at, b.at, places.corners_between(a, b)}))
-        add(members(a), members(b));
+      if (places.shows_link(a, b) && crosses({a.at, b.at})) add(a.nodes, b.nodes);
     }
   std::sort(crossed.begin(), crossed.end());
   crossed.erase(std::unique(crossed.begin(), crossed.end()), crossed.end());
@@ -260,13 +257,8 @@ std::vector<std::string> cut_commands(const Nodes& nodes, const ClusterLayout& p
 std::vector<std::string> isolate_box_commands(const Nodes& nodes, const ClusterLayout& places,
                                               const Box& band) {
   Ids inside;
-  for (const NodeSite& site : places.sites) {
-    if (!band.contains(site.at)) continue;
-    if (site.node != core::kNobody) inside.push_back(site.node);
-    else
-      inside.insert(inside.end(), places.groups[site.group].nodes.begin(),
-                    places.groups[site.group].nodes.end());
-  }
+  for (const NodeSite& site : places.sites)
+    if (band.contains(site.at)) inside.insert(inside.end(), site.nodes.begin(), site.nodes.end());
   // The rest: the other nodes of every group with a node inside or, if only clients are inside, all
   // their upstreams.
   std::set<std::size_t> families;
@@ -414,6 +406,12 @@ std::vector<Point> dividing_line(const ClusterLayout& places, const Ids& a, cons
 std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point moved) {
   if (cut.a.empty() || cut.b.empty()) return {};
   const NodeSite &first = places.site_for(cut.a[0]), &other = places.site_for(cut.b[0]);
+  if (const PlaceFrame* const frame = frame_holding(places, cut.a); frame != nullptr && cut.sides)
+    return curve_around(diagram::moved(frame->box, moved));
+  // Its peers are in other regions, or it is the only one of them here.
+  if (cut.sides && first.frame != other.frame && first.group == other.group &&
+      nodes_on_ring(places, cut.a) == places.group_frames[first.frame].owner().nodes)
+    return curve_around(diagram::moved(places.group_frames[first.frame].box, moved));
   if (const FrameLine* const line = places.line_between(first.frame, other.frame)) {
     const Point middle = line->route.at(0.5f) + moved;
     const Point across = right_normal(line->route.at(0.45f), line->route.at(0.55f)) * 16;
@@ -425,8 +423,6 @@ std::vector<Point> cut_curve(const ClusterLayout& places, const Cut& cut, Point 
     const Point middle = (a + b) * 0.5f + moved, across = right_normal(a, b) * 20;
     return {middle - across, middle + across};
   }
-  if (const PlaceFrame* const frame = frame_holding(places, cut.a))
-    return curve_around({frame->box.least + moved, frame->box.greatest + moved});
   const Ids a = nodes_on_ring(places, cut.a), b = nodes_on_ring(places, cut.b);
   const Point around = centroid(places, a);
   float rho = 0, nearest = 1e30f;

@@ -23,7 +23,7 @@ using diagram::polyline_crosses;
 using diagram::right_normal;
 using diagram::Route;
 using diagram::segments_cross;
-using diagram::shortest_way;
+using diagram::shared_area;
 using diagram::unit_vector;
 
 }  // namespace window

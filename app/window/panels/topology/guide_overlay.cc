@@ -14,12 +14,6 @@ Point node_half_size(const DrawnNode& node) {
   return node.box ? node.half : Point{node.radius, node.radius};
 }
 
-float intersection_area(const Box& a, const Box& b) {
-  const float wide = std::min(a.greatest.x, b.greatest.x) - std::max(a.least.x, b.least.x),
-              tall = std::min(a.greatest.y, b.greatest.y) - std::max(a.least.y, b.least.y);
-  return std::max(0.0f, wide) * std::max(0.0f, tall);
-}
-
 // Tries all sides of the node, and takes the one where the label covers least. Nodes count for more
 // than their labels.
 Box place_beside(const DrawnNode& node, Point half, const Drawing& drawing,
@@ -39,11 +33,10 @@ Box place_beside(const DrawnNode& node, Point half, const Drawing& drawing,
       for (const DrawnNode& other : drawing.nodes) {
         const Point size = node_half_size(other);
         covered +=
-            intersection_area(box, {other.at - size, other.at + size}) * (&other == &node ? 40 : 4);
+            shared_area(box, {other.at - size, other.at + size}) * (&other == &node ? 40 : 4);
         // Its log and its last words.
         const Point side{other.outer_left ? -px(100) : px(100), px(30)};
-        if (!other.box)
-          covered += intersection_area(box, box_around(other.at, other.at + side)) / 2;
+        if (!other.box) covered += shared_area(box, box_around(other.at, other.at + side)) / 2;
       }
       if (best.width() == 0 || covered < least) {
         best = box;
@@ -86,14 +79,6 @@ void hide_numbers(Drawing& drawing) {
   for (DrawnNode& node : drawing.nodes) {
     if (node.box) node.second.clear();  // A circle's is its term.
     if (node.node != core::kNobody) node.words.clear();
-    if (node.workers && node.workers->room > 0)
-      node.bars.insert(node.bars.begin(), {"queue", 0, "", false});
-    for (DrawnMetricBar& bar : node.bars) {
-      bar.part = 0;
-      bar.words = "?";
-      bar.bad = false;
-    }
-    node.workers.reset();
     node.badges.clear();
     node.trouble.clear();
     node.said.clear();
@@ -105,6 +90,8 @@ void hide_numbers(Drawing& drawing) {
     node.utilization.reset();
   }
   for (DrawnFrame& frame : drawing.frames) {
+    if (frame.is_container) continue;
+    frame.workers.reset();
     for (diagram::Figure& figure : frame.figures) figure = {"?", figure.caption};
     if (frame.is_open) frame.note = frame.subtitle;
     frame.status = frame.figures.empty() ? "" : frame.subtitle;
@@ -116,7 +103,7 @@ void hide_numbers(Drawing& drawing) {
     }
   }
   for (DrawnConnection& line : drawing.connections) {
-    line.label.clear();
+    if (line.has_arrow) line.label.clear();  // A round trip is given, and not measured.
     line.branches.clear();
     if (!line.is_broken) line.health = Health::normal;
   }

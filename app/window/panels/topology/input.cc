@@ -28,14 +28,20 @@ bool Topology::update_hover() {
   return hovered;
 }
 
-// The picked tool comes first, then the chips, then the cuts, and then all else.
+// The picked tool comes first, then the chips, an editor, the cuts, and then all else.
 void Topology::dispatch_mouse(bool hovered, const RunView& view, Selection& selection,
-                              ActionQueue& actions) {
+                              ActionQueue& actions, const StageEditor* editor) {
+  if (editor != nullptr && editor->is_dragging) {
+    editor->handle_mouse(false);
+    under_ = {};
+    return;
+  }
   if (tools_.tool() != Tool::select) return apply_tool(hovered, view, actions);
   fault_tool_.clear();
   const bool is_free = hovered && gesture_.what == Gesture::Kind::none;
   if (view.is_open_incident()) return handle_mouse(hovered, selection);
   if (chips_.handle_mouse(is_free && !cuts_.is_dragging(), menu_, actions) ||
+      (editor != nullptr && editor->handle_mouse(is_free && !cuts_.is_dragging())) ||
       cuts_.handle_mouse(is_free, under_, menu_, actions)) {
     gesture_ = {};
     under_ = {};
@@ -66,8 +72,10 @@ void Topology::apply_tool(bool hovered, const RunView& view, ActionQueue& action
 
 void Topology::on_double_click() {
   if (under_.what == HitResult::Kind::ground) return request_fit();
-  if (under_.what != HitResult::Kind::node)
-    return toggle_group(places_.group_frames[under_.index].groups.front());
+  if (under_.what != HitResult::Kind::node) {
+    const GroupFrame& frame = places_.group_frames[under_.index];
+    return frame.is_container ? request_fit() : toggle_group(frame.owner().group);
+  }
   const DrawnNode& node = drawing_.nodes[under_.index];
   if (node.node == core::kNobody) toggle_group(node.group);
   else open_insides({node.node});
@@ -79,6 +87,15 @@ std::optional<std::size_t> Topology::frame_of(HitResult hit) const {
     return hit.index;
   if (hit.what == What::node && places_.is_system()) return places_.sites[hit.index].frame;
   return std::nullopt;
+}
+
+Ids Topology::carried_nodes() const {
+  const std::optional<std::size_t> frame = frame_of(gesture_.on);
+  if (gesture_.what != Gesture::Kind::node || places_.frames.empty() || !frame ||
+      places_.group_frames[*frame].is_container)
+    return {};
+  if (gesture_.on.what == HitResult::Kind::node) return places_.sites[gesture_.on.index].nodes;
+  return places_.group_frames[*frame].owner().nodes;
 }
 
 void Topology::handle_mouse(bool hovered, Selection& selection) {
@@ -114,7 +131,7 @@ void Topology::on_press(int button) {
   gesture_.on = under_;
   gesture_.add = ImGui::GetIO().KeyShift || ImGui::GetIO().KeyCtrl;
   if (const auto frame = frame_of(under_)) {
-    const auto offset = frame_choices_.offsets.find(owner_of(*frame).name);
+    const auto offset = frame_choices_.offsets.find(outer_frame(*frame).name);
     if (offset != frame_choices_.offsets.end()) gesture_.grabbed = offset->second;
   } else if (under_.what == HitResult::Kind::node) {
     gesture_.grabbed = places_.sites[under_.index].at;
@@ -140,8 +157,12 @@ void Topology::on_press(int button) {
       gesture_.to = drawing_.crosses[i].to;
       break;
     case HitResult::Kind::connection:
-      gesture_.from = owner_of(places_.lines[i].from).nodes.front();
-      gesture_.to = owner_of(places_.lines[i].to).nodes.front();
+      for (const core::NodeId from : places_.line_end(places_.lines[i].from))
+        for (const core::NodeId to : places_.line_end(places_.lines[i].to))
+          if (gesture_.from == core::kNobody && places_.linked(from, to)) {
+            gesture_.from = from;
+            gesture_.to = to;
+          }
       break;
     default:
       break;
@@ -154,6 +175,8 @@ bool Topology::still_exists(HitResult hit) const {
       std::pair{What::node, drawing_.nodes.size()}, {What::dot, drawing_.dots.size()},
       {What::lost, drawing_.crosses.size()},        {What::link, drawing_.links.size()},
       {What::flow, drawing_.flows.size()},          {What::legend, layout_.legend.size()}};
+  if (hit.what == What::connection) return hit.index < drawing_.connections.size();
+  if (hit.what != What::node && frame_of(hit) && hit.index >= drawing_.frames.size()) return false;
   if (hit.what == What::shard) return hit.shard < drawing_.frames[hit.index].shards.size();
   for (const auto& [kind, size] : sizes)
     if (kind == hit.what) return hit.index < size;
@@ -173,8 +196,8 @@ void Topology::on_drag() {
   if (gesture_.what == What::press) return;
   if (gesture_.what == What::pan) lens_.camera.at = lens_.camera.at + to_point(io.MouseDelta);
   else move_grabbed(gesture_.grabbed + off * (1 / lens_.camera.zoom));
-  // Otherwise the view would jump on release. Among frames, the node snaps into place instead.
-  if (gesture_.what == What::pan || places_.frames.empty()) fitted_ = false;
+  // Otherwise the view would jump on release. A node that is carried snaps into place instead.
+  if (carried_nodes().empty()) fitted_ = false;
 }
 
 core::Location Topology::place_under_mouse() const {
@@ -182,15 +205,12 @@ core::Location Topology::place_under_mouse() const {
 }
 
 void Topology::drop_into_frame(const RunView& view, ActionQueue& actions) {
-  if (places_.frames.empty() || gesture_.what != Gesture::Kind::node || ImGui::IsMouseDown(0))
-    return;
-  placed_ = false;
-  const core::NodeId node = places_.sites[gesture_.on.index].node;
+  Ids nodes = carried_nodes();
+  if (ImGui::IsMouseDown(0) || view.is_open_incident()) return;
   const core::Location to = place_under_mouse();
-  if (to.region == core::Region::none || to.contains(places_.locations[node - 1]) ||
-      view.is_open_incident())
-    return;
-  actions.issue_command("move " + format_node_list(view.run.header().nodes, {node}) + " to " +
+  std::erase_if(nodes, [&](core::NodeId id) { return to.contains(places_.locations[id - 1]); });
+  if (nodes.empty() || to.region == core::Region::none) return;
+  actions.issue_command("move " + format_node_list(view.run.header().nodes, nodes) + " to " +
                         core::location_text(to));
 }
 
@@ -213,7 +233,9 @@ void Topology::on_click(Selection& selection) {
     case What::header:
     case What::frame:
     case What::shard:
-      selection.node = owner_of(on.index).nodes.front();
+      selection.node = core::kNobody;
+      if (const GroupFrame& frame = places_.group_frames[on.index]; !frame.is_container)
+        selection.node = frame.owner().nodes.front();
       selection.link_from = selection.link_to = core::kNobody;
       picked_.clear();
       break;
@@ -236,9 +258,8 @@ void Topology::on_click(Selection& selection) {
 // Selecting a second node compares it with the first.
 void Topology::click_node(std::size_t site, bool add, Selection& selection) {
   const NodeSite& place = places_.sites[site];
-  if (place.node == core::kNobody && !place.card) return;
-  const core::NodeId node =
-      place.node != core::kNobody ? place.node : places_.groups[place.group].nodes.front();
+  if (place.node == core::kNobody && !places_.is_system()) return;
+  const core::NodeId node = place.nodes.front();
   selection.link_from = selection.link_to = core::kNobody;
   if (!add) {
     picked_.clear();
@@ -261,15 +282,11 @@ void Topology::click_node(std::size_t site, bool add, Selection& selection) {
 
 void Topology::open_menu(Selection& selection) {
   using What = HitResult::Kind;
-  const auto members = [&](core::NodeId id) {
-    const GroupLayout& group = places_.group_of(id);
-    return group.collapsed ? group.nodes : Ids{id};
-  };
   const HitResult on = gesture_.on;
   switch (on.what) {
     case What::node: {
       const NodeSite& site = places_.sites[on.index];
-      if (site.node == core::kNobody) return menu_.open_for_nodes(places_.groups[site.group].nodes);
+      if (site.node == core::kNobody) return menu_.open_for_nodes(site.nodes);
       if (picked_.count(site.node) != 0)
         return menu_.open_for_nodes({picked_.begin(), picked_.end()});
       picked_.clear();
@@ -280,7 +297,10 @@ void Topology::open_menu(Selection& selection) {
     case What::header:
     case What::frame:
     case What::shard:
-      return menu_.open_for_nodes(owner_of(on.index).nodes);
+      if (const GroupFrame& frame = places_.group_frames[on.index]; !frame.is_container)
+        return menu_.open_for_nodes(frame.owner().nodes);
+      else if (frame.is_region()) return menu_.open_for_place(place_under_mouse());
+      return menu_.open_for_nodes(places_.line_end(on.index));
     case What::connection:
       return menu_.open_for_link(places_.line_end(places_.lines[on.index].from),
                                  places_.line_end(places_.lines[on.index].to));
@@ -288,11 +308,10 @@ void Topology::open_menu(Selection& selection) {
     case What::flow:
     case What::dot:
     case What::lost:
-      return menu_.open_for_link(members(gesture_.from), members(gesture_.to));
+      return menu_.open_for_link(places_.site_for(gesture_.from).nodes,
+                                 places_.site_for(gesture_.to).nodes);
     case What::ground:
     case What::legend:
-      if (const core::Location place = place_under_mouse(); place.region != core::Region::none)
-        return menu_.open_for_place(place);
       return menu_.open_for_background();
   }
 }

@@ -3,6 +3,7 @@
 #include "app/window/panels/topology/paint/paint.h"
 #include "app/window/panels/topology/status_line.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/output/diagram/nesting.h"
 
 namespace window {
 namespace {
@@ -113,9 +114,14 @@ void lay_out_system(const Drawing& drawing, LabelLayout& layout) {
   layout.footer = {{left + px(kLegendButtonWidth), window.greatest.y - px(22)},
                    {right, window.greatest.y - px(7)}};
   layout.legend.resize(drawing.legend.size());
+  // The colors of the lines come first.
+  constexpr float kLineEntry = 104;
+  std::set<Health> colors;
+  for (const DrawnConnection& line : drawing.connections) colors.insert(line.health);
+  const float reserved = px(kLineEntry) * static_cast<float>(colors.size());
   for (std::size_t i = drawing.legend.size(); i-- > 0;) {
     const float width = px(27) + text_size(drawing.legend[i].name, ui().fonts.small).x;
-    if (width > layout.footer.width()) continue;
+    if (width > layout.footer.width() - reserved) continue;
     layout.footer.greatest.x -= width;
     layout.legend[i] = {{layout.footer.greatest.x + px(4), layout.footer.least.y},
                         layout.footer.greatest + Point{width, 0}};
@@ -131,13 +137,17 @@ Box status_line_of_cluster(const Box& window) {
   return {at, {window.greatest.x - px(18), at.y + px(kTall)}};
 }
 
+float header_height_of(const DrawnFrame& frame) {
+  return px(frame.is_container ? diagram::kContainerHeader : diagram::kHeaderHeight);
+}
+
 HitResult hit_test_frames(const Drawing& drawing, Point mouse) {
   for (std::size_t i = drawing.frames.size(); i-- > 0;) {
     const DrawnFrame& frame = drawing.frames[i];
     for (std::size_t shard = 0; shard < frame.shards.size(); ++shard)
       if (frame.shards[shard].box.contains(mouse)) return {HitResult::Kind::shard, i, shard};
     if (!frame.box.contains(mouse)) continue;
-    const bool is_header = mouse.y < frame.box.least.y + px(diagram::kHeaderHeight);
+    const bool is_header = mouse.y < frame.box.least.y + header_height_of(frame);
     return {is_header ? HitResult::Kind::header : HitResult::Kind::frame, i};
   }
   return {};
@@ -152,7 +162,7 @@ std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window) {
       boxes.push_back(grown({line.at(part), line.at(part)}, px(3)));
   for (const DrawnFrame& frame : drawing.frames) {
     boxes.push_back(
-        {frame.box.least, {frame.box.greatest.x, frame.box.least.y + px(diagram::kHeaderHeight)}});
+        {frame.box.least, {frame.box.greatest.x, frame.box.least.y + header_height_of(frame)}});
     if (!frame.shards.empty()) boxes.push_back(frame.shards_room);
   }
   for (const DrawnNode& node : drawing.nodes) {
@@ -246,6 +256,17 @@ LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> 
   for (const auto& node : drawing.nodes)
     layout.titles.push_back(place_title(drawing, layout, node));
   return layout;
+}
+
+void uncolor_unexplained_messages(const LabelLayout& layout, Drawing& drawing) {
+  std::vector<char> is_explained;  // By type.
+  for (std::size_t i = 0; i < drawing.legend.size(); ++i) {
+    const record::NameId type = drawing.legend[i].type;
+    is_explained.resize(std::max<std::size_t>(is_explained.size(), type + 1));
+    is_explained[type] = layout.legend[i].width() > 0;
+  }
+  for (DrawnMessage& dot : drawing.dots)
+    if (dot.type >= is_explained.size() || !is_explained[dot.type]) dot.type = 0;
 }
 
 HitResult hit_test(const Drawing& drawing, const LabelLayout& layout, Point mouse) {

@@ -61,7 +61,7 @@ LegendGroup node_legend(const RunView& view) {
   if (!usual.empty())
     group.rows.push_back({LegendSample::node, strings::join(usual, ", "), NodeStyle::ordinary, {}});
   if (cards)
-    group.rows.push_back({LegendSample::card, "requests fail here; the card shows why", {}, {}});
+    group.rows.push_back({LegendSample::card, "requests fail here; the frame shows why", {}, {}});
   group.rows.push_back({LegendSample::node, "down", NodeStyle::down, {}});
   group.rows.push_back({LegendSample::paused, "paused", {}, {}});
   return group;
@@ -70,7 +70,7 @@ LegendGroup node_legend(const RunView& view) {
 // The picture elements that any node uses.
 LegendGroup insides_legend(const RunView& view) {
   LegendGroup group{"Inside a node", {}};
-  bool timers = false, log = false, works = false, breakers = false;
+  bool timers = false, log = false, works = false;
   for (const auto& node : view.run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(node.kind);
     if (kind == nullptr || node.id > view.moment.nodes.size()) continue;
@@ -80,7 +80,6 @@ LegendGroup insides_legend(const RunView& view) {
     if (shown >= view.run.size()) continue;
     const core::Picture picture = kind->picture(view.run.at(shown).body, false);
     log = log || picture.log.has_value();
-    breakers = breakers || !picture.switches.empty();
   }
   if (timers) group.rows.push_back({LegendSample::timer, "time left until a timer fires", {}, {}});
   if (log) {
@@ -93,13 +92,7 @@ LegendGroup insides_legend(const RunView& view) {
     group.rows.push_back(
         {LegendSample::entry, "missing: others have it", {}, LogEntryState::missing});
   }
-  if (works) {
-    group.rows.push_back({LegendSample::worker, "workers: busy, free", {}, {}});
-    group.rows.push_back({LegendSample::queue, "requests waiting for a worker", {}, {}});
-  }
-  if (breakers)
-    group.rows.push_back(
-        {LegendSample::breaker, "circuit breaker, open: requests fail at once", {}, {}});
+  if (works) group.rows.push_back({LegendSample::worker, "workers: busy, free", {}, {}});
   return group;
 }
 
@@ -138,13 +131,6 @@ void paint_symbol(ImDrawList& list, const LegendRow& row, Point c) {
                          t.accent, px(2));
       return list.AddRect(to_imvec(c - half + Point{px(6), 0}),
                           to_imvec(c + half + Point{px(6), 0}), t.strong_line, px(2));
-    case LegendSample::queue:
-      list.AddRectFilled(to_imvec(c - Point{px(14), px(3)}), to_imvec(c + Point{px(14), px(3)}),
-                         faded(t.strong_line, 0.3f), px(2));
-      return list.AddRectFilled(to_imvec(c - Point{px(14), px(3)}),
-                                to_imvec(c + Point{px(2), px(3)}), t.accent, px(2));
-    case LegendSample::breaker:
-      return paint_breaker(list, {c, 0, 0, core::BreakerViewState::open});
     case LegendSample::cut:
       return paint_dashed(list, c - wide, c + wide, t.bad, px(1.6f));
     case LegendSample::fault:

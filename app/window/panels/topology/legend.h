@@ -18,8 +18,6 @@ struct LegendRow {
     timer,
     entry,  // A log entry.
     worker,
-    queue,
-    breaker,
     cut,
     fault,
     retries,

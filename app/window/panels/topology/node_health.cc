@@ -128,22 +128,6 @@ std::string client_summary(const RunView& view, const NameCache& names, const Gr
   return text;
 }
 
-std::vector<DrawnMetricBar> metric_bars(const RunView& view, const GroupLayout& group,
-                                        core::NodeId node, const world::Kind& kind) {
-  std::vector<DrawnMetricBar> bars;
-  if (const outcome::Requests* requests = own_requests(view, group);
-      requests != nullptr && requests->ended() > 0)
-    bars.push_back({"success", static_cast<float>(1 - requests->failed_share()),
-                    success_text(*requests),
-                    outcome::health_of(requests->failed_share()) == Health::failing});
-  for (const core::KeyMetric& metric : kind.descriptor.key_metrics)
-    if (const auto figure = charts::key_figure(view.line, {&node, 1}, metric, view.at);
-        figure && figure->share)
-      bars.push_back({std::string(figure->caption), static_cast<float>(*figure->share),
-                      figure->value, figure->is_alarming});
-  return bars;
-}
-
 NodeProblem worst_problem(const RunView& view, const NameCache& names, const record::NodeInfo& node,
                           const core::Picture& picture, const Ids& doubted) {
   const auto* const kind = catalog::find_kind(node.kind);

@@ -19,10 +19,6 @@ std::string success_text(const outcome::Requests& requests);
 std::string client_summary(const RunView& view, const NameCache& names, const GroupLayout& group,
                            const Ids& nodes, const world::Kind& kind);
 
-// For a card: a client's success, or the key metrics of a server that are percentages.
-std::vector<DrawnMetricBar> metric_bars(const RunView& view, const GroupLayout& group,
-                                        core::NodeId node, const world::Kind& kind);
-
 // `doubted`: the other nodes that suspect it or consider it dead.
 struct NodeProblem {
   std::string words;   // "refuses 210/s: queue full"; empty if healthy.

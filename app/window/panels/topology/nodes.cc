@@ -158,12 +158,11 @@ struct NodeBuilder {
     for (const auto& info : view.run.header().nodes) {
       const auto& spell = view.moment.nodes[info.id - 1].spell;
       const std::string& role = names.at(spell.role).text;
-      const bool looked_at = detail == 2 || places.sites.size() <= kFew ||
-                             places.site_for(info.id).card || places.is_system() ||
+      const bool looked_at = detail == 2 || places.sites.size() <= kFew || places.is_system() ||
                              info.id == detail_count || is_leader_role(info.kind, role);
       seen.push_back({looked_at ? &insides_cache().picture(view, info) : &kNothing, role});
       const core::Picture& picture = *seen.back().picture;
-      if (places.group_of(info.id).name != info.group) continue;  // Folded into another's card.
+      if (places.group_of(info.id).name != info.group) continue;  // Folded into another's frame.
       GroupSummary& group = facts[view.line.first_peer(info.id)];
       ++group.nodes;
       group.epoch = std::max(group.epoch, spell.epoch);
@@ -212,15 +211,15 @@ struct NodeBuilder {
                        (own_kind != nullptr && role == own_kind->descriptor.usual_role) ||
                        ((!one_leads || places.groups[site.group].nodes.size() > kFew) &&
                         alike != group.roles.end() && alike->second * 2 > group.nodes);
-    node.look = !spell.up                           ? Way::down
-                : stale                             ? Way::stale
-                : leading                           ? Way::lead
-                : usual || (site.box && !site.card) ? Way::ordinary
-                                                    : Way::busy;
-    node.title = !spell.up                           ? "down"
-                 : stale                             ? role + " of a past " + epoch
-                 : usual || (site.box && !site.card) ? ""
-                                                     : role;
+    node.look = !spell.up                       ? Way::down
+                : stale                         ? Way::stale
+                : leading                       ? Way::lead
+                : usual || site.is_client_box() ? Way::ordinary
+                                                : Way::busy;
+    node.title = !spell.up                       ? "down"
+                 : stale                         ? role + " of a past " + epoch
+                 : usual || site.is_client_box() ? ""
+                                                 : role;
     if (spell.paused) node.title += node.title.empty() ? "paused" : " \u00b7 paused";
     if (spell.epoch > 0 && spell.up) node.second = epoch + " " + strings::format_count(spell.epoch);
     node.has_fault = has_fault(moment.around);
@@ -236,7 +235,7 @@ struct NodeBuilder {
       node.windows = picture.windows;
     }
     // Working out a ring takes a while, and in a crowd there is no room for it.
-    if (spell.up && (site.card || !site.box) && places.sites.size() <= kMaxSaid)
+    if (spell.up && !site.is_client_box() && places.sites.size() <= kMaxSaid)
       node.badges = make_badges(site.node, picture, insides_cache().ring_shares(view, info));
     // Beside a circle, its share and its number of keys take one line.
     if (!site.box && !node.words.empty() && !node.badges.empty())
@@ -264,15 +263,10 @@ struct NodeBuilder {
       else if (!trouble.words.empty()) worse.insert(site.group);
     }
     if (has_tooltip) node.tip = node_tooltip(view, node, picture);
-    if (site.card) {
-      node.kin = places.groups[site.group].clients ? info.group : singular(info.group);
-      if (spell.up) node.workers = picture.workers;
-      if (spell.up && own_kind != nullptr && !places.is_system())
-        node.bars = metric_bars(view, places.groups[site.group], site.node, *own_kind);
-    }
+    node.zone = moment.location.zone;
     node.switches = picture.switches;
     node.gates = picture.gates;
-    if (!site.box || (site.card && !places.groups[site.group].clients)) return;
+    if (!site.box || !places.groups[site.group].clients) return;
     node.kin = info.group + sessions_per_client(view, info.group);
     if (const auto* kind = catalog::find_kind(info.kind); kind != nullptr && spell.up)
       node.second = client_summary(view, names, places.groups[site.group], {site.node}, *kind);
@@ -282,28 +276,28 @@ struct NodeBuilder {
     const GroupLayout& group = places.groups[site.group];
     std::map<std::string, std::size_t> roles;
     std::size_t down = 0;
-    for (const auto id : group.nodes) {
+    for (const auto id : site.nodes) {
       const auto& moment = view.moment.nodes[id - 1];
       if (moment.spell.up) ++roles[seen[id - 1].role];
       else ++down;
       node.selected = node.selected || selection.node == id;
     }
-    node.name = group.name + " \u00d7" + std::to_string(group.nodes.size());
+    node.name = group.name + " \u00d7" + std::to_string(site.nodes.size());
     for (const auto& [role, count] : roles)
       if (!role.empty() && roles.size() + (down > 0 ? 1 : 0) <= 3)
         node.words += (node.words.empty() ? "" : " \u00b7 ") + std::to_string(count) + " " + role;
     if (down > 0) node.title = std::to_string(down) + " down";
-    node.tip = group_tooltip(group, down);
+    node.tip = group_tooltip(group, site.nodes.size(), down);
     if (const auto* kind = catalog::find_kind(group.kind); kind != nullptr && group.clients)
-      node.second = client_summary(view, names, group, group.nodes, *kind);
-    if (site.card) summarize_nodes(group, down, node);
+      node.second = client_summary(view, names, group, site.nodes, *kind);
+    if (places.is_system()) summarize_nodes(site, down, node);
   }
 
   // For a closed frame or a companion: what its nodes guard, and the worst of their problems.
-  void summarize_nodes(const GroupLayout& group, std::size_t down, DrawnNode& node) const {
-    node.name = group.name;
-    if (down == group.nodes.size()) node.look = DrawnNode::Appearance::down;
-    for (const auto id : group.nodes) {
+  void summarize_nodes(const NodeSite& site, std::size_t down, DrawnNode& node) const {
+    node.name = places.groups[site.group].name;
+    if (down == site.nodes.size()) node.look = DrawnNode::Appearance::down;
+    for (const auto id : site.nodes) {
       if (!view.moment.nodes[id - 1].spell.up) continue;
       const core::Picture& picture = *seen[id - 1].picture;
       if (picture.version) node.versions.push_back(picture.version->running);
@@ -343,7 +337,6 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
     node.node = site.node;
     node.group = site.group;
     node.box = site.box;
-    node.card = site.card;
     node.at = lens.camera.to_screen(site.at);
     node.radius = radius;
     node.half = box_half_size(site, lens);
@@ -354,7 +347,7 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
     // A lone node that calls others has its links on the right.
     node.outer_left =
         site.at.x < group.center.x - 1 || (group.nodes.size() == 1 && !group.to.empty());
-    node.low = !places.has_frames() && site.at.y > group.center.y + 1;
+    node.low = site.at.y > group.center.y + 1;
     node.top = group.nodes.size() > 3 && !node.low && std::abs(site.at.x - group.center.x) <= 1;
     if (site.node != core::kNobody) builder.build_single_node(site, node);
     else {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "app/window/panels/topology/node_health.h"
-#include "app/window/panels/topology/regions/region_layout.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/kinds.h"
@@ -39,6 +39,12 @@ void add_node_problems(const RunView& view, const NameCache& names, InsidesCache
     const auto& spell = view.moment.nodes[info.id - 1].spell;
     if (!spell.up) add_status_item(items, {info.name, "down", spell.since, true});
     else if (spell.paused) add_status_item(items, {info.name, "paused", spell.since, true});
+    if (drawing.frames.empty()) continue;  // On a ring, their chips are plain to see.
+    const timeline::NodeFaults& faults = view.moment.nodes[info.id - 1].around;
+    if (faults.slow != core::Duration{})
+      add_status_item(items, {info.name, "slow", Time::min(), false});
+    if (faults.skew != core::Duration{})
+      add_status_item(items, {info.name, "clock skewed", Time::min(), false});
   }
   std::vector<std::pair<std::string, NodeProblem>> troubles;
   std::map<std::string, std::size_t> having;
@@ -96,16 +102,24 @@ void add_overloaded_targets(const RunView& view, const Drawing& drawing,
   }
 }
 
+// A whole group goes by its name.
+std::string name_of_side(const RunView& view, const ClusterLayout& places, const Ids& side) {
+  const GroupLayout& group = places.group_of(side.front());
+  if (places.is_system() && side == group.nodes) return group.name;
+  return format_node_list(view.run.header().nodes, side);
+}
+
 void add_cut_problems(const RunView& view, const ClusterLayout& places,
                       const std::vector<Cut>& cuts, std::vector<StatusItem>& items) {
-  const auto& nodes = view.run.header().nodes;
   for (const Cut& cut : cuts) {
     const bool one_way = cut.a_to_b != cut.b_to_a;
     if (!cut.sides) {
-      const char* const between = !one_way ? "\u2013" : cut.a_to_b ? " \u2192 " : " \u2190 ";
-      add_status_item(items,
-                      {format_node_list(nodes, cut.a) + between + format_node_list(nodes, cut.b),
-                       one_way ? "cut one way" : "cut", cut.since, true, 2});
+      const char* const between = !one_way     ? (places.is_system() ? " \u2194 " : "\u2013")
+                                  : cut.a_to_b ? " \u2192 "
+                                               : " \u2190 ";
+      add_status_item(
+          items, {name_of_side(view, places, cut.a) + between + name_of_side(view, places, cut.b),
+                  one_way ? "cut one way" : "cut", cut.since, true, 2});
       continue;
     }
     // A node cut from both clients and its own group is reported as cut off; the clients are not.
@@ -115,10 +129,10 @@ void add_cut_problems(const RunView& view, const ClusterLayout& places,
     if (cut.a.empty() || cut.b.empty()) continue;
     const Ids& smaller = weight(cut.b) < weight(cut.a) ? cut.b : cut.a;
     const PlaceFrame* const frame = frame_holding(places, cut.a);
-    add_status_item(
-        items, {frame != nullptr ? location_title(frame->place) : format_node_list(nodes, smaller),
-                one_way ? "cut off one way" : "cut off", cut.since, true,
-                frame != nullptr ? 1 : smaller.size()});
+    add_status_item(items, {frame != nullptr ? location_title(frame->place)
+                                             : name_of_side(view, places, smaller),
+                            one_way ? "cut off one way" : "cut off", cut.since, true,
+                            frame != nullptr ? 1 : smaller.size()});
   }
 }
 

@@ -3,7 +3,6 @@
 #include <cmath>
 
 #include "app/window/panels/topology/guide_overlay.h"
-#include "app/window/panels/topology/regions/region_layout.h"
 #include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/panels/topology/status_line.h"
 #include "app/window/panels/topology/text/stage_tooltips.h"
@@ -25,7 +24,8 @@ static void hide_insides(DrawnNode& node) {
   node.clock.reset();
 }
 
-void Topology::draw(const RunView& view, Selection& selection, ActionQueue& actions) {
+void Topology::draw(const RunView& view, Selection& selection, ActionQueue& actions,
+                    const StageEditor* editor) {
   const auto& nodes = view.run.header().nodes;
   if (nodes.empty()) return empty("This run has no nodes.");
   if (view.moment.nodes.size() != nodes.size()) return empty("Reading the run\u2026");
@@ -34,6 +34,11 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   lens_.window = {whole.least + Point{ToolBar::width(view, whole.greatest - whole.least), 0},
                   whole.greatest};
   tools_.draw({whole.least, {lens_.window.least.x, whole.greatest.y}}, actions);
+  const auto edits = editor != nullptr ? std::optional(editor->additions) : std::nullopt;
+  if (std::exchange(frame_choices_.edits, edits) != edits) {
+    placed_ = false;
+    fitted_ = true;
+  }
   update_positions(view, selection);
   update_viewport(view);
   faults_ = active_faults(view, places_);
@@ -41,15 +46,17 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   build_drawing(view, selection, places_, names_, lens_, drawing_);
   add_encryption(view, settings_, places_, lens_, drawing_);
   if (veiled) hide_numbers(drawing_);
-  if (!shows_insides || places_.has_frames()) std::ranges::for_each(drawing_.nodes, hide_insides);
+  if (!shows_insides) std::ranges::for_each(drawing_.nodes, hide_insides);
   layout_ = lay_out(drawing_, lens_.window, cuts_.place_labels(drawing_));
+  uncolor_unexplained_messages(layout_, drawing_);
   const bool hovered = update_hover();
   drop_into_frame(view, actions);
-  dispatch_mouse(hovered, view, selection, actions);
+  dispatch_mouse(hovered, view, selection, actions, editor);
 
   ImDrawList& list = *ImGui::GetWindowDrawList();
   list.PushClipRect(to_imvec(lens_.window.least), to_imvec(lens_.window.greatest), true);
-  paint_stage(list, view);
+  paint_stage(list, view, editor);
+  paint_carried_nodes(list, view);
   fault_tool_.paint_preview(list, places_, drawing_, lens_.window);
   list.PopClipRect();
   if (!veiled) draw_insides_popup(view, selection, actions);
@@ -61,17 +68,15 @@ void Topology::draw(const RunView& view, Selection& selection, ActionQueue& acti
   if (asked.collapse != core::kNobody) toggle_group(places_.site_for(asked.collapse).group);
 }
 
-void Topology::paint_stage(ImDrawList& list, const RunView& view) {
+void Topology::paint_stage(ImDrawList& list, const RunView& view, const StageEditor* editor) {
   TextSpace space(list);
   for (const Box& pill : layout_.pills)
     TextSpace::take(to_imvec(pill.least), to_imvec(pill.greatest));
-  paint_frames(list, frames_with_faults(places_, view.moment), lens_.camera,
-               gesture_.what == Gesture::Kind::node ? place_under_mouse() : core::Location{});
-  paint_cell_frames(list, places_.cell_frames, lens_.camera);
   paint_frames_and_lines(list, drawing_, under_);
   cuts_.paint_curves(list);
   paint_topology(list, drawing_, layout_, names_, lens_.flow, view.playing ? ui().clock : 0,
                  under_);
+  if (editor != nullptr) editor->paint(list);
   // In an incident, the diagnosis is the user's task.
   if (!veiled && !view.is_open_incident()) {
     auto problems = build_status_line(view, places_, names_, small_, drawing_, cuts_.all());
@@ -84,28 +89,37 @@ void Topology::paint_stage(ImDrawList& list, const RunView& view) {
   chips_.paint(list, view, places_, drawing_, faults_,
                {{lens_.window.least.x, top}, lens_.window.greatest - Point{0, px(24)}});
   paint_guide_overlay(list, view, veiled, places_, drawing_, layout_);
-  paint_round_trips(list, places_, drawing_, lens_.camera);
   if (!view.is_open_incident()) paint_hint();
   cuts_.paint_overlay(list, view.can_undo);
 }
 
+void Topology::paint_carried_nodes(ImDrawList& list, const RunView& view) const {
+  const Ids carried = carried_nodes();
+  if (carried.empty()) return;
+  const core::Location to = place_under_mouse();
+  for (const PlaceFrame& frame : places_.frames)
+    if (const Box box = lens_.camera.on_screen(frame.box); frame.place == to)
+      list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), faded(theme().accent, 0.18f),
+                         px(6));
+  const std::string where =
+      to.region == core::Region::none ? "a region, or the letter of a zone" : location_title(to);
+  paint_note(list, to_point(ImGui::GetMousePos()) + Point{px(16), px(18)},
+             "Move " + format_node_list(view.run.header().nodes, carried) + " to " + where,
+             theme().accent, lens_.window, ui().fonts.body);
+}
+
 // Nodes keep their default positions until the user moves them.
 void Topology::update_positions(const RunView& view, const Selection& selection) {
-  if (placed_ ? places_.is_system() : is_system(view.run.header().nodes, view.lab.system))
-    return update_frames(view, selection);
-  if (view.run.header().nodes[0].location.region != core::Region::none)
-    return update_positions_in_regions(view);
-  if (!placed_) {
-    const std::vector<world::Group>& groups = view.lab.system.groups;
-    const bool has_cells =
-        std::ranges::any_of(groups, [](const auto& group) { return group.cells > 1; });
-    places_ = has_cells ? place_in_cells(view.run.header().nodes, groups)
-                        : place_nodes(view.run.header().nodes, groups, opened_);
-    for (auto& site : places_.sites)
-      if (const auto it = moved_.find({site.group, site.node}); it != moved_.end())
-        site.at = it->second;
-    placed_ = true;
-  }
+  const Nodes& nodes = view.run.header().nodes;
+  const bool has_frames = placed_                ? places_.is_system()
+                          : frame_choices_.edits ? can_have_frames(nodes, view.lab.system)
+                                                 : is_system(nodes, view.lab.system);
+  if (has_frames) return update_frames(view, selection);
+  if (std::exchange(placed_, true)) return;
+  places_ = place_nodes(nodes, view.lab.system.groups, opened_);
+  for (auto& site : places_.sites)
+    if (const auto it = moved_.find({site.group, site.node}); it != moved_.end())
+      site.at = it->second;
 }
 
 // The frames follow the room, unless the person has taken over the view. One with the selected node
@@ -113,39 +127,37 @@ void Topology::update_positions(const RunView& view, const Selection& selection)
 void Topology::update_frames(const RunView& view, const Selection& selection) {
   const Box free = room_for_frames(lens_.window, ui().scale);
   const Point room = (free.greatest - free.least) * (1 / ui().scale);
-  if (placed_ && (room == room_ || !fitted_ || gesture_in_progress())) return;
+  std::vector<core::Location> locations;
+  for (const timeline::NodeSnapshot& node : view.moment.nodes) locations.push_back(node.location);
+  const bool has_moved = !places_.locations.empty() && locations != places_.locations;
+  const bool is_current = (room == room_ || !fitted_) && !has_moved;
+  if (placed_ && (is_current || gesture_in_progress())) return;
   if (fitted_ || places_.sites.empty()) room_ = room;
   FrameChoices choices = frame_choices_;
   if (selection.node - 1 < places_.site_of.size() && !places_.group_of(selection.node).collapsed)
     choices.is_open.try_emplace(places_.group_of(selection.node).name, true);
-  places_ = place_system(view.run.header().nodes, view.lab, choices, room_);
-  if (!gesture_in_progress()) under_ = {};
-  placed_ = true;
-}
-
-void Topology::update_positions_in_regions(const RunView& view) {
-  constexpr Point kMargins{52, 130};
-  std::vector<core::Location> locations;
-  for (const timeline::NodeSnapshot& node : view.moment.nodes) locations.push_back(node.location);
-  const Point room = (lens_.window.greatest - lens_.window.least) * (1 / ui().scale) - kMargins;
-  if (placed_ && (gesture_in_progress() || (locations == places_.locations && room == room_)))
-    return;
-  places_ = place_nodes(view.run.header().nodes, view.lab.system.groups, {});
-  place_in_regions(places_, view.run.header().nodes, locations, room);
-  room_ = room;
+  const std::pair counts{places_.sites.size(), places_.group_frames.size()};
+  places_ = place_system(view.run.header().nodes, view.lab, std::move(locations), choices, room_);
+  // A gesture knows its target by an index.
+  const bool is_renumbered = counts != std::pair{places_.sites.size(), places_.group_frames.size()};
+  if (is_renumbered) gesture_ = {};
+  if (is_renumbered || !gesture_in_progress()) under_ = {};
   placed_ = true;
 }
 
 void Topology::update_viewport(const RunView& view) {
-  lens_.node_radius = places_.node_radius;
   lens_.hovered_line = under_.what == HitResult::Kind::connection ? under_.index : timeline::kNone;
   lens_.scale = ui().scale;
   lens_.hidden = &hidden_;
   lens_.messages = &messages;
   lens_.picked = &picked_;
   lens_.insides = &small_;
+  // In a challenge, they could give away the cause.
+  lens_.settings =
+      places_.is_system() && !view.status.attempt ? &settings_.settings_at(view) : nullptr;
   if (fitted_ && !gesture_in_progress())
     lens_.camera = fitted_camera(places_, lens_.window, lens_.scale, shows_insides);
+  lens_.node_radius = radius_with_room_to_cut(places_, lens_.camera.zoom / lens_.scale);
   lens_.tip_for = under_.what == HitResult::Kind::node ? under_.index : timeline::kNone;
   // Crossfade between messages and flows. When paused, switch immediately, since no later frame
   // would finish the fade.
@@ -157,14 +169,14 @@ void Topology::update_viewport(const RunView& view) {
 }
 
 void Topology::move_grabbed(Point to) {
+  if (!carried_nodes().empty()) return;
   if (const auto frame = frame_of(gesture_.on)) {
-    frame_choices_.offsets[owner_of(*frame).name] = to;
+    frame_choices_.offsets[outer_frame(*frame).name] = to;
     placed_ = false;
     return;
   }
   NodeSite& site = places_.sites[gesture_.on.index];
   site.at = to;
-  places_.detours.clear();
   moved_[{site.group, site.node}] = to;
 }
 
@@ -186,10 +198,11 @@ void Topology::paint_hint() const {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const bool has_tool = tools_.tool() != Tool::select;
   if (lens_.window.height() < px(kHintFrom) && !has_tool && !places_.is_system()) return;
-  const std::string text(has_tool                  ? tools_.hint()
-                         : !places_.frames.empty() ? "Drag a node into another zone to move it."
-                         : places_.is_system()     ? "Double-click a frame to open or close it."
-                                                   : "Double-click a node to look inside.");
+  const std::string text(has_tool ? tools_.hint()
+                         : !places_.frames.empty()
+                             ? "Drag a node to another region, or onto the letter of a zone."
+                         : places_.is_system() ? "Double-click a frame to open or close it."
+                                               : "Double-click a node to look inside.");
   if (places_.is_system())
     return TextSpace::caption(list, {layout_.footer.greatest.x - px(8), layout_.footer.least.y},
                               ellipsize_to_width(text, layout_.footer.width(), font),
@@ -220,15 +233,13 @@ std::string Topology::hover_tooltip(const RunView& view) const {
     case What::shard:
       return shard_tooltip(view, drawing_.frames[i].shards[under_.shard]);
     case What::header:
-      return drawing_.frames[i].subtitle + ". Click for its settings, or double-click to close it.";
+      if (!drawing_.frames[i].is_container)
+        return drawing_.frames[i].subtitle +
+               ". Click for its settings, or double-click to close it.";
+      return container_tooltip(view, places_, places_.group_frames[i], place_under_mouse());
     case What::frame:
     case What::ground:
-      text = cuts_.tooltip_text();
-      if (const core::Location place = place_under_mouse();
-          text.empty() && ImGui::IsWindowHovered() && place.region != core::Region::none &&
-          place.zone == core::Zone::any)
-        text = round_trips_from(place.region, places_.frames);
-      break;
+      return cuts_.tooltip_text();
     case What::node:
       for (const auto& line : drawing_.nodes[i].tip) text += (text.empty() ? "" : "\n") + line;
       break;

@@ -7,6 +7,7 @@
 // opens a menu. Double-clicking a frame opens or closes it. Double-clicking a node shows its insides;
 // with two selected, both are shown side by side.
 #pragma once
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -25,9 +26,25 @@
 
 namespace window {
 
+// An editor that works on the running stage. The stage leaves room for what it has added.
+struct StageEditor {
+  Additions additions;
+  bool is_dragging = false;  // It then has the mouse before all else.
+  // Comes after the tools and chips. `is_free`: the mouse is over the stage, and no other gesture is
+  // under way. Returns true if the mouse belongs to the editor now.
+  std::function<bool(bool is_free)> handle_mouse;
+  std::function<void(ImDrawList&)> paint;
+};
+
 class Topology {
  public:
-  void draw(const RunView& view, Selection& selection, ActionQueue& actions);
+  void draw(const RunView& view, Selection& selection, ActionQueue& actions,
+            const StageEditor* editor = nullptr);
+  // Escape would put down a tool, cancel a gesture or close something.
+  bool wants_escape() const {
+    return tools_.tool() != Tool::select || gesture_in_progress() || menu_.is_open() ||
+           !insides_nodes_.empty();
+  }
   void request_fit() { fitted_ = true; }
   const Drawing& drawing() const { return drawing_; }  // From the last frame, for tests.
   const CutTool& cuts() const { return cuts_; }
@@ -55,15 +72,14 @@ class Topology {
 
   void update_positions(const RunView& view, const Selection& selection);
   void update_frames(const RunView& view, const Selection& selection);
-  void update_positions_in_regions(const RunView& view);
   void update_viewport(const RunView& view);
   // A mouse button is held.
   bool gesture_in_progress() const {
     return gesture_.what != Gesture::Kind::none || cuts_.is_dragging();
   }
   bool update_hover();
-  void dispatch_mouse(bool hovered, const RunView& view, Selection& selection,
-                      ActionQueue& actions);
+  void dispatch_mouse(bool hovered, const RunView& view, Selection& selection, ActionQueue& actions,
+                      const StageEditor* editor);
   void apply_tool(bool hovered, const RunView& view, ActionQueue& actions);
   void handle_mouse(bool hovered, Selection& selection);
   void on_double_click();
@@ -74,14 +90,17 @@ class Topology {
   void click_node(std::size_t site, bool add, Selection& selection);
   void open_menu(Selection& selection);
   std::optional<std::size_t> frame_of(HitResult hit) const;
-  const GroupLayout& owner_of(std::size_t frame) const {
-    return places_.groups[places_.group_frames[frame].groups.front()];
+  // The frame itself, or the container that it is in.
+  const GroupFrame& outer_frame(std::size_t frame) const {
+    return places_.group_frames[places_.group_frames[frame].parent.value_or(frame)];
   }
+  Ids carried_nodes() const;  // Those that are being dragged to another zone.
   void move_grabbed(Point to);
   core::Location place_under_mouse() const;
   void drop_into_frame(const RunView& view, ActionQueue& actions);
   void toggle_group(std::size_t group);
-  void paint_stage(ImDrawList& list, const RunView& view);
+  void paint_stage(ImDrawList& list, const RunView& view, const StageEditor* editor);
+  void paint_carried_nodes(ImDrawList& list, const RunView& view) const;
   void paint_hint() const;
   void publish_hover(const RunView& view, Selection& selection);
   std::string hover_tooltip(const RunView& view) const;
@@ -97,7 +116,7 @@ class Topology {
   ClusterLayout places_;
   // By group and node (kNobody: the collapsed group).
   std::map<std::pair<std::size_t, core::NodeId>, Point> moved_;
-  Point room_;  // For which the regions or frames were arranged.
+  Point room_;  // For which the frames were arranged.
   FrameChoices frame_choices_;
   std::set<std::string> opened_;   // Groups shown node by node.
   std::set<std::string> hidden_;   // Message kinds.

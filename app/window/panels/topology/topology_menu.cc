@@ -9,7 +9,6 @@
 #include "app/window/panels/topology/menu/release_form.h"
 #include "app/window/panels/topology/node_picker.h"
 #include "app/window/panels/topology/overload.h"
-#include "app/window/panels/topology/regions/region_layout.h"
 #include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/shell/keys.h"
 #include "app/window/widgets/card.h"
@@ -226,7 +225,7 @@ void TopologyMenu::draw_place_items(const RunView& view, const ClusterLayout& pl
   text(location_title(place_), theme().text, ui().fonts.strong);
   gap(8);
   const std::size_t inside = nodes_in(places, place_).size();
-  if (inside == 0) return muted_text("No node is here. Drag one into this frame.");
+  if (inside == 0) return muted_text("No node is here. Drag one here.");
   const std::string name = core::location_text(place_);
   const PlaceFaults faults = faults_of(place_, places, view.moment);
   issue_command_row("Take it down", "crash " + name, actions, faults.up > 0);
@@ -260,7 +259,8 @@ void TopologyMenu::draw_node_items(const RunView& view, const ClusterLayout& pla
       command_row("Release a new version", ""))
     about_ = Target::release;
   const GroupLayout& group = places.group_of(nodes_.front());
-  if (!group.collapsed) draw_open_insides_items(view, places, asked);
+  if (places.site_for(nodes_.front()).node != core::kNobody)
+    draw_open_insides_items(view, places, asked);
   if (nodes_.size() == 1 && command_row("Show in the inspector", "click")) {
     actions.enqueue(SelectNode{nodes_.front()});
     actions.enqueue(ShowPanel{"inspector"});

@@ -18,6 +18,7 @@ constexpr std::size_t kMaxDrops = 300;
 constexpr std::size_t kMaxRowsAhead = 4000;  // Rows searched for duplicates.
 constexpr Duration kFlowWindow = std::chrono::milliseconds(500);
 constexpr double kFrames = 60;
+constexpr double kSlowLinkNs = 30e6;  // The eye can follow a message on it.
 
 double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
 
@@ -26,7 +27,7 @@ double seconds(Duration d) { return static_cast<double>(d.count()) / 1e9; }
 struct LinkPath {
   Point from, way;
   bool seen = false;
-  const Route* detour = nullptr;  // Taken instead, if a card is in the way.
+  const Route* detour = nullptr;  // Taken instead, if the line bends.
   Point at(float part) const { return detour != nullptr ? detour->at(part) : from + way * part; }
 };
 
@@ -35,10 +36,7 @@ struct LinkPath {
 class LinkPaths {
  public:
   LinkPaths(const ClusterLayout& places, const Viewport& lens, const RunView& view)
-      : places_(places),
-        lens_(lens),
-        aside_(4.5f * lens.scale),
-        has_detours_(places.has_detours()) {
+      : places_(places), lens_(lens), aside_(4.5f * lens.scale) {
     ends_.reserve(places.sites.size());
     for (const NodeSite& site : places.sites)
       ends_.push_back({lens.camera.to_screen(site.at),
@@ -67,7 +65,7 @@ class LinkPaths {
         (!one.inside && !other.inside && !overlap(box_around(one.at, other.at), lens_.window)))
       return track;
     if (places_.is_system() && !is_drawn(places_.sites[a], places_.sites[b])) return track;
-    if (has_detours_ || (one.rim < 0 && other.rim < 0)) {
+    if (places_.is_system()) {
       Route line = link_route(places_, places_.sites[a], places_.sites[b], lens_);
       track.from = line.a + right_normal(line.a, line.b) * aside_;
       track.way = line.b - line.a;
@@ -115,7 +113,6 @@ class LinkPaths {
   const ClusterLayout& places_;
   const Viewport& lens_;
   float aside_;
-  bool has_detours_;
   std::vector<End> ends_;
   mutable std::map<std::pair<std::size_t, std::size_t>, Route> detours_;  // By their sites.
   std::set<std::pair<core::NodeId, core::NodeId>> clogged_;
@@ -304,47 +301,6 @@ void add_loss_crosses(const RunView& view, const ClusterLayout& places, const Vi
   }
 }
 
-// Between cards, one line represents both requests and responses.
-void add_request_flows(const RunView& view, const ClusterLayout& places, const Viewport& lens,
-                       Drawing& out) {
-  const Time from = std::max(core::kStart, view.at - kFlowWindow);
-  if (view.at == from) return;  // The very first request has no rate.
-  const double window = std::max(seconds(view.at - from), 1e-3);
-  const auto asks = [&](core::NodeId a, core::NodeId b) {
-    const auto& to = places.group_of(a).to;
-    return std::find(to.begin(), to.end(), places.site_for(b).group) != to.end();
-  };
-  std::map<std::pair<core::NodeId, core::NodeId>, DrawnFlow> flows;
-  for (const auto& item : view.line.traffic_between(from, view.at + Duration(1))) {
-    if (!is_valid_node_id(view, item.from) || !is_valid_node_id(view, item.to) ||
-        !places.site_for(item.from).card || !places.site_for(item.to).card)
-      continue;
-    const bool request = asks(item.from, item.to);
-    if (!request && !asks(item.to, item.from)) continue;
-    const core::NodeId sender = places.representative_of(item.from),
-                       receiver = places.representative_of(item.to);
-    if (sender == receiver) continue;
-    DrawnFlow& flow = flows[request ? std::pair{sender, receiver} : std::pair{receiver, sender}];
-    flow.lost += static_cast<double>(item.failed + item.lost) / window;
-    if (request) {
-      flow.most = item.most;
-      flow.rate += static_cast<double>(item.sent) / window;
-      flow.again += static_cast<double>(item.again) / window;
-    }
-  }
-  for (auto& [ends, flow] : flows) {
-    static_cast<Route&>(flow) =
-        link_route(places, places.site_for(ends.first), places.site_for(ends.second), lens);
-    flow.from = ends.first;
-    flow.to = ends.second;
-    flow.both = true;
-    flow.width =
-        std::clamp(static_cast<float>(0.9 * std::log2(1 + flow.rate)), 1.0f, 9.0f) * lens.scale;
-    flow.lost = std::min(flow.lost, flow.rate);
-    if (flow.rate > 0) out.flows.push_back(flow);
-  }
-}
-
 void add_flows(const RunView& view, const ClusterLayout& places, const NameCache& names,
                const Viewport& lens, const LinkPaths& tracks, Drawing& out) {
   const Time from = std::max(core::kStart, view.at - kFlowWindow);
@@ -355,7 +311,6 @@ void add_flows(const RunView& view, const ClusterLayout& places, const NameCache
     if (!track.seen) return;
     flow.a = track.from;
     flow.b = track.from + track.way;
-    if (track.detour != nullptr) static_cast<Route&>(flow) = *track.detour;
     flow.width = std::clamp(static_cast<float>(0.8 + 0.55 * std::log2(1 + flow.rate)), 1.0f, 7.0f) *
                  lens.scale;
     out.flows.push_back(flow);
@@ -364,8 +319,6 @@ void add_flows(const RunView& view, const ClusterLayout& places, const NameCache
   for (const auto& item : view.line.traffic_between(from, view.at + Duration(1))) {
     if (!is_valid_node_id(view, item.from) || !is_valid_node_id(view, item.to)) continue;
     if (lens.messages != nullptr && !lens.messages->shows(names.at(item.most).text)) continue;
-    // Handled by add_request_flows.
-    if (places.site_for(item.from).card && places.site_for(item.to).card) continue;
     DrawnFlow flow;
     flow.from = item.from;
     flow.to = item.to;
@@ -404,12 +357,6 @@ core::Duration fade_duration(const RunView& view) {
 }
 
 bool should_draw_flows(const RunView& view, const ClusterLayout& places, const Viewport& lens) {
-  // When lines show requests, individual messages appear only at slow speeds.
-  if (!places.is_system() &&
-      std::any_of(places.sites.begin(), places.sites.end(),
-                  [](const NodeSite& site) { return site.card; }) &&
-      playback_speed(view) >= 0.1)
-    return true;
   const Duration across_regions =
       places.frames.empty()
           ? Duration{}
@@ -440,18 +387,12 @@ void add_request_path(const Selection& selection, const ClusterLayout& places, c
   out.way.clear();
   for (const auto& [from, to] : std::set(selection.way.begin(), selection.way.end())) {
     if (from - 1 >= places.site_of.size() || to - 1 >= places.site_of.size()) continue;
-    const auto path = std::find_if(out.flows.begin(), out.flows.end(),
-                                   [ends = std::pair{from, to}](const DrawnFlow& flow) {
-                                     return flow.both && std::pair{flow.from, flow.to} == ends;
-                                   });
     const NodeSite &a = places.site_for(from), &b = places.site_for(to);
     if (const FrameLine* const line = places.line_between(a.frame, b.frame)) {
       out.connections[static_cast<std::size_t>(line - places.lines.data())].is_highlighted = true;
       continue;
     }
-    if (places.is_system() && !places.shows_link(a, b)) continue;
-    if (path != out.flows.end()) path->marked = true;
-    if (path != out.flows.end() || &a == &b) continue;
+    if (&a == &b || (places.is_system() && !places.shows_link(a, b))) continue;
     out.way.push_back({link_route(places, a, b, lens), from, to});
   }
 }
@@ -466,15 +407,17 @@ void add_traffic(const RunView& view, const ClusterLayout& places, const NameCac
     add_duplicates(view, lens, tracks, out);
   }
   if (places.is_system()) {
-    // On the lines between frames, single messages appear only at slow speeds.
-    if (playback_speed(view) >= 0.1)
-      std::erase_if(out.dots, [&](const DrawnMessage& dot) {
-        return places.site_for(dot.from).frame != places.site_for(dot.to).frame;
-      });
-  } else {
-    if (std::ranges::any_of(places.sites, &NodeSite::card))
-      add_request_flows(view, places, lens, out);
-    if (lens.flow > 0) add_flows(view, places, names, lens, tracks, out);
+    // On the lines between frames, single messages appear at slow speeds, or if they are few.
+    constexpr std::ptrdiff_t kFewMessages = 12;
+    const auto is_on_line = [&](const DrawnMessage& dot) {
+      return places.site_for(dot.from).frame != places.site_for(dot.to).frame;
+    };
+    const bool is_slow_link = !places.frames.empty() || typical_delay_ns(view) >= kSlowLinkNs;
+    if (playback_speed(view) >= 0.1 &&
+        (!is_slow_link || std::ranges::count_if(out.dots, is_on_line) > kFewMessages))
+      std::erase_if(out.dots, is_on_line);
+  } else if (lens.flow > 0) {
+    add_flows(view, places, names, lens, tracks, out);
   }
   if (lens.flow >= 1 || out.in_flight == kMaxDots)
     out.in_flight = view.line.in_flight_count(view.at);

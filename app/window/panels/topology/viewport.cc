@@ -19,19 +19,20 @@ Point clamp_to_window(Point middle, Point half, const Box& window, float scale) 
           std::clamp(middle.y, top, std::max(top, window.greatest.y - foot))};
 }
 
+float radius_with_room_to_cut(const ClusterLayout& places, float zoom) {
+  constexpr float kRoomToCut = 46, kSmallestWithName = 11;
+  if (places.shortest_link == 0) return places.node_radius;
+  const float radius = (places.shortest_link * zoom - kRoomToCut) / 2;
+  return radius < kSmallestWithName ? places.node_radius
+                                    : std::min(places.node_radius, radius / zoom);
+}
+
 float node_radius_in_pixels(const Viewport& lens) {
   return std::clamp(lens.node_radius * lens.camera.zoom, 4.5f * lens.scale, 60 * lens.scale);
 }
 
 Point box_half_size(const NodeSite& site, const Viewport& lens) {
   if (site.shape != SiteShape::free) return site.room * lens.camera.zoom;
-  if (site.card) {
-    // When zoomed out it may extend into the surrounding space, because it holds text.
-    const float tall = std::clamp(lens.camera.zoom, 0.3f * lens.scale, 0.92f * lens.scale);
-    const float wide = std::min(tall * 1.2f, std::max(tall, 0.7f * lens.scale));
-    const Point room = site.room * lens.camera.zoom;
-    return {std::min(kHalfCard.x * wide, room.x), std::min(kHalfCard.y * tall, room.y)};
-  }
   const float k = std::clamp(lens.camera.zoom / lens.scale, 0.62f, 1.0f) * lens.scale;
   // When zoomed out, a box would overlap the ring next to it, so it drops its second line and then
   // some width.
@@ -59,23 +60,7 @@ Route link_route(const ClusterLayout& places, const NodeSite& a, const NodeSite&
                  const Viewport& lens) {
   if (const FrameLine* const line = places.line_between(a.frame, b.frame))
     return lens.camera.on_screen(line->from == a.frame ? line->route : line->route.reversed());
-  if (std::vector<Point> corners = places.corners_between(a, b); !corners.empty()) {
-    for (Point& corner : corners) corner = lens.camera.to_screen(corner);
-    return {rim_toward(a, corners.front(), lens), rim_toward(b, corners.back(), lens), corners};
-  }
-  const Point from = lens.camera.to_screen(a.at), to = lens.camera.to_screen(b.at),
-              way = normalized(to - from);
-  const Point margin{2 * lens.scale, -6 * lens.scale};
-  if (a.card && b.card) {
-    // A link between columns stays in the gap. A steep one would otherwise pass behind the cards
-    // above or below.
-    const Point point = box_half_size(a, lens) + margin, other = box_half_size(b, lens) + margin;
-    const auto side = [&](Point half) {
-      return Point{std::copysign(half.x, way.x),
-                   std::copysign(std::min(half.x * std::abs(way.y / way.x), half.y), way.y)};
-    };
-    if (std::abs(to.x - from.x) > point.x + other.x) return {from + side(point), to - side(other)};
-  }
+  const Point from = lens.camera.to_screen(a.at), to = lens.camera.to_screen(b.at);
   return {rim_toward(a, to, lens), rim_toward(b, from, lens)};
 }
 
@@ -108,23 +93,9 @@ Camera fitted_camera(const ClusterLayout& places, const Box& window, float scale
   const bool crowd = places.sites.size() > 30;
   // Labels surround the nodes at any zoom: title and legend above, hints below, squares at the
   // sides.
-  const bool words_inside =
-      places.has_frames() || std::all_of(places.sites.begin(), places.sites.end(),
-                                         [](const NodeSite& s) { return s.card; });
-  const float sides = with_insides ? 122 : 56;
-  const float left = (words_inside ? 26
-                      : boxes_left ? 62
-                      : crowd      ? 20
-                                   : sides) *
-                     scale,
-              right = (words_inside ? 26
-                       : crowd      ? 20
-                                    : sides) *
-                      scale;
-  const float below = crowd                                  ? 36
-                      : window.height() >= kHintFrom * scale ? 54
-                      : words_inside                         ? 20
-                                                             : 44;
+  const float sides = crowd ? 20 : with_insides ? 122 : 56;
+  const float left = (boxes_left ? 62 : sides) * scale, right = sides * scale;
+  const float below = crowd ? 36 : window.height() >= kHintFrom * scale ? 54 : 44;
   const float top = header_height(window, scale, crowd),
               bottom = std::min(below * scale, window.height() * 0.14f);
   const float width = std::max(60.0f, window.width() - left - right),

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "app/window/panels/insides/insides_cache.h"
+#include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/cluster_layout.h"
 #include "app/window/widgets/message_filter.h"
 
@@ -27,6 +28,7 @@ struct Viewport {
   std::vector<std::vector<Point>> barriers{};
   float node_radius = kNodeRadius;  // On the plane.
   std::size_t hovered_line = timeline::kNone;
+  const std::vector<NodeSettings>* settings = nullptr;  // Null: frames do not show them.
 };
 
 // The distance in pixels from a site's center to its rim in the given direction.
@@ -34,6 +36,9 @@ float distance_to_rim(const NodeSite& site, const Viewport& lens, Point directio
 // The visible part of the link between two sites.
 Route link_route(const ClusterLayout& places, const NodeSite& a, const NodeSite& b,
                  const Viewport& lens);
+// On the plane. The circles of a tight ring shrink, so that the links between them can be cut by hand,
+// but not so far that they lose their names. `zoom` is at scale 1.
+float radius_with_room_to_cut(const ClusterLayout& places, float zoom);
 float node_radius_in_pixels(const Viewport& lens);
 Point box_half_size(const NodeSite& site, const Viewport& lens);
 // A label's center, moved as little as needed to keep it inside the panel.

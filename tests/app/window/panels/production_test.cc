@@ -29,10 +29,10 @@ TEST(Production, PadlocksAppearWhenTlsIsTurnedOn) {
   Topology topology;
   run.draw = [&] { topology.draw(run.view(), run.selection, run.actions); };
   run.command("set authority.tls=off");
-  EXPECT_FALSE(run.tester.sees("padlock:1-2"));
+  EXPECT_FALSE(run.tester.sees("padlock:1-3"));
   run.command("set authority.tls=server");
-  EXPECT_TRUE(run.tester.sees("padlock:1-2")) << run.tester.all();
-  EXPECT_EQ(topology.drawing().coverage.size(), 2u);
+  EXPECT_TRUE(run.tester.sees("padlock:1-3")) << run.tester.all();
+  EXPECT_TRUE(run.tester.sees("text:covers users, web"));
 }
 
 TEST(Production, AForgedTokenIsShownBesideTheRealOne) {
@@ -43,7 +43,7 @@ TEST(Production, AForgedTokenIsShownBesideTheRealOne) {
     panel.draw(run.view(), run.selection);
   };
   run.run_to(1s);
-  run.command("steal U1 alg-none");
+  run.command("steal users-1 alg-none");
   for (const std::string tile : {"alg:RS256", "alg:none", "sub:mallory", "signature:empty"})
     EXPECT_TRUE(run.tester.sees("tile:" + tile)) << run.tester.all();
 }
@@ -55,18 +55,18 @@ TEST(Production, TheAttackerStaysHiddenUntilAnAttackBegins) {
     panel.show({}, run.view());
     panel.draw(run.view(), run.selection);
   };
-  run.command("steal U1 token");
+  run.command("steal users-1 token");
   run.tester.click("button:Hide");
-  run.command("steal U1 off");
+  run.command("steal users-1 off");
   EXPECT_FALSE(run.tester.sees("board:The attacker"));
-  run.command("steal U1 token");
+  run.command("steal users-1 token");
   EXPECT_TRUE(run.tester.sees("board:The attacker"));
 }
 
 TEST(Production, TheAttackersAttemptsAreListedNewestFirst) {
   Operating run("stolen-token");
   run.draw = [] {};
-  run.command("steal U1 token");
+  run.command("steal users-1 token");
   const std::vector<std::string> no_keys;
   for (core::Duration at = 2s; at < 9s; at += 500ms) {
     run.run_to(at);
@@ -90,7 +90,7 @@ TEST(Production, AVersionIsDescribedAndReleasedInTheMenu) {
   Topology topology;
   run.draw = [&] { topology.draw(run.view(), run.selection, run.actions); };
   run.command("set orders.release.strategy=rolling");
-  run.tester.click("node:O2", 1);
+  run.tester.click("node:orders-2", 1);
   for (const char* item : {"menu:Release a new version", "value:errors"}) {
     run.tester.click(item);
     run.tester.frame(3);
@@ -121,7 +121,7 @@ TEST(Production, TheInspectorSaysWhyACanaryWasRolledBack) {
     EXPECT_EQ(run.tester.sees("picture:canary v2 is rolled back: its latency is higher"),
               node.group == "orders")
         << node.name;
-    EXPECT_EQ(run.tester.sees("row:error rate"), node.name == "O1") << node.name;
+    EXPECT_EQ(run.tester.sees("row:error rate"), node.name == "orders-1") << node.name;
   }
 }
 
@@ -141,10 +141,10 @@ TEST(Production, TheInspectorSearchesACollectorsLogs) {
     return taken<IssueCommand>(run.actions);
   };
   EXPECT_TRUE(search("color=red").empty());
-  const auto commands = search("node=P1 latency<1s");
+  const auto commands = search("node=payment-1 latency<1s");
   ASSERT_EQ(commands.size(), 1u);
   run.command(commands[0].command);
-  EXPECT_GE(std::ranges::count(run.stage.probes(), "row:P1", &TestProbe::name), 10);
+  EXPECT_GE(std::ranges::count(run.stage.probes(), "row:payment-1", &TestProbe::name), 10);
 }
 
 }  // namespace

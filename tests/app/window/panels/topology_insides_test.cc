@@ -74,8 +74,8 @@ TEST(TopologyInsides, ARegistryStandsOffThePathOfRequests) {
 TEST(TopologyInsides, LogsWindowsAndEstimatesAreDrawn) {
   for (const auto& [lab, node, small, large] :
        {std::array{"slow-consumer", "R1", "strip:", "picture:cursor:"},
-        {"late-events", "W1", "windows:W1", "picture:windows"},
-        {"a-sample-that-lies", "C1", "node:C1", "picture:estimate"}}) {
+        {"late-events", "workers-1", "windows:workers-1", "picture:windows"},
+        {"a-sample-that-lies", "collector-1", "node:collector-1", "picture:estimate"}}) {
     InsidesScene at(lab);
     at.play({}, 4s);
     EXPECT_TRUE(at.sees(small)) << lab;
@@ -87,8 +87,9 @@ TEST(TopologyInsides, LogsWindowsAndEstimatesAreDrawn) {
 TEST(TopologyInsides, AQueueShowsWhichWorkerHasEachJobInFlight) {
   InsidesScene at("poison-message");
   at.play({{10ms, "set workers time=10s"}}, 600ms);
-  at.double_click("Q1");
-  for (const char* words : {"Lock holders", "picture:tag:W1 attempt 1", "picture:tag:W2 attempt 1"})
+  at.double_click("queue-1");
+  for (const char* words :
+       {"Lock holders", "picture:tag:workers-1 attempt 1", "picture:tag:workers-2 attempt 1"})
     EXPECT_TRUE(at.sees(words)) << words << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
   save_picture(at.stage, "insides-queue");
@@ -97,12 +98,12 @@ TEST(TopologyInsides, AQueueShowsWhichWorkerHasEachJobInFlight) {
 TEST(TopologyInsides, AMillionEventsASecondStayReadable) {
   InsidesScene at("late-events", {"sources.rate=500000", "job.buffer=50000", "job.size=100ms"});
   at.play({}, 1100ms);
-  EXPECT_TRUE(at.sees("windows:W1"));
-  at.double_click("J1");
+  EXPECT_TRUE(at.sees("windows:workers-1"));
+  at.double_click("job-1");
   EXPECT_TRUE(at.sees("picture:window:100 k")) << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
   save_picture(at.stage, "insides-million-windows");
-  at.double_click("S1");
+  at.double_click("sources-1");
   EXPECT_TRUE(at.sees("picture:strip:")) << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
   save_picture(at.stage, "insides-million-log");
@@ -268,21 +269,23 @@ TEST(TopologyInsides, TheSidesOfACutAreNotLabeledAsSuspects) {
 TEST(TopologyInsides, EachCellHasAFrameAndNoLinkToAnother) {
   InsidesScene at("one-cell-falls");
   at.play({}, 1s);
-  const auto cell_at = [&](Point point) {
-    for (int cell = 1; cell <= 4; ++cell)
-      if (const TestProbe* const frame = at.stage.find("frame:Cell " + std::to_string(cell));
-          frame != nullptr &&
-          Box{{frame->least.x, frame->least.y}, {frame->greatest.x, frame->greatest.y}}.contains(
-              point))
-        return cell;
-    return 0;
+  const ClusterLayout& places = at.panel.cluster_layout();
+  const auto cell_of = [&](std::size_t frame) {
+    const auto parent = places.group_frames[frame].parent;
+    return parent ? places.group_frames[*parent].name : "";
   };
-  for (const auto& [name, cell] :
-       {std::pair{"R1", 0}, {"A1", 1}, {"A2", 1}, {"D1", 1}, {"A3", 2}, {"A8", 4}, {"D4", 4}})
-    EXPECT_EQ(cell_at(at.node(name).at), cell) << name;
-  EXPECT_FALSE(at.panel.drawing().links.empty());
-  for (const DrawnLink& link : at.panel.drawing().links)
-    EXPECT_TRUE(cell_at(link.a) == 0 || cell_at(link.a) == cell_at(link.b));
+  const std::map<std::string, std::string> cells{
+      {"router-1", ""},    {"app-1", "Cell 1"}, {"app-2", "Cell 1"}, {"db-1", "Cell 1"},
+      {"app-3", "Cell 2"}, {"app-8", "Cell 4"}, {"db-4", "Cell 4"}};
+  for (const auto& [name, cell] : cells) {
+    const auto& nodes = at.playing.view().run.header().nodes;
+    EXPECT_EQ(
+        cell_of(places.site_for(std::ranges::find(nodes, name, &record::NodeInfo::name)->id).frame),
+        cell)
+        << name;
+  }
+  EXPECT_EQ(places.lines.size(), 1u + 4 + 4);
+  for (const FrameLine& line : places.lines) EXPECT_EQ(cell_of(line.from), cell_of(line.to));
 }
 
 TEST(TopologyInsides, ABulkheadIsDrawnOnItsLine) {
@@ -313,14 +316,14 @@ TEST(TopologyInsides, ARequestsPathIsMarkedBetweenCircles) {
   save_picture(raft.stage, "insides-way");
 }
 
-TEST(TopologyInsides, ARequestsPathIsMarkedOnTheLinesBetweenCards) {
-  InsidesScene cards("breaker-opens");
-  cards.play({}, 1s);
-  cards.selection.way = {{cards.node("U1").node, cards.node("S1").node}};
-  cards.tester.frame();
-  for (const DrawnFlow& flow : cards.panel.drawing().flows)
-    EXPECT_EQ(flow.marked, flow.from == cards.node("U1").node);
-  EXPECT_FALSE(cards.sees("way:")) << "once is enough";
+TEST(TopologyInsides, ARequestsPathIsMarkedOnTheLinesBetweenFrames) {
+  InsidesScene at("breaker-opens");
+  at.play({}, 1s);
+  at.selection.way = {{at.node("users-1").node, at.node("services-1").node}};
+  at.tester.frame();
+  for (const DrawnConnection& line : at.panel.drawing().connections)
+    EXPECT_EQ(line.is_highlighted, at.panel.drawing().frames[line.caller].name == "users");
+  EXPECT_FALSE(at.sees("way:")) << "once is enough";
 }
 
 TEST(TopologyInsides, LinesBetweenCirclesShowRetriesAndFailures) {
@@ -351,8 +354,8 @@ TEST(TopologyInsides, LinesBetweenCirclesShowRetriesAndFailures) {
 TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
   for (const auto& [lab, badge] : {std::pair{"siblings-and-merge", "badge:N1:owns "},
                                    {"bully-and-ring", "badge:B8:leader: B8"},
-                                   {"deadlock", "badge:D1:4 keys"}}) {
-    InsidesScene at(lab, 900, lab == std::string("bully-and-ring") ? 1300 : 600);
+                                   {"deadlock", "text:4 keys"}}) {
+    InsidesScene at(lab, lab == std::string("bully-and-ring") ? 2000 : 900, 700);
     at.play({}, 2500ms);
     EXPECT_TRUE(at.sees(badge)) << lab << at.tester.all();
     EXPECT_EQ(at.tester.clipped(), "");
@@ -363,24 +366,27 @@ TEST(TopologyInsides, RingsLocksTreesAndEstimatesHaveASmallForm) {
 TEST(TopologyInsides, AClosedFrameHasTheSmallFormAsItsLastLine) {
   InsidesScene at("a-sample-that-lies");
   at.play({}, 2500ms);
-  EXPECT_TRUE(at.sees("text:" + at.node("C1").badges.at(0).words)) << at.tester.all();
+  EXPECT_TRUE(at.sees("text:" + at.node("collector-1").badges.at(0).words)) << at.tester.all();
 }
 
 TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   InsidesScene at("breaker-opens");
   at.play({{500ms, "set services.to.backends.breakers=all"}}, 1s);
-  EXPECT_EQ(at.frame_of("S1").status, "Service");
-  at.double_click("S1");
-  EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: closed")) << at.tester.all();
-  at.play({{1s, "crash B1"}}, 1200ms);
+  EXPECT_EQ(at.frame_of("services-1").status.find("fail"), std::string::npos);
+  at.double_click("services-1");
+  EXPECT_TRUE(at.sees("picture:switch:breaker for backends-1 and the others: closed"))
+      << at.tester.all();
+  at.play({{1s, "crash backends-1"}}, 1200ms);
   bool failures = false;
   for (auto time = 1300ms;
-       time < 5s && !at.sees("picture:switch:breaker for B1 and the others: open"); time += 100ms) {
+       time < 5s && !at.sees("picture:switch:breaker for backends-1 and the others: open");
+       time += 100ms) {
     at.play({}, time);
-    failures = failures || at.frame_of("S1").status.find("fail") != std::string::npos;
+    failures = failures || at.frame_of("services-1").status.find("fail") != std::string::npos;
   }
   EXPECT_TRUE(failures);
-  EXPECT_TRUE(at.sees("picture:switch:breaker for B1 and the others: open")) << at.tester.all();
+  EXPECT_TRUE(at.sees("picture:switch:breaker for backends-1 and the others: open"))
+      << at.tester.all();
   save_picture(at.stage, "insides-switch");
 }
 
@@ -407,11 +413,11 @@ TEST(TopologyInsides, AClickOnAKeyFollowsIt) {
   EXPECT_EQ(taken<ShowPanel>(at.commands).at(0).panel, "requests");
 }
 
-TEST(TopologyInsides, ACardSaysWhichGroupItBelongsTo) {
-  InsidesScene at("breaker-opens");
-  at.play({}, 200ms);
-  EXPECT_EQ(at.node("U1").kin, "users");
-  EXPECT_EQ(at.node("B1").kin, "backend");
+TEST(TopologyInsides, ACardShowsItsWorkersAndItsMainSettingsAsTheyAreNow) {
+  InsidesScene at("retry-storm");
+  at.play({{1s, "set servers workers=6"}}, 2s);
+  EXPECT_EQ(at.frame_of("servers-1").workers.value().count, 6u);
+  EXPECT_TRUE(at.sees("text:workers 6 \u00b7 time 20ms")) << at.tester.all();
 }
 
 struct TopologyInsidesSizes : testing::TestWithParam<std::tuple<int, int, float>> {};

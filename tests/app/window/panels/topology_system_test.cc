@@ -11,8 +11,7 @@ namespace {
 void expect_readable(std::unique_ptr<session::Session> session, const std::string& name) {
   StageScene scene(std::move(session));
   scene.run_for(100ms);
-  const std::string flaws =
-      system_flaws(scene.panel, scene.stage.probes()) + scene.tester.clipped();
+  const std::string flaws = stage_flaws(scene.panel, scene.stage.probes()) + scene.tester.clipped();
   EXPECT_EQ(flaws, "") << name;
   if (!flaws.empty()) save_picture(scene.stage, "system-" + name);
 }
@@ -28,6 +27,19 @@ TEST(SystemGeometry, RandomSystemsCanBeRead) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     config.lab.system = systems::parse(systems::RandomSystem(seed).text);
     expect_readable(std::make_unique<session::Session>(config), std::to_string(seed));
+  }
+}
+
+TEST(SystemGeometry, RandomSystemsCanBeReadInRegions) {
+  session::SessionConfig config;
+  config.lab = catalog::load_lab("shop");
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    config.lab.system = systems::parse(systems::RandomSystem(seed).text);
+    core::Rng rng(seed);
+    for (world::Group& group : config.lab.system.groups)
+      for (std::uint64_t i = rng.below(2); i < 2 && group.owner.empty(); ++i)
+        group.place.push_back({static_cast<core::Region>(1 + rng.below(2 + seed % 4))});
+    expect_readable(std::make_unique<session::Session>(config), "regions-" + std::to_string(seed));
   }
 }
 
@@ -103,8 +115,107 @@ TEST_F(Showcase, ADoubleClickClosesAndOpensAFrameAndItsHeaderMovesIt) {
   tester.drag({to_imvec(header), to_imvec(header + Point{0, -90})});
   tester.frame();
   EXPECT_NEAR(frame("api").box.least.y, before.y - 90, 1);
-  EXPECT_EQ(system_flaws(panel, stage.probes()), "");
+  EXPECT_EQ(stage_flaws(panel, stage.probes()), "");
   EXPECT_TRUE(apply_gestures().empty());
+}
+
+const DrawnFrame& frame_in(const StageScene& scene, const std::string& container,
+                           const std::string& name) {
+  const std::vector<DrawnFrame>& frames = scene.panel.drawing().frames;
+  for (const DrawnFrame& frame : frames)
+    if (frame.name == name && frame.parent && frames[*frame.parent].name == container) return frame;
+  throw std::out_of_range(name + " in " + container);
+}
+
+TEST(Regions, HoldTheFramesOfTheirNodesAndShareOneLine) {
+  StageScene scene("the-region-is-gone");
+  scene.run_for(4s);
+  EXPECT_EQ(frame_in(scene, "Virginia", "app").note, "app-1");
+  EXPECT_EQ(frame_in(scene, "Tokyo", "app").note, "app-2");
+  const DrawnConnection& line = scene.line("Virginia", "Oregon");
+  EXPECT_EQ(line.label, "73 ms");
+  EXPECT_EQ(line.carried.at(0).first, "users \u2192 app");
+  EXPECT_NEAR(line.carried.at(0).second, 50, 10);
+
+  const Point middle = line.at(0.5f);
+  scene.tester.drag({to_imvec(middle - Point{0, 30}), to_imvec(middle + Point{0, 30})});
+  scene.apply_gestures();
+  EXPECT_TRUE(scene.line("Virginia", "Oregon").is_broken);
+  EXPECT_FALSE(scene.line("Virginia", "Tokyo").is_broken);
+}
+
+TEST(Regions, ALineIsRedIfItsRepliesComeTooLate) {
+  StageScene scene("the-region-is-gone");
+  scene.run_for(4s);
+  scene.give("delay users <-> app-1 400ms");
+  scene.run_for(5s);
+  EXPECT_EQ(scene.line("Virginia", "Oregon").health, Health::failing);
+  EXPECT_EQ(frame_in(scene, "Virginia", "app").health, Health::normal);
+}
+
+TEST(SystemStage, APublisherHasNoLineToTheSubscribers) {
+  StageScene scene("slow-subscriber");
+  scene.run_for(1s);
+  EXPECT_THROW(scene.line("publisher", "dashboard"), std::out_of_range);
+}
+
+TEST(SystemStage, AFrameIsNotBlamedForALossyLine) {
+  StageScene scene("retry-storm");
+  scene.give("loss users <-> servers 60%");
+  scene.run_for(4s);
+  EXPECT_NE(scene.line("users", "servers").health, Health::normal);
+  EXPECT_NE(scene.frame("servers").status, "calls to it fail");
+}
+
+TEST(Regions, ShowHowTheirOwnUsersFare) {
+  StageScene scene("data-that-may-not-leave");
+  scene.run_for(3s);
+  scene.give("crash servers-1 servers-2 servers-3 routers-1");
+  scene.run_for(5s);
+  EXPECT_EQ(frame_in(scene, "Frankfurt", "servers").health, Health::failing);
+  EXPECT_EQ(frame_in(scene, "Virginia", "servers").health, Health::normal);
+  EXPECT_EQ(frame_in(scene, "Frankfurt", "users").figures.at(0).health, Health::failing);
+  EXPECT_EQ(frame_in(scene, "Virginia", "users").figures.at(0).value, "100 %");
+  EXPECT_NE(scene.probe("headline:").find("users in Frankfurt"), std::string::npos)
+      << scene.probe("headline:");
+}
+
+TEST(Cells, OnlyTheOneThatFailsTurnsRed) {
+  StageScene scene("one-cell-falls");
+  scene.run_for(2s);
+  scene.tester.drag({scene.tester.center("tool:Crash"),
+                     to_imvec(scene.frame("Cell 3").box.least + Point{50, 12})});
+  EXPECT_EQ(scene.apply_gestures(), std::vector<std::string>{"crash app-5 app-6 db-3"});
+  scene.run_for(3s);
+  for (const std::string cell : {"Cell 1", "Cell 2", "Cell 3", "Cell 4"}) {
+    const Health expected = cell == "Cell 3" ? Health::failing : Health::normal;
+    EXPECT_EQ(scene.line("router", cell).health, expected) << cell;
+    EXPECT_EQ(frame_in(scene, cell, "app").health, expected) << cell;
+  }
+}
+
+TEST(SystemStage, AGoalAboutSuccessReadsTheFigureOnTheStage) {
+  StageScene scene("retry-storm");
+  scene.give("loss users <-> servers 60%");
+  scene.run_for(4s);
+  const RunView view = scene.playing.view();
+  guide::LabState state(view.run.header().nodes);
+  for (record::NameId id = 1; id < view.run.names(); ++id) state.on_name(id, view.run.name(id));
+  view.run.visit(0, view.run.size(), [&](const record::Event& event, core::BytesView body) {
+    state.on_event(event, body);
+  });
+  state.advance_time(view.at);
+  const auto success = guide::evaluate_operand(
+      guide::parse_condition_line("success of users-1 > 95", 1).left, state);
+  EXPECT_LT(success.value(), 90);
+  EXPECT_EQ(scene.frame("users").figures.at(0).value, std::to_string(std::lround(*success)) + " %");
+}
+
+TEST(Cells, AreLeftOutWhereThereIsNoRoomForThem) {
+  StageScene scene(lab_session("one-cell-falls"), 560, 200);
+  scene.run_for(1s);
+  EXPECT_EQ(scene.panel.drawing().frames.size(), 4u);
+  EXPECT_EQ(stage_flaws(scene.panel, scene.stage.probes()), "");
 }
 
 TEST(SystemStage, ASubscriberThatFallsBehindIsSeen) {

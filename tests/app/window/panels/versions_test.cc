@@ -9,9 +9,9 @@ TEST(VersionTags, AreOnEachNodeOfAServiceThatHasVersions) {
   whole.want(OpenLab{"the-canary-that-lied", {}, false, {}});
   EXPECT_TRUE(whole.until([&] {
     whole.shell().enqueue(Play{true});
-    return whole.sees("version:O1:v1") && whole.sees("version:O4:v1");
+    return whole.sees("version:orders-1:v1") && whole.sees("version:orders-4:v1");
   })) << whole.all();
-  EXPECT_FALSE(whole.sees("version:G1:v1"));
+  EXPECT_FALSE(whole.sees("version:gateway-1:v1"));
 }
 
 }  // namespace

@@ -51,9 +51,9 @@ TEST(WrongOnTheStage, TheCauseIsListedBesideItsEffect) {
   WrongNow at("cascade-and-recovery", 1400);
   at.play({}, 3s);
   EXPECT_TRUE(at.said().empty()) << at.said()[0];
-  at.play({{5s, "set users.rate=300"}, {5s, "crash C1"}}, 9s);
+  at.play({{5s, "set users.rate=300"}, {5s, "crash caches-1"}}, 9s);
   ASSERT_FALSE(at.said().empty()) << at.tester.all();
-  EXPECT_TRUE(at.said()[0].starts_with("C1 down:since ")) << at.said()[0];
+  EXPECT_TRUE(at.said()[0].starts_with("caches-1 down:since ")) << at.said()[0];
   EXPECT_FALSE(at.says("cache timeouts")) << "they are only its echo";
   EXPECT_NE(at.headline().find(" fail"), std::string::npos) << at.tester.all();
   EXPECT_EQ(at.tester.clipped(), "");
@@ -87,26 +87,26 @@ TEST(WrongOnTheStage, ClientsThatWaitForAnswersSaySo) {
 
 TEST(WrongOnTheStage, LargeLettersLeaveRoomForWhatIsWrong) {
   WrongNow at("cascade-and-recovery", 1120, 640, 2);
-  at.play({{2s, "set users.rate=300"}, {2s, "crash C1"}}, 6s);
+  at.play({{2s, "set users.rate=300"}, {2s, "crash caches-1"}}, 6s);
   EXPECT_NE(at.headline(), "");
-  EXPECT_TRUE(at.tester.sees("chip:C1:crashed")) << at.tester.all();
+  EXPECT_TRUE(at.tester.sees("chip:caches-1:crashed")) << at.tester.all();
   save_picture(at.stage, "wrong-200");
 }
 
 TEST(WrongOnTheStage, AnOpenBreakerIsNamedAndAnOldDelayComesAfterTheOutage) {
   WrongNow at("cascade-and-recovery", 2400);
-  at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 7s);
+  at.play({{5s, "delay proxies-1 2ms"}, {6s, "crash replicas"}, {6s, "crash caches-1"}}, 7s);
   EXPECT_TRUE(at.tester.sees("sign:services>replicas:breaker open")) << at.tester.all();
-  ASSERT_TRUE(at.says("P1 +2"));
+  ASSERT_TRUE(at.says("proxies-1 +2"));
   EXPECT_NE(at.said()[0].find(" down:"), std::string::npos) << at.said()[0];
 }
 
 TEST(WrongOnTheStage, EntriesThatDoNotFitAreListedInATooltip) {
   WrongNow at("cascade-and-recovery", 500);
-  at.play({{5s, "delay P1 2ms"}, {6s, "crash replicas"}, {6s, "crash C1"}}, 6010ms);
-  ASSERT_FALSE(at.says("P1 +2"));
+  at.play({{5s, "delay proxies-1 2ms"}, {6s, "crash replicas"}, {6s, "crash caches-1"}}, 6010ms);
+  ASSERT_FALSE(at.says("proxies-1 +2"));
   at.tester.move(at.tester.center("more wrong"));
-  EXPECT_NE(at.tester.all().find("P1 +2"), std::string::npos) << at.tester.all();
+  EXPECT_NE(at.tester.all().find("proxies-1 +2"), std::string::npos) << at.tester.all();
 }
 
 }  // namespace

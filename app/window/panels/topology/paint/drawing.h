@@ -45,30 +45,13 @@ struct DrawnFlow : Route {
   float width = 1;
   record::NameId most = 0;
   double rate = 0, lost = 0;  // Messages per second.
-  // Between cards, one line covers both directions: `rate` counts requests, `lost` includes
-  // failures, and `again` counts retries.
-  bool both = false;
-  bool marked = false;  // On the path of the selected request.
-  double again = 0;
-  double failed = 0;  // Answers that report a failure. Between cards they are part of `lost`.
+  double again = 0;           // Retries.
+  double failed = 0;          // Answers that report a failure.
 };
 
-// Of the request that is looked at, where no line between cards stands for it.
+// Of the request that is looked at, where no line between frames stands for it.
 struct DrawnRequestHop : Route {
   core::NodeId from{}, to{};
-};
-
-struct DrawnBreaker {  // A breaker, drawn on the line it guards.
-  Point at;
-  core::NodeId from{}, to{};
-  core::BreakerViewState state{};
-};
-
-struct DrawnLimiter {  // A bulkhead on its line, or a limit at the node's entrance.
-  Point at;
-  core::NodeId of{};
-  core::AdmissionLimit gate;
-  bool full() const { return gate.kept_out > 0 || (!gate.a_second && gate.inside >= gate.room); }
 };
 
 struct DrawnPadlock {  // On an encrypted link.
@@ -80,13 +63,6 @@ struct DrawnTimerRing {
   std::string timer;
   float left = 1;  // Fraction of its time remaining.
   core::Duration remaining{}, whole{};
-};
-
-struct DrawnMetricBar {
-  std::string label;  // "hit rate"
-  float part = 0;     // 1: full.
-  std::string words;  // "91 %"
-  bool bad = false;
 };
 
 struct DrawnKey {
@@ -117,7 +93,7 @@ struct DrawnNode {
   std::size_t group = 0;
   Point at;
   float radius = 0;
-  bool box = false, card = false;
+  bool box = false;
   Point half;           // Half the box's size.
   int detail = 2;       // 0: only a dot; 1: its name; 2: everything.
   bool beside = false;  // Where a name that does not fit goes: beside it, or above.
@@ -128,7 +104,7 @@ struct DrawnNode {
   bool outer_left = false, low = false;  // Labels go on the side away from the group's center.
   bool top = false;                      // It is the topmost node of a ring.
   std::string name, title, second;       // "S1", "leader", "term 4".
-  std::string kin;                       // For a card: its group, such as "service".
+  std::string kin;                       // For a client's box: its group.
   std::vector<std::uint32_t> versions;   // Of the software: its own, or those of a group's nodes.
   bool has_fault = false;                // Of its clock, disk or speed. A chip says which.
   // In a frame.
@@ -138,12 +114,11 @@ struct DrawnNode {
   Health label_health = Health::normal;
   bool is_label_dull = false;  // A picture of its insides would say more.
   std::optional<float> utilization;
+  core::Zone zone{};
   std::vector<DrawnTimerRing> rings;
   std::vector<LogEntryState> squares;
-  std::optional<core::WorkerStats> workers;  // For a card.
-  std::vector<DrawnMetricBar> bars;          // Likewise.
-  std::vector<core::BreakerView> switches;   // On its lines.
-  std::vector<core::AdmissionLimit> gates;   // On its lines or at its entrance.
+  std::vector<core::BreakerView> switches;  // On its lines.
+  std::vector<core::AdmissionLimit> gates;  // On its lines or at its entrance.
   std::vector<DrawnKey> keys;
   std::optional<DrawnClockSkew> clock;
   std::vector<DrawnBadge> badges;
@@ -171,6 +146,9 @@ struct DrawnFrame : diagram::Frame {
   std::vector<DrawnShard> shards{};
   std::size_t more_shards = 0;  // They have no room.
   Box shards_room{};
+  std::optional<core::WorkerStats> workers{};  // Of the only node of a card.
+  PlaceFrames places{};                        // For a region: itself, and then its zones.
+  std::optional<std::size_t> parent{};
 };
 
 // The one line between two frames.
@@ -178,7 +156,11 @@ struct DrawnConnection : diagram::Line {
   std::size_t caller = 0, callee = 0;  // Frames.
   double rate = 0, retries = 0;        // Per second.
   double failed_share = 0;
+  bool is_breaker_open = false;
+  bool has_link_fault = false;  // Then its callee is not to blame for failures.
   std::string label{};
+  // Between regions: the connections that share it, the busiest first, and their rates.
+  std::vector<std::pair<std::string, double>> carried{};
   // To the single nodes of the callee, where they differ.
   std::vector<diagram::Line> branches{};
 };
@@ -195,8 +177,6 @@ struct Drawing {
   std::vector<DrawnLink> links;
   std::vector<DrawnFlow> flows;
   std::vector<DrawnRequestHop> way;
-  std::vector<DrawnBreaker> switches;
-  std::vector<DrawnLimiter> gates;
   std::vector<DrawnPadlock> padlocks;
   std::vector<Route> coverage;  // From an authority to each group that it covers.
   std::vector<DrawnMessage> dots;
@@ -205,8 +185,7 @@ struct Drawing {
   // From the lens. Lost messages end there, and titles avoid them.
   std::vector<std::vector<Point>> barriers;
   std::vector<LegendEntry> legend;
-  bool paths = false;  // Lines show requests rather than messages.
-  std::string title;   // "5 servers (raft)"
+  std::string title;  // "5 servers (raft)"
   std::size_t in_flight = 0;
 };
 

@@ -93,12 +93,6 @@ void paint_links(ImDrawList& list, const Drawing& drawing, HitResult under) {
 // mesh of thousands.
 void paint_flow(ImDrawList& list, const DrawnFlow& flow, Color color, float strength, double phase,
                 bool hovered, std::size_t flows) {
-  if (!flow.corners.empty())
-    return flow.for_each_leg([&](Point a, Point b) {
-      DrawnFlow leg = flow;
-      static_cast<Route&>(leg) = {a, b};
-      paint_flow(list, leg, color, strength, phase, hovered, flows);
-    });
   const bool many = flows > 300;
   const float lost =
       flow.rate > 0 ? static_cast<float>(std::clamp(flow.lost / flow.rate, 0.0, 1.0)) : 0;
@@ -273,11 +267,6 @@ void paint_message_losses(ImDrawList& list, const Drawing& drawing, const NameCa
 void paint_legend(ImDrawList& list, const Drawing& drawing, const LabelLayout& layout,
                   const NameCache& names, HitResult under) {
   ImFont* const font = ui().fonts.small;
-  if (drawing.paths) {
-    const float right = layout.window.greatest.x - px(18), taken = layout.title.greatest.x;
-    const bool beside = right - taken > px(290);  // Otherwise it goes below the title.
-    return paint_request_flow_legend(list, {right, layout.window.least.y + px(beside ? 16 : 36)});
-  }
   for (std::size_t i = 0; i < layout.legend.size(); ++i) {
     const Box& box = layout.legend[i];
     if (box.width() <= 0) continue;
@@ -380,10 +369,8 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
   for (std::size_t i = 0; i < drawing.flows.size(); ++i) {
     const DrawnFlow& drawn_flow = drawing.flows[i];
     const bool hovered = under == HitResult{HitResult::Kind::flow, i};
-    if (drawn_flow.both) paint_request_flow(list, drawn_flow, phase, hovered || drawn_flow.marked);
-    else
-      paint_flow(list, drawn_flow, color_of(names.at(drawn_flow.most).style, theme()), flow, phase,
-                 hovered, drawing.flows.size());
+    paint_flow(list, drawn_flow, color_of(names.at(drawn_flow.most).style, theme()), flow, phase,
+               hovered, drawing.flows.size());
     if (ui().probes != nullptr) {
       const Point middle = drawn_flow.at(0.5f);
       add_test_probe(
@@ -394,8 +381,6 @@ void paint_topology(ImDrawList& list, const Drawing& drawing, const LabelLayout&
   for (const DrawnPadlock& lock : drawing.padlocks)
     paint_padlock(list, to_imvec(lock.at),
                   std::to_string(lock.from) + "-" + std::to_string(lock.to));
-  for (const auto& item : drawing.switches) paint_breaker(list, item);
-  for (const auto& gate : drawing.gates) paint_limiter(list, gate, drawing.nodes);
   paint_messages(list, drawing, names, 1 - flow * 0.85f, under);
   paint_message_losses(list, drawing, names);
   for (std::size_t i = 0; i < drawing.nodes.size(); ++i)

@@ -63,6 +63,8 @@ const Route* find_route(const ClusterLayout& places, const Drawing& drawing, con
 const DrawnShard* find_shard(const ClusterLayout& places, const Drawing& drawing, const Ids& nodes,
                              std::optional<std::uint64_t> shard);
 LabelLayout lay_out(const Drawing& drawing, const Box& window, std::vector<Box> pills = {});
+// Messages whose entry has found no room in the legend turn gray.
+void uncolor_unexplained_messages(const LabelLayout& layout, Drawing& drawing);
 // The nodes and the room for their labels. It does not depend on what the labels say, so what
 // avoids it stays in place.
 std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window);
@@ -103,16 +105,11 @@ void paint_circle(ImDrawList& list, const DrawnNode& node, bool hovered);
 // One small picture, centered below `top`. Returns false if the node has none.
 bool paint_small_insides(ImDrawList& list, const DrawnNode& node, Point top);
 
-// paint_card.cc
-void paint_card(ImDrawList& list, const DrawnNode& node, bool hovered);
-void paint_request_flow(ImDrawList& list, const DrawnFlow& flow, double phase, bool hovered);
-// For a line between circles. Returns the width that is left for its other messages.
+// paint_traffic.cc
+// Returns the width that is left for its other messages.
 float paint_retry_and_failure_shares(ImDrawList& list, const DrawnFlow& flow, float strength);
 void paint_hop(ImDrawList& list, const DrawnRequestHop& hop);
 Color color_of_retries();
-// Right-aligned.
-void paint_request_flow_legend(ImDrawList& list, ImVec2 right);
-void paint_breaker(ImDrawList& list, const DrawnBreaker& drawn_breaker);
 
 // paint_insides.cc
 inline constexpr float kKeyTall = 17, kClockWide = 92;
@@ -121,8 +118,6 @@ std::string node_headline(const DrawnNode& node);  // Its role and its problem, 
 float key_tiles_width(const DrawnNode& node, float room);
 void paint_key_tiles(ImDrawList& list, const DrawnNode& node, Point at, float room);
 void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at);
-void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter,
-                   const std::vector<DrawnNode>& nodes);
 
 // Basic shapes.
 // Framed, and kept inside the window.

@@ -1,4 +1,4 @@
-// A node's insides in miniature: its keys, its clock and its limits. The large view is in
+// A node's insides in miniature: its keys and its clock. The large view is in
 // panels/insides/.
 #include <cmath>
 
@@ -103,44 +103,6 @@ void paint_clock_skew(ImDrawList& list, const DrawnNode& node, Point at) {
                      {middle + place(off) + px(1), y + px(6)}, ink);
   add_test_probe("clock:" + node.name + (wrong ? ":wrong" : ":right"), to_imvec(at),
                  {at.x + px(kClockWide), at.y + px(14)});
-}
-
-// `25 of 25` or `≤ 100/s`, with its name above. A full gate and its rejections are red.
-void paint_limiter(ImDrawList& list, const DrawnLimiter& drawn_limiter,
-                   const std::vector<DrawnNode>& nodes) {
-  const Theme& t = theme();
-  ImFont* const font = ui().fonts.small;
-  const std::string text = drawn_limiter.gate.a_second
-                               ? "\u2264 " + strings::format_count(drawn_limiter.gate.room) + "/s"
-                               : std::to_string(drawn_limiter.gate.inside) + " of " +
-                                     std::to_string(drawn_limiter.gate.room);
-  const Point half{text_size(text, font).x / 2 + px(7), px(9)};
-  // On a short line, a card would cover its text.
-  for (const DrawnNode& node : nodes) {
-    const Point reach = node.half + half - Point{px(12), px(6)};
-    if (node.box && Box{node.at - reach, node.at + reach}.contains(drawn_limiter.at)) return;
-  }
-  const ImVec2 least = to_imvec(drawn_limiter.at - half),
-               greatest = to_imvec(drawn_limiter.at + half);
-  const Color edge = drawn_limiter.full() ? t.bad : t.strong_line;
-  list.AddRectFilled(least, greatest, t.sunken, px(3));
-  if (drawn_limiter.full()) list.AddRectFilled(least, greatest, faded(t.bad, 0.2f), px(3));
-  // A gate is drawn with two posts; a breaker is round.
-  list.AddRect(least, greatest, faded(edge, 0.5f), px(3), 0, px(1));
-  for (const float x : {least.x, greatest.x})
-    list.AddLine({x, least.y - px(2)}, {x, greatest.y + px(2)}, edge, px(2.4f));
-  draw_text(list, {drawn_limiter.at.x, drawn_limiter.at.y - px(7)}, text,
-            drawn_limiter.full() ? t.bad : t.text, font, 0.5f);
-  const std::string name = drawn_limiter.gate.a_second              ? "rate limit"
-                           : drawn_limiter.gate.to == core::kNobody ? "limit"
-                                                                    : "bulkhead";
-  const Point size = to_point(text_size(name, font)),
-              above{drawn_limiter.at.x - size.x / 2, least.y - size.y - px(3)};
-  list.AddRectFilled(to_imvec(above), to_imvec(above + size), faded(t.sunken, 0.8f), px(3));
-  TextSpace::caption(list, to_imvec(above), name, drawn_limiter.full() ? t.bad : t.muted, font);
-  add_test_probe("gate:" + std::to_string(drawn_limiter.of) + ":" + name + " " + text +
-                     (drawn_limiter.full() ? ":full" : ""),
-                 least, greatest);
 }
 
 }  // namespace window

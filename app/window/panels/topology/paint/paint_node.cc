@@ -338,7 +338,6 @@ void paint_node(ImDrawList& list, const DrawnNode& node, bool hovered, const Box
     add_test_probe("trouble:" + node.name + ":" + node.trouble, to_imvec(node.at),
                    to_imvec(node.at));
   if (is_framed) paint_framed_node(list, node, hovered);
-  else if (node.card) paint_card(list, node, hovered);
   else if (node.box) paint_box(list, node, hovered);
   else paint_circle(list, node, hovered);
   paint_versions(list, node, node.at + Point{reach.x, -reach.y});

@@ -7,39 +7,34 @@
 namespace window {
 namespace {
 
-Color frame_color(const PlaceFrame& frame, Color healthy) {
-  return frame.trouble.empty() ? healthy : frame.grave ? theme().bad : theme().warn;
-}
-
 void paint_solid_frame(ImDrawList& list, const Box& box, Color outline) {
   list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), theme().ground, px(9));
   list.AddRect(to_imvec(box.least), to_imvec(box.greatest), outline, px(9), 0, px(1.3f));
 }
 
 void paint_region_frame(ImDrawList& list, const PlaceFrame& frame, const Box& box, float header) {
-  paint_solid_frame(list, box, frame_color(frame, theme().line));
+  paint_solid_frame(list, box, theme().line);
   ImFont* const font = header >= px(20) ? ui().fonts.strong : ui().fonts.small;
   const float room = box.width() - px(18), y = box.least.y + (header - font->FontSize) / 2;
   const std::string title = ellipsize_to_width(location_title(frame.place), room, font);
-  TextSpace::caption(list, {box.least.x + px(9), y}, title, frame_color(frame, theme().text), font);
-  const std::string note = frame.trouble.empty() ? core::location_text(frame.place) : frame.trouble;
+  TextSpace::caption(list, {box.least.x + px(9), y}, title, theme().text, font);
+  const std::string note = core::location_text(frame.place);
   if (text_size(title, font).x + text_size(note, ui().fonts.small).x + px(8) <= room)
-    TextSpace::caption(list, {box.greatest.x - px(9), y + px(1)}, note,
-                       frame_color(frame, theme().faint), ui().fonts.small, 1);
+    TextSpace::caption(list, {box.greatest.x - px(9), y + px(1)}, note, theme().faint,
+                       ui().fonts.small, 1);
 }
 
 void paint_zone_frame(ImDrawList& list, const PlaceFrame& frame, const Box& box) {
   const Route outline{box.least,
                       box.least,
                       {{box.greatest.x, box.least.y}, box.greatest, {box.least.x, box.greatest.y}}};
-  outline.for_each_leg([&](Point a, Point b) {
-    paint_dashed(list, a, b, faded(frame_color(frame, theme().strong_line), 0.6f), 1, 3);
-  });
+  outline.for_each_leg(
+      [&](Point a, Point b) { paint_dashed(list, a, b, faded(theme().strong_line, 0.6f), 1, 3); });
   if (box.width() < px(14)) return;
   const std::string label =
       (box.width() >= px(48) ? "zone " : "") + std::string(core::name_of(frame.place.zone));
-  TextSpace::caption(list, to_imvec(box.least + Point{px(5), px(1)}), label,
-                     frame_color(frame, theme().faint), ui().fonts.small);
+  TextSpace::caption(list, to_imvec(box.least + Point{px(5), px(1)}), label, theme().faint,
+                     ui().fonts.small);
 }
 
 }  // namespace
@@ -101,20 +96,8 @@ void paint_frames(ImDrawList& list, const PlaceFrames& frames, const Camera& cam
     if (frame.place == lit)
       list.AddRectFilled(to_imvec(box.least), to_imvec(box.greatest), faded(theme().accent, 0.18f),
                          px(4));
-    add_test_probe("frame:" + core::location_text(frame.place) + ":" + frame.trouble,
-                   to_imvec(handle.least), to_imvec(handle.greatest));
-  }
-}
-
-void paint_cell_frames(ImDrawList& list, const std::vector<Box>& cells, const Camera& camera) {
-  ImFont* const font = camera.zoom >= px(0.45f) ? ui().fonts.strong : ui().fonts.small;
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    const Box box{camera.to_screen(cells[i].least), camera.to_screen(cells[i].greatest)};
-    const std::string title = "Cell " + std::to_string(i + 1);
-    paint_solid_frame(list, box, theme().strong_line);
-    TextSpace::caption(list, {box.center().x, box.least.y + px(1)}, title, theme().text, font,
-                       0.5f);
-    add_test_probe("frame:" + title, to_imvec(box.least), to_imvec(box.greatest));
+    add_test_probe("frame:" + core::location_text(frame.place) + ":", to_imvec(handle.least),
+                   to_imvec(handle.greatest));
   }
 }
 

@@ -1,4 +1,4 @@
-// Regions, their zones and cells as frames, on the stage and on the canvas.
+// The boxes of regions and their zones. The canvas draws them as a map of where the nodes are.
 #pragma once
 #include <string>
 #include <vector>
@@ -39,6 +39,5 @@ std::string round_trips_from(core::Region region, const PlaceFrames& frames);
 // `lit`: where a dragged item would land.
 void paint_frames(ImDrawList& list, const PlaceFrames& frames, const Camera& camera,
                   core::Location lit);
-void paint_cell_frames(ImDrawList& list, const std::vector<Box>& cells, const Camera& camera);
 
 }  // namespace window

@@ -1,8 +1,13 @@
-// What the stage says about regions and zones: their faults, and the round trips between them.
+// Which nodes are in a region or a zone, and which faults it has.
 #pragma once
-#include "app/window/panels/topology/paint/paint.h"
+#include "app/window/panels/topology/cluster_layout.h"
+#include "labs/engine/timeline/timeline.h"
 
 namespace window {
+
+Ids nodes_in(const ClusterLayout& places, core::Location place);
+// The region that has exactly these nodes, or null.
+const PlaceFrame* frame_holding(const ClusterLayout& places, const Ids& nodes);
 
 struct PlaceFaults {
   std::size_t up = 0, down = 0;  // Machines. Users do not go down with their region.
@@ -14,9 +19,5 @@ PlaceFaults faults_of(core::Location place, const ClusterLayout& places,
                       const timeline::ClusterSnapshot& moment);
 PlaceFrames frames_with_faults(const ClusterLayout& places,
                                const timeline::ClusterSnapshot& moment);
-
-// Once for each pair of regions, on a link between them, where there is room. A leader's come first.
-void paint_round_trips(ImDrawList& list, const ClusterLayout& places, const Drawing& drawing,
-                       const Camera& camera);
 
 }  // namespace window

@@ -9,7 +9,9 @@ namespace {
 
 struct MessageCounts {
   double sent = 0, failed = 0, again = 0;  // Of requests; a lost reply is a failure too.
+  double sent_back = 0, lost = 0;
   std::map<core::NodeId, double> sent_to;
+  std::map<std::pair<std::size_t, std::size_t>, double> by_connection;  // From group to group.
 };
 
 class ConnectionBuilder {
@@ -30,14 +32,25 @@ class ConnectionBuilder {
     const FrameLine& line = places_.lines[index];
     DrawnConnection drawn{{lens_.camera.on_screen(line.route)}, line.from, line.to};
     drawn.carries_messages = line.carries_messages;
-    if (!add_subscriptions(drawn)) add_calls(counts_[index], drawn);
+    if (places_.group_frames[line.from].is_region()) add_wide_area_traffic(counts_[index], drawn);
+    else if (is_divided(line)) add_share_of_calls(counts_[index], drawn);
+    else if (!add_subscriptions(drawn)) add_calls(counts_[index], drawn);
     drawn.is_idle = drawn.rate == 0;
     drawn.width = std::clamp(static_cast<float>(1.25 * std::log10(1 + drawn.rate)), 1.4f, 5.0f);
     if (drawn.label.empty() && drawn.rate >= 0.5)
       drawn.label = strings::format_count(std::round(drawn.rate)) + "/s";
     const Ids cut_off = cut_callees(line);
+    drawn.has_link_fault =
+        std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
+          return is_node(link.from) && is_node(link.to) && link.faults != world::LinkFaults{} &&
+                 places_.line_between(places_.site_for(link.from).frame,
+                                      places_.site_for(link.to).frame) == &line;
+        });
     drawn.is_broken = is_wholly_cut(line);
+    if (drawn.is_broken && drawn.has_arrow) drawn.label.clear();  // The cut is there.
     if (drawn.is_broken) drawn.health = Health::failing;
+    else if (places_.group_frames[line.to].is_container)
+      drawn.health = std::max(drawn.health, cut_off.empty() ? Health::normal : Health::degraded);
     else if (!cut_off.empty() || lens_.hovered_line == index || has_hot_node(line, counts_[index]))
       add_branches(line, counts_[index], cut_off, drawn);
     return drawn;
@@ -45,7 +58,23 @@ class ConnectionBuilder {
 
  private:
   const GroupLayout& owner_of(std::size_t frame) const {
-    return places_.groups[places_.group_frames[frame].groups.front()];
+    return places_.groups[places_.group_frames[frame].owner().group];
+  }
+  bool is_divided(const FrameLine& line) const {
+    return places_.is_divided(places_.group_frames[line.from]) ||
+           places_.is_divided(places_.group_frames[line.to]);
+  }
+  bool is_node(core::NodeId id) const { return id - 1 < places_.site_of.size(); }
+  // Then a cut inside its frame shows which nodes are out of reach.
+  bool is_split(const Ids& nodes) const {
+    return std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
+      return link.faults.cut && std::ranges::count(nodes, link.from) > 0 &&
+             std::ranges::count(nodes, link.to) > 0;
+    });
+  }
+  bool is_at(core::NodeId node, std::size_t end) const {
+    const std::size_t frame = places_.site_for(node).frame;
+    return frame == end || places_.group_frames[frame].parent == end;
   }
 
   void count(const timeline::LinkTraffic& item) {
@@ -57,7 +86,14 @@ class ConnectionBuilder {
     if (line == nullptr) return;
     MessageCounts& counts = counts_[static_cast<std::size_t>(line - places_.lines.data())];
     counts.failed += static_cast<double>(item.failed + item.lost);
-    if (line->from != from) return;
+    counts.lost += static_cast<double>(item.lost);
+    if (places_.calls(item.from, item.to))
+      counts.by_connection[{places_.site_for(item.from).group, places_.site_for(item.to).group}] +=
+          static_cast<double>(item.sent);
+    if (!is_at(item.from, line->from)) {
+      counts.sent_back += static_cast<double>(item.sent);
+      return;
+    }
     counts.sent += static_cast<double>(item.sent);
     counts.again += static_cast<double>(item.again);
     counts.sent_to[item.to] += static_cast<double>(item.sent);
@@ -76,14 +112,13 @@ class ConnectionBuilder {
       waiting += subscription.waiting;
     }
     if (drawn.health != Health::normal && waiting > 0)
-      drawn.label = strings::format_count(static_cast<double>(waiting)) + " waiting";
+      drawn.label = strings::format_count(static_cast<double>(waiting)) + " behind";
     return has_any;
   }
 
   // Calls through a registry count for the line to the nodes that it lists.
-  const outcome::Connection* find_calls(const DrawnConnection& drawn) const {
-    const GroupLayout& caller = owner_of(drawn.caller);
-    const std::size_t callee = places_.group_frames[drawn.callee].groups.front();
+  const outcome::Connection* find_calls(std::size_t from, std::size_t callee) const {
+    const GroupLayout& caller = places_.groups[from];
     for (const std::size_t registry : caller.asks) {
       if (registry == callee) return nullptr;
       if (std::ranges::count(places_.groups[registry].to, callee) > 0)
@@ -94,16 +129,72 @@ class ConnectionBuilder {
 
   // A caller that reports no calls, such as a monitor, is judged by its messages.
   void add_calls(const MessageCounts& counts, DrawnConnection& drawn) const {
-    const double per_message = recent_.per_second(1);
-    if (const outcome::Connection* const calls = find_calls(drawn)) {
+    if (const outcome::Connection* const calls =
+            find_calls(places_.group_frames[drawn.caller].owner().group,
+                       places_.group_frames[drawn.callee].owner().group)) {
       drawn.rate = recent_.per_second(calls->calls);
       drawn.retries = recent_.per_second(calls->retries);
       drawn.failed_share = calls->failed_share();
-    } else if (counts.sent > 0) {
-      drawn.rate = counts.sent * per_message;
-      drawn.retries = counts.again * per_message;
-      drawn.failed_share = std::min(1.0, counts.failed / counts.sent);
+      drawn.is_breaker_open = calls->is_breaker_open;
+    } else {
+      add_messages(counts, counts.failed, drawn);
     }
+    judge_calls(drawn);
+  }
+
+  // The worst among the connections that have nearly all their calls on this line. Messages alone would
+  // not tell that a reply has come too late.
+  double failed_share_of_own_connections(const MessageCounts& counts) const {
+    constexpr double kNearlyAll = 0.8;
+    double worst = 0;
+    for (const auto& [ends, sent] : counts.by_connection)
+      if (const outcome::Connection* const calls = find_calls(ends.first, ends.second);
+          calls != nullptr &&
+          sent >= kNearlyAll * static_cast<double>(calls->calls + calls->retries))
+        worst = std::max(worst, calls->failed_share());
+    return worst;
+  }
+
+  // The outcome has the calls of whole groups, so the messages tell which part of them is here. Where
+  // those calls fail, a request without a reply is one of the failures.
+  void add_share_of_calls(const MessageCounts& counts, DrawnConnection& drawn) const {
+    constexpr double kInFlight = 3;
+    const bool has_failures =
+        std::ranges::any_of(places_.group_frames[drawn.caller].parts, [&](const GroupPart& part) {
+          return std::ranges::any_of(recent_.connections, [&](const outcome::Connection& calls) {
+            return calls.caller == places_.groups[part.group].name && calls.failed > 0;
+          });
+        });
+    const double unanswered = counts.sent - counts.sent_back - counts.lost - kInFlight;
+    add_messages(counts, counts.failed + (has_failures ? std::max(0.0, unanswered) : 0), drawn);
+    drawn.failed_share = std::max(drawn.failed_share, failed_share_of_own_connections(counts));
+    judge_calls(drawn);
+  }
+
+  void add_wide_area_traffic(const MessageCounts& counts, DrawnConnection& drawn) const {
+    const double messages = counts.sent + counts.sent_back;
+    drawn.has_arrow = false;
+    drawn.label = round_trip_text({.region = places_.group_frames[drawn.caller].region},
+                                  {.region = places_.group_frames[drawn.callee].region});
+    drawn.rate = messages * recent_.per_second(1) / 2;
+    drawn.failed_share = std::max(failed_share_of_own_connections(counts),
+                                  std::min(1.0, counts.failed / std::max(1.0, messages)));
+    drawn.health = outcome::health_of(drawn.failed_share);
+    for (const auto& [ends, sent] : counts.by_connection)
+      drawn.carried.emplace_back(
+          places_.groups[ends.first].name + " \u2192 " + places_.groups[ends.second].name,
+          sent * recent_.per_second(1));
+    std::ranges::stable_sort(drawn.carried, std::greater{},
+                             [](const auto& connection) { return connection.second; });
+  }
+
+  void add_messages(const MessageCounts& counts, double failed, DrawnConnection& drawn) const {
+    drawn.rate = counts.sent * recent_.per_second(1);
+    drawn.retries = counts.again * recent_.per_second(1);
+    drawn.failed_share = counts.sent > 0 ? std::min(1.0, failed / counts.sent) : 0;
+  }
+
+  static void judge_calls(DrawnConnection& drawn) {
     drawn.health = outcome::health_of(drawn.failed_share);
     if (drawn.retries >= 1 && drawn.retries > drawn.rate / 20)
       drawn.label = strings::format_count(std::round(drawn.retries)) + " retries/s";
@@ -116,9 +207,9 @@ class ConnectionBuilder {
       if (!link.faults.cut || link.from - 1 >= places_.site_of.size() ||
           link.to - 1 >= places_.site_of.size())
         continue;
-      const std::pair frames{places_.site_for(link.from).frame, places_.site_for(link.to).frame};
-      if (frames == std::pair{line.from, line.to}) visit(link.from, link.to);
-      if (frames == std::pair{line.to, line.from}) visit(link.to, link.from);
+      if (!places_.linked(link.from, link.to)) continue;
+      if (is_at(link.from, line.from) && is_at(link.to, line.to)) visit(link.from, link.to);
+      if (is_at(link.from, line.to) && is_at(link.to, line.from)) visit(link.to, link.from);
     }
   }
 
@@ -135,7 +226,7 @@ class ConnectionBuilder {
     const Ids callees = places_.line_end(line.to);
     return std::ranges::all_of(places_.line_end(line.from), [&](core::NodeId from) {
       return std::ranges::all_of(callees, [&](core::NodeId to) {
-        return cut.contains({from, to});
+        return cut.contains({from, to}) || !places_.linked(from, to);
       });
     });
   }
@@ -143,7 +234,7 @@ class ConnectionBuilder {
   // Among peers, a leader gets more than its share as a matter of course.
   bool has_hot_node(const FrameLine& line, const MessageCounts& counts) const {
     constexpr double kEnough = 40, kTimesItsShare = 1.7;
-    const Ids& nodes = owner_of(line.to).nodes;
+    const Ids& nodes = places_.group_frames[line.to].owner().nodes;
     if (places_.site_for(nodes.front()).shape != SiteShape::row || counts.sent < kEnough)
       return false;
     return std::ranges::any_of(counts.sent_to, [&](const auto& entry) {
@@ -154,10 +245,11 @@ class ConnectionBuilder {
   // From a little before the frame to each row, or from the line's end to each circle.
   void add_branches(const FrameLine& line, const MessageCounts& counts, const Ids& cut_off,
                     DrawnConnection& drawn) const {
-    if (!places_.group_frames[line.to].is_open) return;
+    const GroupFrame& callee = places_.group_frames[line.to];
+    if (!callee.is_open || (callee.shows_links && is_split(callee.owner().nodes))) return;
     const float edge = lens_.camera.to_screen(places_.group_frames[line.to].box.least).x;
     const Point fork = drawn.at(std::max(0.0f, 1 - 36 * lens_.scale / drawn.length()));
-    for (const core::NodeId node : owner_of(line.to).nodes) {
+    for (const core::NodeId node : places_.group_frames[line.to].owner().nodes) {
       const NodeSite& site = places_.site_for(node);
       const Point center = lens_.camera.to_screen(site.at), way = normalized(drawn.b - center);
       if (site.shape == SiteShape::row && std::abs(drawn.b.x - edge) > 2) return;
@@ -194,8 +286,9 @@ void add_connections(const RunView& view, const Selection& selection, const Clus
     DrawnConnection& drawn = out.connections.emplace_back(builder.build(i));
     drawn.is_highlighted =
         lens.hovered_line == i ||
-        (has_selection && places.site_for(selection.link_from).frame == drawn.caller &&
-         places.site_for(selection.link_to).frame == drawn.callee);
+        (has_selection &&
+         places.line_between(places.site_for(selection.link_from).frame,
+                             places.site_for(selection.link_to).frame) == &places.lines[i]);
   }
   for (DrawnLink& link : out.links) link.is_busy = builder.is_busy(link);
 }

@@ -5,8 +5,11 @@
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/node_health.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/panels/topology/system/frame_content.h"
+#include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/output/charts/icons.h"
 #include "labs/output/charts/key_figure.h"
 #include "labs/output/diagram/system_graph.h"
 #include "labs/text/format.h"
@@ -32,21 +35,30 @@ Health health_of_problem(const DrawnNode& node) {
 class FrameBuilder {
  public:
   FrameBuilder(const RunView& view, const ClusterLayout& places, const Viewport& lens,
-               std::size_t index, Drawing& out)
+               const std::vector<std::uint64_t>& requests, std::size_t index, Drawing& out)
       : view_(view),
         places_(places),
         lens_(lens),
+        requests_(requests),
         out_(out),
         recent_(view.line.recent_outcome(view.at)),
         frame_(places.group_frames[index]),
-        group_(places.groups[frame_.groups.front()]),
-        declared_(view.lab.system.groups[frame_.groups.front()]) {
+        nodes_(frame_.owner().nodes),
+        group_(places.groups[frame_.owner().group]),
+        declared_(view.lab.system.groups[frame_.owner().group]) {
+    const auto has_line = [&](std::size_t DrawnConnection::*end) {
+      return std::ranges::count(out.connections, index, end) > 0;
+    };
+    // A frame whose callers or callees are outside its container has that container's lines.
+    const bool calls_outside = !group_.to.empty() && !has_line(&DrawnConnection::caller);
     for (const DrawnConnection& line : out.connections) {
-      if (line.caller == index) outgoing_ = std::max(outgoing_, line.health);
+      const bool is_outer = line.caller == frame_.parent || line.callee == frame_.parent;
+      if (line.caller == index || (calls_outside && is_outer && !line.has_arrow))
+        outgoing_ = std::max(outgoing_, line.health);
       if (line.callee != index) continue;
       is_called_ = true;
       served_rate_ += line.rate * (1 - line.failed_share);
-      if (!line.is_broken) incoming_ = std::max(incoming_, line.health);
+      if (!line.has_link_fault) incoming_ = std::max(incoming_, line.health);
     }
   }
 
@@ -54,20 +66,21 @@ class FrameBuilder {
     DrawnFrame drawn{diagram::frame_of(declared_)};
     drawn.box = lens_.camera.on_screen(frame_.box);
     drawn.reserved = frame_.pills_width * lens_.camera.zoom;
+    drawn.parent = frame_.parent;
     drawn.is_open = frame_.is_open;
-    drawn.is_selected = !frame_.is_open && std::ranges::count(group_.nodes, selection.node) > 0;
+    drawn.is_selected = !frame_.is_open && std::ranges::count(nodes_, selection.node) > 0;
     drawn.figures = figures();
     drawn.note = note(drawn);
     if (!drawn.figures.empty() && strings::to_lower(drawn.subtitle) != group_.name)
       drawn.status = drawn.subtitle;
-    if (const auto& badges = drawn_node(group_.nodes.front()).badges; !badges.empty())
+    if (!drawn.figures.empty()) add_settings_and_workers(drawn);
+    if (const auto& badges = drawn_node(nodes_.front()).badges; !badges.empty())
       drawn.status = badges.front().words;
     // A caller's timeouts and rejections are only the echo of its callee's problem.
     if (outgoing_ != Health::normal || group_.clients)
-      for (const core::NodeId node : group_.nodes) drawn_node(node).trouble.clear();
+      for (const core::NodeId node : nodes_) drawn_node(node).trouble.clear();
     collect_shards();
-    if (frame_.is_open)
-      std::ranges::for_each(group_.nodes, [&](core::NodeId id) { label_node(id); });
+    if (frame_.is_open) std::ranges::for_each(nodes_, [&](core::NodeId id) { label_node(id); });
     label_companions();
     add_shard_tiles(drawn);
     add_problem(drawn);
@@ -89,6 +102,23 @@ class FrameBuilder {
     return id <= recent_.nodes.size() && is_up(id) ? recent_.nodes[id - 1].utilization
                                                    : std::nullopt;
   }
+  double received_rate(const Ids& nodes) const {
+    std::uint64_t sum = 0;
+    for (const core::NodeId id : nodes) sum += requests_[id - 1];
+    return recent_.per_second(sum);
+  }
+  // "3.6 s lag", but "term 2".
+  std::string phrase_of(const std::string& value, std::string_view caption) const {
+    const std::string noun(caption);
+    return caption == declared_.kind->epoch_word ? noun + " " + value : value + " " + noun;
+  }
+  // Also those in other regions.
+  Ids nodes_of_cell() const {
+    Ids all = group_.nodes;
+    if (frame_.cell != 0)
+      std::erase_if(all, [&](core::NodeId id) { return group_.cell_of(id) + 1 != frame_.cell; });
+    return all;
+  }
   // 0 unless the queue is longer than its workers clear at once.
   std::uint32_t backlog_of(core::NodeId id) {
     const auto& workers = picture_of(id).workers;
@@ -97,45 +127,89 @@ class FrameBuilder {
 
   std::vector<diagram::Figure> figures() const {
     std::vector<diagram::Figure> all;
-    if (const outcome::Requests* const requests = recent_.requests_of(group_.name);
+    // Users who have been moved here still count for the region where they began.
+    const auto home_of = [&](core::NodeId id) { return view_.run.node(id)->location.region; };
+    const core::Region home = home_of(nodes_.front());
+    const bool has_one_home = std::ranges::count(nodes_, home, home_of) == std::ssize(nodes_);
+    if (const outcome::Requests* const requests = recent_.requests_of(
+            group_.name, frame_.parent && has_one_home ? home : core::Region::none);
         requests != nullptr && requests->ended() > 0) {
       all.push_back(
           {success_text(*requests), "succeed", outcome::health_of(requests->failed_share())});
+      // A request that times out has no latency, and would be among the slowest.
+      const bool hides_timeouts = 100 * (requests->unknown + requests->overdue) > requests->ended();
       if (const auto p99 = requests->percentile_ms(0.99))
-        all.push_back({charts::figure_text(*p99, "ms"), "p99"});
+        all.push_back({charts::figure_text(*p99, "ms"), hides_timeouts ? "p99 of answers" : "p99"});
     }
     for (const core::KeyMetric& metric : declared_.kind->descriptor.key_metrics)
-      if (const auto figure = charts::key_figure(view_.line, group_.nodes, metric, view_.at))
+      if (const auto figure = charts::key_figure(view_.line, nodes_, metric, view_.at))
         all.push_back({figure->value, std::string(figure->caption),
                        figure->is_alarming ? Health::degraded : Health::normal});
     std::optional<double> busiest;
-    for (const core::NodeId id : group_.nodes) busiest = std::max(busiest, utilization_of(id));
+    for (const core::NodeId id : nodes_) busiest = std::max(busiest, utilization_of(id));
     if (busiest && !group_.clients)
       all.push_back(
           {busy_text(*busiest), "busy", *busiest > kFull ? Health::degraded : Health::normal});
-    if (is_called_) all.push_back({rate_label(served_rate_), "served"});
+    if (frame_.parent && !group_.clients && received_rate(nodes_) > 0)
+      all.push_back({rate_label(received_rate(nodes_)), "received"});
+    else if (is_called_) all.push_back({rate_label(served_rate_), "served"});
     all.resize(std::min<std::size_t>(all.size(), 2));
     return all;
+  }
+
+  // "capacity 1000 · ttl 5s": as many of the main settings as fit.
+  std::string settings_summary(float width) const {
+    constexpr std::size_t kMostSettings = 2;
+    if (lens_.settings == nullptr || group_.clients) return "";
+    const NodeSettings& values = (*lens_.settings)[nodes_.front() - 1];
+    std::string summary;
+    for (const std::string_view name :
+         std::span(declared_.kind->descriptor.main_settings).first(kMostSettings)) {
+      const auto value = values.find(name);
+      if (value == values.end() || value->second.empty()) continue;
+      const std::string longer =
+          summary + (summary.empty() ? "" : " \u00b7 ") +
+          strings::replace_all(strings::replace_all(std::string(name), "_", " "), ".", " ") + " " +
+          value->second;
+      if (text_size(longer, ui().fonts.small).x <= width) summary = longer;
+    }
+    return summary;
+  }
+
+  // A low card has one line for them, which a node that only computes gives to its workers.
+  void add_settings_and_workers(DrawnFrame& drawn) {
+    if (frame_.is_open || frame_.box.height() < diagram::kCardHeight) return;
+    const std::string summary =
+        settings_summary(drawn.box.width() - px(2 * diagram::kFramePadding));
+    if (!summary.empty()) drawn.status = summary;
+    if (nodes_.size() > 1 || !is_up(nodes_.front())) return;
+    const bool has_two_lines = frame_.box.height() > diagram::kTallCardHeight;
+    if (!has_two_lines && declared_.kind->descriptor.purpose == core::NodeCategory::data) return;
+    drawn.workers = picture_of(nodes_.front()).workers;
+    if (drawn.workers && !has_two_lines) drawn.status.clear();
   }
 
   // The rows of an open frame already tell how busy it is, and its lines what it gets.
   std::string note(const DrawnFrame& drawn) const {
     if (frame_.is_open && group_.clients && !drawn.figures.empty())
       return drawn.figures[0].value + " " + drawn.figures[0].caption;
+    if (frame_.region != core::Region::none && frame_.cell != 0)
+      return "cell " + std::to_string(frame_.cell);
     if (frame_.is_open) {
       for (const core::KeyMetric& metric : declared_.kind->descriptor.key_metrics)
         if (!drawn.figures.empty() && drawn.figures[0].caption == metric.caption)
-          return drawn.figures[0].value + " " + drawn.figures[0].caption;
+          return phrase_of(drawn.figures[0].value, metric.caption);
       return drawn.subtitle;
     }
-    const std::string& name = view_.run.node(group_.nodes.front())->name;
-    return group_.nodes.size() == 1 && !name.starts_with(group_.name) ? name : drawn.note;
+    const std::string& name = view_.run.node(nodes_.front())->name;
+    if (nodes_.size() > 1) return "\u00d7" + std::to_string(nodes_.size());
+    return group_.nodes.size() > 1 || !name.starts_with(group_.name) ? name : "";
   }
 
   // A node that was cut off may still believe that it leads, so the busier claim counts.
   void collect_shards() {
     if (!declared_.kind->descriptor.has_routing_table) return;
-    for (const core::NodeId id : group_.nodes) {
+    for (const core::NodeId id : nodes_of_cell()) {
       const core::ShardCopies& placement = picture_of(id).placement;
       if (!placement.noun.empty()) shard_noun_ = placement.noun;
       for (const core::ShardCopy& copy : placement.copies) {
@@ -190,14 +264,14 @@ class FrameBuilder {
     if (role != 0 && view_.run.name(role) != group_.kind) return view_.run.name(role);
     const auto figure = charts::key_figure(view_.line, {&id, 1},
                                            declared_.kind->descriptor.key_metrics[0], view_.at);
-    return figure ? figure->value + " " + std::string(figure->caption) : "";
+    return figure && figure->value != "0" ? phrase_of(figure->value, figure->caption) : "";
   }
 
   void label_companions() {
-    for (std::size_t i = 1; i < frame_.groups.size() && frame_.pills_width > 0; ++i) {
-      const GroupLayout& companion = places_.groups[frame_.groups[i]];
+    for (std::size_t i = 1; i < frame_.parts.size() && frame_.pills_width > 0; ++i) {
+      const GroupPart& companion = frame_.parts[i];
       DrawnNode& node = drawn_node(companion.nodes.front());
-      node.label = companion_label(companion);
+      node.label = companion_label(places_, companion);
       if (!std::ranges::all_of(companion.nodes, [&](core::NodeId id) { return is_up(id); }))
         node.label_health = Health::failing;
     }
@@ -214,7 +288,12 @@ class FrameBuilder {
       tile.health = is_starting ? Health::normal : Health::failing;
       return tile;
     }
-    if (shard.load > 0) tile.rate = rate_label(shard.load);
+    const bool is_leaders_only = std::ranges::count(shards_, shard.leader, [](const auto& entry) {
+                                   return entry.second.leader;
+                                 }) == 1;
+    const double rate =
+        shard.load == 0 && is_leaders_only ? received_rate({shard.leader}) : shard.load;
+    if (rate > 0) tile.rate = rate_label(rate);
     if (const auto utilization = utilization_of(shard.leader)) {
       tile.utilization = static_cast<float>(*utilization);
       tile.state = busy_text(*utilization) + " busy";
@@ -263,32 +342,34 @@ class FrameBuilder {
                                  [](const auto& entry) { return entry.second.leader == 0; });
     const std::string_view role = declared_.kind->leading_role;
     std::set<std::size_t> led;
-    for (const core::NodeId id : group_.nodes)
+    for (const core::NodeId id : nodes_of_cell())
       if (const auto& state = view_.moment.nodes[id - 1].spell;
           state.up && state.role != 0 && view_.run.name(state.role) == role)
         led.insert(group_.shard_of(id));
-    return !role.empty() && led.size() < group_.shards;
+    return !role.empty() && std::ranges::any_of(nodes_, [&](core::NodeId id) {
+      return !led.contains(group_.shard_of(id));
+    });
   }
 
   // The worst one, which is also the most specific. Empty if there is none.
   std::pair<std::string, Health> own_problem() {
     const auto down = static_cast<std::size_t>(
-        std::ranges::count_if(group_.nodes, [&](core::NodeId id) { return !is_up(id); }));
-    if (down == group_.nodes.size()) return {"down", Health::failing};
+        std::ranges::count_if(nodes_, [&](core::NodeId id) { return !is_up(id); }));
+    if (down == nodes_.size()) return {"down", Health::failing};
     if (lacks_leader()) return {"no leader", Health::failing};
     std::uint32_t backlog = 0;
-    for (const core::NodeId id : group_.nodes) backlog += backlog_of(id);
+    for (const core::NodeId id : nodes_) backlog += backlog_of(id);
     if (backlog > 0)
       return {strings::format_count(backlog) + " waiting",
               outgoing_ == Health::normal ? Health::failing : Health::degraded};
     if (down > 0)
-      return {std::to_string(down) + " of " + std::to_string(group_.nodes.size()) + " down",
+      return {std::to_string(down) + " of " + std::to_string(nodes_.size()) + " down",
               Health::degraded};
     for (const outcome::Subscription& subscription : recent_.subscriptions)
       if (subscription.subscriber == group_.name && subscription.health() != Health::normal)
         return {strings::format_duration(subscription.oldest_age) + " behind",
                 subscription.health()};
-    const DrawnNode& node = drawn_node(group_.nodes.front());
+    const DrawnNode& node = drawn_node(nodes_.front());
     if (frame_.is_open || node.trouble.empty()) return {"", Health::normal};
     return {node.trouble, health_of_problem(node)};
   }
@@ -298,7 +379,10 @@ class FrameBuilder {
     const bool is_cause = incoming_ > outgoing_;
     drawn.health = is_cause ? std::max(incoming_, health) : health;
     // An open frame shows a lesser problem on the node that has it.
-    if (frame_.is_open && !is_cause && health == Health::degraded) drawn.health = Health::normal;
+    const bool is_jammed =
+        std::ranges::any_of(nodes_, [&](core::NodeId id) { return backlog_of(id) > 0; });
+    if (frame_.is_open && !is_cause && !is_jammed && health == Health::degraded)
+      drawn.health = Health::normal;
     if (problem.empty() && !is_cause) return;
     drawn.status = problem.empty() ? "calls to it fail" : problem;
     drawn.status_health = std::max(drawn.health, health);
@@ -307,9 +391,11 @@ class FrameBuilder {
   const RunView& view_;
   const ClusterLayout& places_;
   const Viewport& lens_;
+  const std::vector<std::uint64_t>& requests_;
   Drawing& out_;
   const outcome::Outcome& recent_;
   const GroupFrame& frame_;
+  const Ids& nodes_;  // Of its own group.
   const GroupLayout& group_;
   const world::Group& declared_;
   Health incoming_ = Health::normal, outgoing_ = Health::normal;  // The worst of its lines.
@@ -320,12 +406,50 @@ class FrameBuilder {
   InsidesCache own_;  // If the viewport has none.
 };
 
+// By node ID - 1: what its callers have sent it lately. Its peers and monitors do not count.
+std::vector<std::uint64_t> count_requests(const RunView& view, const ClusterLayout& places) {
+  const outcome::Outcome& recent = view.line.recent_outcome(view.at);
+  std::vector<std::uint64_t> requests(places.site_of.size());
+  for (const timeline::LinkTraffic& item : view.line.traffic_between(recent.from, recent.until))
+    if (item.from - 1 < requests.size() && item.to - 1 < requests.size() &&
+        places.calls(item.from, item.to) &&
+        view.lab.system.groups[places.site_for(item.from).group].kind->calls_interfaces())
+      requests[item.to - 1] += item.sent - std::min(item.sent, item.lost);
+  return requests;
+}
+
+DrawnFrame build_container(const GroupFrame& container, const PlaceFrames& places,
+                           const Camera& camera) {
+  DrawnFrame drawn{{.box = camera.on_screen(container.box),
+                    .icon = container.is_region() ? charts::icons::kGlobe : charts::icons::kCube,
+                    .name = container.name,
+                    .reserved = container.pills_width * camera.zoom,
+                    .is_open = true,
+                    .is_container = true}};
+  for (PlaceFrame place : places) {
+    if (place.place.region != container.region) continue;
+    place.box = camera.on_screen(place.box);
+    drawn.places.push_back(std::move(place));
+  }
+  if (drawn.places.empty()) return drawn;
+  const PlaceFrame& region = drawn.places.front();
+  drawn.note = region.trouble.empty() ? core::location_text(region.place) : region.trouble;
+  if (!region.trouble.empty()) drawn.health = region.grave ? Health::failing : Health::degraded;
+  return drawn;
+}
+
 }  // namespace
 
 void add_frames(const RunView& view, const Selection& selection, const ClusterLayout& places,
                 const Viewport& lens, Drawing& out) {
-  for (std::size_t i = 0; i < places.group_frames.size(); ++i)
-    out.frames.push_back(FrameBuilder(view, places, lens, i, out).build(selection));
+  const std::vector<std::uint64_t> requests = count_requests(view, places);
+  const PlaceFrames regions = frames_with_faults(places, view.moment);
+  for (std::size_t i = 0; i < places.group_frames.size(); ++i) {
+    const GroupFrame& frame = places.group_frames[i];
+    out.frames.push_back(frame.is_container
+                             ? build_container(frame, regions, lens.camera)
+                             : FrameBuilder(view, places, lens, requests, i, out).build(selection));
+  }
 }
 
 }  // namespace window

@@ -4,10 +4,9 @@
 
 namespace window {
 
-inline constexpr float kFramedNodeRadius = 19;
-
 // From the most detailed to the least.
 enum class FrameStyle : std::uint8_t {
+  spacious,  // For a stage with few frames.
   roomy,
   tight,
   plain,   // From here on, an open frame has no tiles for its shards.
@@ -15,14 +14,17 @@ enum class FrameStyle : std::uint8_t {
   tags,    // A closed frame has only its name.
 };
 
+float framed_node_radius(FrameStyle style);
+
 class FrameContent {
  public:
-  // `groups`: the frame's own group, and then its companions.
-  FrameContent(const ClusterLayout& places, const Nodes& nodes, std::vector<std::size_t> groups);
+  FrameContent(const ClusterLayout& places, const Nodes& nodes, GroupFrame frame);
 
-  const std::string& name() const { return name_; }
-  bool can_open() const { return nodes_.size() > 1; }
+  const GroupFrame& frame() const { return frame_; }
+  // The only node that a cluster has in a region still shows its role.
+  bool can_open() const { return nodes_.size() > 1 || (has_circles_ && is_divided_); }
   bool opens_by_itself() const;  // It has few enough nodes.
+  // For a container: the least that its header needs.
   Point size(bool is_open, FrameStyle style) const;
   // Adds the frame and its sites.
   void place(ClusterLayout& places, const Box& box, bool is_open, FrameStyle style) const;
@@ -40,7 +42,7 @@ class FrameContent {
 
   Body body(FrameStyle style) const;
   Body rows(FrameStyle style) const;
-  Body grid() const;
+  Body grid(FrameStyle style) const;
   static Body ring(std::size_t count, FrameStyle style);
   bool has_rings() const;
   bool shows_shards(FrameStyle style) const { return has_shards_ && style <= FrameStyle::tight; }
@@ -49,18 +51,18 @@ class FrameContent {
   }
   float pills_width() const;
   void place_nodes(ClusterLayout& places, GroupFrame& frame, FrameStyle style) const;
+  void place_zones(ClusterLayout& places, const Box& box) const;
   void place_companions(ClusterLayout& places, const GroupFrame& frame) const;
 
-  std::vector<std::size_t> groups_;
-  std::string name_;
-  Ids nodes_;
+  GroupFrame frame_;
+  Ids nodes_;                 // Of its own group.
   std::size_t clusters_ = 1;  // Independent ones, of equal size.
-  bool has_circles_ = false, has_shards_ = false;
+  bool has_circles_ = false, has_shards_ = false, is_divided_ = false;
   float name_width_ = 0, small_name_width_ = 0, note_width_ = 0, node_name_width_ = 0;
   std::vector<float> pill_widths_;  // By companion.
 };
 
 // `monitor`, or `sidecar ×3`.
-std::string companion_label(const GroupLayout& companion);
+std::string companion_label(const ClusterLayout& places, const GroupPart& companion);
 
 }  // namespace window

@@ -3,26 +3,207 @@
 #include "app/library/design_text.h"
 #include "app/window/pages/canvas/draft.h"
 #include "app/window/panels/topology/system/frame_content.h"
+#include "app/window/panels/topology/system/frame_graph.h"
 #include "labs/engine/catalog/kinds.h"
-#include "labs/output/diagram/system_graph.h"
+#include "labs/output/diagram/shapes.h"
 
 namespace window {
 namespace {
 
 using diagram::Direction;
 
-// With more frames, a person wants the overview first.
-constexpr std::size_t kMaxFramesOpenedAtFirst = 8;
+// With more groups, a person wants the overview first.
+constexpr std::size_t kMaxGroupsOpenedAtFirst = 8;
 
-bool is_helper(const world::System& system, const world::Group& group) {
-  return group.kind->descriptor.is_sidecar || group.kind->transport != nullptr ||
-         std::ranges::any_of(system.groups, [&](const world::Group& other) {
-           return other.kind->descriptor.companion.kind == group.kind->name;
-         });
+// Empty unless a person has moved the boxes on the canvas.
+std::vector<Point> centers_on_canvas(const guide::Lab& lab, const FrameGraph& graph,
+                                     const Additions& added) {
+  if (lab.text.find(library::kBoxComment) == std::string::npos) return {};
+  const Draft canvas = make_draft(lab, "", 0, lab.system);
+  std::vector<Point> centers;
+  for (const GroupFrame& frame : graph.frames) {
+    const world::Group* const box = canvas.system.find(frame.name);
+    if (box == nullptr || frame.is_container) return {};
+    centers.push_back(canvas.spots[static_cast<std::size_t>(box - canvas.system.groups.data())]);
+  }
+  for (const auto& [name, spot] : added.boxes) centers.push_back(spot);
+  return centers;
 }
 
-// A run file may list other nodes than its lab does.
-bool has_exactly_these_nodes(const world::System& system, const Nodes& nodes) {
+struct FramePlan {
+  diagram::Orientation orientation{};
+  FrameStyle style{};
+  std::vector<bool> is_open;  // By group.
+};
+
+// Finds the plan that shows most and still fits. An editor's boxes and lines follow the others.
+class FrameFitter {
+ public:
+  FrameFitter(const Nodes& nodes, const guide::Lab& lab, const ClusterLayout& places,
+              FrameGraph graph, const FrameChoices& choices, Point room)
+      : places_(places),
+        choices_(choices),
+        graph_(std::move(graph)),
+        added_(choices.edits.value_or(Additions{})),
+        room_(room),
+        nesting_(with_additions(graph_.nested()), centers_on_canvas(lab, graph_, added_)) {
+    for (const GroupFrame& frame : graph_.frames) frames_.emplace_back(places, nodes, frame);
+    // Without services, the clusters are what the stage is about.
+    const bool has_services = std::ranges::any_of(lab.system.groups, [](const world::Group& group) {
+      return group.kind->calls_interfaces() && !group.kind->descriptor.generates_load();
+    });
+    for (const GroupLayout& group : places.groups)
+      worth_of_opening_.push_back(has_services || group.clients ? 3.5f : 11);
+    plan_ = best_plan();
+  }
+
+  bool fits() const { return overflow(plan_) == 0; }
+
+  ClusterLayout place() const {
+    diagram::Layout layout = nesting_.lay_out(grown_sizes(), plan_.orientation, room_);
+    for (std::size_t i = 0; i < frames_.size(); ++i)
+      if (const auto offset = choices_.offsets.find(graph_.frames[i].name);
+          offset != choices_.offsets.end() && !graph_.frames[i].parent)
+        nesting_.move(i, offset->second, layout);
+    ClusterLayout places = places_;
+    places.node_radius = framed_node_radius(plan_.style);
+    for (std::size_t i = 0; i < frames_.size(); ++i)
+      frames_[i].place(places, layout.boxes[i], is_open(frames_[i], plan_), plan_.style);
+    for (std::size_t i = 0; i < added_.boxes.size(); ++i)
+      places.added_boxes[added_.boxes[i].first] = layout.boxes[frames_.size() + i];
+    places.lines = graph_.lines;
+    auto route = layout.routes.begin();
+    for (FrameLine& line : places.lines) line.route = *route++;
+    for (const auto& ends : added_.lines) places.added_lines[ends] = *route++;
+    return places;
+  }
+
+ private:
+  std::optional<std::size_t> box_of(const std::string& group) const {
+    for (std::size_t i = 0; i < added_.boxes.size(); ++i)
+      if (added_.boxes[i].first == group) return graph_.frames.size() + i;
+    for (std::size_t i = 0; i < graph_.frames.size(); ++i)
+      for (const GroupPart& part : graph_.frames[i].parts)
+        if (places_.groups[part.group].name == group) return i;
+    return std::nullopt;
+  }
+
+  diagram::NestedGraph with_additions(diagram::NestedGraph graph) {
+    std::erase_if(added_.lines, [&](const auto& ends) {
+      return !box_of(ends.first) || !box_of(ends.second) ||
+             box_of(ends.first) == box_of(ends.second);
+    });
+    graph.parents.resize(graph.parents.size() + added_.boxes.size());
+    for (const auto& [from, to] : added_.lines) graph.edges.push_back({*box_of(from), *box_of(to)});
+    return graph;
+  }
+
+  static bool is_open(const FrameContent& content, const FramePlan& plan) {
+    return content.can_open() && plan.is_open[content.frame().owner().group];
+  }
+
+  std::vector<Point> sizes(const FramePlan& plan) const {
+    std::vector<Point> all;
+    for (const FrameContent& content : frames_)
+      all.push_back(content.size(is_open(content, plan), plan.style));
+    all.resize(all.size() + added_.boxes.size(),
+               plan.style < FrameStyle::strips ? kBoxSize : Point{120, diagram::kStripHeight});
+    return all;
+  }
+
+  // Strips take the room that is left, to say more.
+  std::vector<Point> grown_sizes() const {
+    std::vector<Point> best = sizes(plan_);
+    if (plan_.style != FrameStyle::strips) return best;
+    for (const Point wanted : {Point{128, 0}, {0, 63}, {144, 0}, {160, 0}, {176, 0}}) {
+      std::vector<Point> larger = best;
+      for (Point& size : larger) size = box_around(size, wanted).greatest;
+      const Point extent = nesting_.extent(larger, plan_.orientation);
+      if (extent.x <= room_.x && extent.y <= room_.y) best = larger;
+    }
+    return best;
+  }
+
+  FramePlan best_plan() const {
+    std::vector<bool> wanted(places_.groups.size());
+    std::set<std::size_t> owners, closable;  // The person has not asked for the latter.
+    for (const GroupFrame& frame : graph_.frames)
+      if (!frame.is_container) owners.insert(frame.owner().group);
+    for (const FrameContent& content : frames_) {
+      if (!content.can_open()) continue;
+      const std::size_t group = content.frame().owner().group;
+      if (const auto chosen = choices_.is_open.find(content.frame().name);
+          chosen != choices_.is_open.end()) {
+        wanted[group] = chosen->second;
+      } else if (content.opens_by_itself() && owners.size() <= kMaxGroupsOpenedAtFirst) {
+        wanted[group] = true;
+        closable.insert(group);
+      }
+    }
+    std::vector<FramePlan> plans;
+    for (const diagram::Orientation orientation : nesting_.orientations())
+      for (const FrameStyle style : {FrameStyle::spacious, FrameStyle::roomy, FrameStyle::tight,
+                                     FrameStyle::plain, FrameStyle::strips, FrameStyle::tags})
+        plans.push_back(closed_to_fit({orientation, style, wanted}, closable));
+    return *std::ranges::max_element(plans, {}, [&](const FramePlan& plan) { return merit(plan); });
+  }
+
+  // 0 if it fits; otherwise by what share it is too wide, plus by what share it is too high.
+  float overflow(const FramePlan& plan) const {
+    const Point extent = nesting_.extent(sizes(plan), plan.orientation);
+    return std::max(0.0f, extent.x / room_.x - 1) + std::max(0.0f, extent.y / room_.y - 1);
+  }
+
+  // Figures count for about as much as one open frame, and so does reading from left to right.
+  float merit(const FramePlan& plan) const {
+    constexpr std::array kOfStyle{5.8f, 5.5f, 5.0f, 4.0f, 2.5f, -6.0f};
+    if (const float excess = overflow(plan); excess > 0) return -100 - excess;
+    const auto [outer, inner, rows] = plan.orientation;
+    float open = 0;
+    for (std::size_t group = 0; group < plan.is_open.size(); ++group)
+      open += plan.is_open[group] ? worth_of_opening_[group] : 0;
+    // Regions have no order, and a cluster with its clients needs its room more.
+    const bool is_ordered = !graph_.frames.front().is_region() && (frames_.size() > 2 || open == 0);
+    const bool has_containers = graph_.frames.front().is_container;
+    return open + kOfStyle[static_cast<std::size_t>(plan.style)] +
+           (outer == Direction::rightward ? (is_ordered ? 4 : 0.4f) : 0) +
+           (has_containers && inner == Direction::rightward ? 1.0f : 0) + (rows == 1 ? 1.0f : 0);
+  }
+
+  // Closes the group that matters least and helps most, until it fits. Some may then fit again after all.
+  FramePlan closed_to_fit(FramePlan plan, const std::set<std::size_t>& closable) const {
+    std::set<std::size_t> open = closable;
+    while (!open.empty() && overflow(plan) > 0) {
+      const auto best = std::ranges::min_element(open, {}, [&](std::size_t group) {
+        FramePlan trial = plan;
+        trial.is_open[group] = false;
+        return std::pair{worth_of_opening_[group], overflow(trial)};
+      });
+      plan.is_open[*best] = false;
+      open.erase(best);
+    }
+    for (const std::size_t group : closable) {
+      FramePlan trial = plan;
+      trial.is_open[group] = true;
+      if (!plan.is_open[group] && overflow(trial) == 0) plan = trial;
+    }
+    return plan;
+  }
+
+  const ClusterLayout& places_;
+  const FrameChoices& choices_;
+  const FrameGraph graph_;
+  Additions added_;
+  const Point room_;
+  const diagram::Nesting nesting_;
+  std::vector<FrameContent> frames_;
+  std::vector<float> worth_of_opening_;  // By group.
+  FramePlan plan_;
+};
+
+}  // namespace
+
+bool can_have_frames(const Nodes& nodes, const world::System& system) {
   auto node = nodes.begin();
   for (const world::Group& group : system.groups) {
     if (group.kind == nullptr || group.count == 0) return false;
@@ -31,181 +212,56 @@ bool has_exactly_these_nodes(const world::System& system, const Nodes& nodes) {
           catalog::find_kind(node->kind) == nullptr)
         return false;
   }
-  return node == nodes.end();
+  return !nodes.empty() && node == nodes.end();
 }
-
-// The callers of a registry send their requests straight to the nodes that it lists.
-void add_direct_lines(const ClusterLayout& places, const world::System& system,
-                      diagram::SystemGraph& graph) {
-  const auto frame_of = [&](std::size_t group) {
-    std::size_t frame = 0;
-    while (std::ranges::count(graph.frames[frame], &system.groups[group]) == 0) ++frame;
-    return frame;
-  };
-  for (std::size_t from = 0; from < places.groups.size(); ++from)
-    for (const std::size_t to : places.groups[from].to) {
-      const diagram::Edge edge{frame_of(from), frame_of(to)};
-      if (edge.from == edge.to || std::ranges::count(graph.edges, edge) > 0) continue;
-      graph.edges.push_back(edge);
-      graph.carries_messages.push_back(false);
-    }
-}
-
-// Empty unless a person has moved the boxes on the canvas.
-std::vector<Point> centers_on_canvas(const guide::Lab& lab, const diagram::SystemGraph& graph) {
-  if (lab.text.find(library::kBoxComment) == std::string::npos) return {};
-  const Draft canvas = make_draft(lab, "", 0, lab.system);
-  std::vector<Point> centers;
-  for (const auto& groups : graph.frames) {
-    const world::Group* const box = canvas.system.find(groups.front()->name);
-    if (box == nullptr) return {};
-    centers.push_back(canvas.spots[static_cast<std::size_t>(box - canvas.system.groups.data())]);
-  }
-  return centers;
-}
-
-struct FramePlan {
-  Direction direction{};
-  FrameStyle style{};
-  std::vector<bool> is_open;  // By frame.
-};
-
-// Finds the plan that shows most and still fits.
-class FrameFitter {
- public:
-  FrameFitter(const diagram::Arrangement& arrangement, const std::vector<FrameContent>& frames,
-              const FrameChoices& choices, Point room)
-      : arrangement_(arrangement), frames_(frames), room_(room) {
-    for (std::size_t i = 0; i < frames.size(); ++i) {
-      const auto chosen = choices.is_open.find(frames[i].name());
-      const bool is_free = chosen == choices.is_open.end();
-      const bool opens = frames[i].opens_by_itself() && frames.size() <= kMaxFramesOpenedAtFirst;
-      wanted_.push_back(is_free ? opens : chosen->second && frames[i].can_open());
-      if (is_free && opens) closable_.push_back(i);
-    }
-  }
-
-  // Strips take the room that is left, to say more.
-  std::vector<Point> grown_sizes(const FramePlan& plan) const {
-    std::vector<Point> best = sizes(plan);
-    if (plan.style != FrameStyle::strips) return best;
-    for (const Point wanted : {Point{128, 0}, {0, 63}, {144, 0}, {160, 0}, {176, 0}}) {
-      std::vector<Point> larger = best;
-      for (Point& size : larger) size = box_around(size, wanted).greatest;
-      const Point extent = arrangement_.extent(larger, plan.direction);
-      if (extent.x <= room_.x && extent.y <= room_.y) best = larger;
-    }
-    return best;
-  }
-
-  FramePlan best_plan() const {
-    std::vector<FramePlan> plans;
-    for (const Direction direction : {Direction::rightward, Direction::downward})
-      for (const FrameStyle style : {FrameStyle::roomy, FrameStyle::tight, FrameStyle::plain,
-                                     FrameStyle::strips, FrameStyle::tags})
-        plans.push_back(closed_to_fit({direction, style, wanted_}));
-    return *std::ranges::max_element(plans, {}, [&](const FramePlan& plan) { return merit(plan); });
-  }
-
- private:
-  std::vector<Point> sizes(const FramePlan& plan) const {
-    std::vector<Point> all;
-    for (std::size_t i = 0; i < frames_.size(); ++i)
-      all.push_back(frames_[i].size(plan.is_open[i], plan.style));
-    return all;
-  }
-
-  // 0 if it fits; otherwise by what share it is too wide, plus by what share it is too high.
-  float overflow(const FramePlan& plan) const {
-    const Point extent = arrangement_.extent(sizes(plan), plan.direction);
-    return std::max(0.0f, extent.x / room_.x - 1) + std::max(0.0f, extent.y / room_.y - 1);
-  }
-
-  // Figures count for about as much as one open frame, and so does reading from left to right.
-  float merit(const FramePlan& plan) const {
-    constexpr std::array kOfStyle{5.5f, 5.0f, 4.0f, 2.5f, -6.0f};
-    if (const float excess = overflow(plan); excess > 0) return -100 - excess;
-    return 3.5f * static_cast<float>(std::count(plan.is_open.begin(), plan.is_open.end(), true)) +
-           kOfStyle[static_cast<std::size_t>(plan.style)] +
-           (plan.direction == Direction::rightward ? 4 : 0);
-  }
-
-  // Closes the frame that helps most, until it fits. Some may then fit again after all.
-  FramePlan closed_to_fit(FramePlan plan) const {
-    std::vector<std::size_t> open = closable_;
-    while (!open.empty() && overflow(plan) > 0) {
-      const auto best = std::ranges::min_element(open, {}, [&](std::size_t frame) {
-        FramePlan trial = plan;
-        trial.is_open[frame] = false;
-        return overflow(trial);
-      });
-      plan.is_open[*best] = false;
-      open.erase(best);
-    }
-    for (const std::size_t frame : closable_) {
-      FramePlan trial = plan;
-      trial.is_open[frame] = true;
-      if (overflow(trial) == 0) plan = trial;
-    }
-    return plan;
-  }
-
-  const diagram::Arrangement& arrangement_;
-  const std::vector<FrameContent>& frames_;
-  const Point room_;
-  std::vector<bool> wanted_;           // By frame: it is open if there is room.
-  std::vector<std::size_t> closable_;  // Those that the person has not asked for.
-};
-
-}  // namespace
 
 bool is_system(const Nodes& nodes, const world::System& system) {
-  if (nodes.empty() || nodes[0].location.region != core::Region::none ||
-      !has_exactly_these_nodes(system, nodes))
-    return false;
-  std::size_t servers = 0;
-  bool has_caller = false;
-  for (const world::Group& group : system.groups) {
-    if (group.cells > 1) return false;
-    if (group.kind->descriptor.generates_load() || is_helper(system, group)) continue;
-    ++servers;
-    has_caller = has_caller || group.kind->calls_interfaces();
+  if (!can_have_frames(nodes, system)) return false;
+  if (nodes[0].location.region != core::Region::none) return true;
+  const std::vector<GroupLayout> groups = collect_groups(nodes, system.groups);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const world::Kind& kind = *system.groups[i].kind;
+    // A client that generates no load, such as a log's consumer, is a further stage of the system.
+    const bool takes_part = kind.calls_interfaces() || groups[i].clients;
+    if (kind.works || groups[i].cells > 1 || (takes_part && !kind.descriptor.generates_load()))
+      return true;
   }
-  return has_caller && servers > 1;
+  // The lines from clients to several rings would cross those rings.
+  const auto is_ring = [](const GroupLayout& group) {
+    return !group.clients && group.nodes.size() > 1;
+  };
+  return std::ranges::count_if(groups, is_ring) > 1 &&
+         std::ranges::any_of(groups, &GroupLayout::clients);
 }
 
-ClusterLayout place_system(const Nodes& nodes, const guide::Lab& lab, const FrameChoices& choices,
+ClusterLayout place_system(const Nodes& nodes, const guide::Lab& lab,
+                           std::vector<core::Location> locations, const FrameChoices& choices,
                            Point room) {
-  ClusterLayout places{.groups = collect_groups(nodes, lab.system.groups),
-                       .sites = {},
-                       .site_of = std::vector<std::size_t>(nodes.size()),
-                       .node_radius = kFramedNodeRadius};
-  diagram::SystemGraph graph = diagram::graph_of(lab.system);
-  add_direct_lines(places, lab.system, graph);
-  std::vector<FrameContent> frames;
-  for (const auto& members : graph.frames) {
-    std::vector<std::size_t> groups;
-    for (const world::Group* group : members)
-      groups.push_back(static_cast<std::size_t>(group - lab.system.groups.data()));
-    frames.emplace_back(places, nodes, std::move(groups));
-  }
-
+  if (std::ranges::count(locations, core::Region::none, &core::Location::region) > 0)
+    locations.clear();
   room = {std::max(room.x, 60.0f), std::max(room.y, 60.0f)};
-  const diagram::Arrangement arrangement(frames.size(), graph.edges, centers_on_canvas(lab, graph));
-  const FrameFitter fitter(arrangement, frames, choices, room);
-  const FramePlan plan = fitter.best_plan();
-  diagram::Layout layout = arrangement.lay_out(fitter.grown_sizes(plan), plan.direction, room);
-  for (std::size_t i = 0; i < frames.size(); ++i)
-    if (const auto offset = choices.offsets.find(frames[i].name()); offset != choices.offsets.end())
-      layout.boxes[i] = diagram::moved(layout.boxes[i], offset->second);
-  if (!choices.offsets.empty()) layout = arrangement.connect(layout.boxes);
+  const ClusterLayout places = connect_hosts(nodes, lab.system, std::move(locations));
+  const auto fit = [&](FrameGraph graph, const FrameChoices& wanted) {
+    return FrameFitter(nodes, lab, places, std::move(graph), wanted, room);
+  };
+  const FrameGraph nested = frame_graph(nodes, lab.system, places, !choices.edits);
+  const FrameFitter fitter = fit(nested, choices);
+  // Containers do not give way to a frame that the person has opened.
+  if (fitter.fits() || !nested.frames.front().is_container || fit(nested, {}).fits())
+    return fitter.place();
+  return fit(frame_graph(nodes, lab.system, places, false), choices).place();
+}
 
-  for (std::size_t i = 0; i < frames.size(); ++i)
-    frames[i].place(places, layout.boxes[i], plan.is_open[i], plan.style);
-  for (std::size_t i = 0; i < graph.edges.size(); ++i)
-    places.lines.push_back(
-        {graph.edges[i].from, graph.edges[i].to, layout.routes[i], graph.carries_messages[i]});
-  return places;
+float framed_area(const Nodes& nodes, const guide::Lab& lab, Point room) {
+  std::vector<core::Location> locations;
+  for (const record::NodeInfo& node : nodes) locations.push_back(node.location);
+  const ClusterLayout places = place_system(nodes, lab, std::move(locations), {}, room);
+  const Box bounds = places.bounds();
+  if (bounds.width() > room.x + 3 || bounds.height() > room.y + 3) return 0;
+  float area = 0;
+  for (const GroupFrame& frame : places.group_frames)
+    area += frame.is_container ? 0 : frame.box.width() * frame.box.height();
+  return area;
 }
 
 }  // namespace window

@@ -4,6 +4,7 @@
 #include "app/window/widgets/painter.h"
 #include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/output/diagram/nesting.h"
 
 namespace window {
 namespace {
@@ -100,6 +101,9 @@ void paint_framed_circle(ImDrawList& list, const DrawnNode& node, bool is_hovere
   if (const std::string name = short_name(node); text_size(name, fonts.strong).x < 2 * node.radius)
     draw_text(list, {node.at.x, node.at.y - fonts.strong->FontSize / 2}, name, theme().text,
               fonts.strong, 0.5f);
+  if (node.zone != core::Zone::any)
+    TextSpace::caption(list, to_imvec(node.at + Point{-node.radius - px(3), -node.radius}),
+                       core::name_of(node.zone), theme().faint, fonts.small, 1);
   const Box& room = node.label_room;
   if (room.height() < px(14)) return;
   if (node.is_label_dull && paint_small_insides(list, node, {room.center().x, room.least.y}))
@@ -111,33 +115,103 @@ void paint_framed_circle(ImDrawList& list, const DrawnNode& node, bool is_hovere
             health_color(node.label_health, normal), fonts.small, is_beside ? 0 : 0.5f);
 }
 
-// Above the line or else below it, wherever no frame is in the way.
-void paint_rate(ImDrawList& list, const DrawnConnection& line, const Drawing& drawing) {
+// Beside the line, as near to its middle as the frames and the other lines allow.
+void paint_line_label(ImDrawList& list, const std::string& label, Color color,
+                      const DrawnConnection& line, const Drawing& drawing) {
   ImFont* const font = ui().fonts.small;
-  const Point half = to_point(text_size(line.label, font)) * 0.5f;
-  const Point normal = right_normal(line.at(0.45f), line.at(0.55f));
-  const float reach =
-      std::abs(normal.x) * half.x + std::abs(normal.y) * half.y + px(line.width + 3);
-  for (const float side : {-1.0f, 1.0f}) {
-    const Point center = line.at(0.5f) + normal * (side * reach);
-    const Box box{center - half, center + half};
-    bool is_free = std::ranges::none_of(
-        drawing.frames, [&](const DrawnFrame& frame) { return overlap(box, frame.box); });
+  const Point half = to_point(text_size(label, font)) * 0.5f;
+  const auto is_free = [&](const Box& box) {
+    const DrawnFrame& caller = drawing.frames[line.caller];
+    for (std::size_t i = 0; i < drawing.frames.size(); ++i)
+      if (i != caller.parent && overlap(box, drawing.frames[i].box)) return false;
+    bool is_crossed = false;
     for (const DrawnConnection& other : drawing.connections)
-      other.for_each_leg([&](Point a, Point b) { is_free = is_free && !enters_box(a, b, box); });
-    if (!is_free) continue;
-    return TextSpace::caption(list, to_imvec(box.least), line.label,
-                              health_color(line.health, theme().muted), font);
+      other.for_each_leg(
+          [&](Point a, Point b) { is_crossed = is_crossed || enters_box(a, b, box); });
+    return !is_crossed && TextSpace::is_free(to_imvec(box.least), to_imvec(box.greatest));
+  };
+  for (const float part : {0.5f, 0.35f, 0.65f, 0.2f, 0.8f}) {
+    const Point normal = right_normal(line.at(part - 0.05f), line.at(part + 0.05f));
+    const float reach =
+        std::abs(normal.x) * half.x + std::abs(normal.y) * half.y + px(line.width + 3);
+    for (const float side : {-1.0f, 1.0f}) {
+      const Point center = line.at(part) + normal * (side * reach);
+      if (!is_free({center - half, center + half})) continue;
+      // A rate gives way to chips. What stands between regions is placed for good.
+      if (line.has_arrow)
+        return TextSpace::caption(list, to_imvec(center - half), label, color, font);
+      return draw_text(list, to_imvec(center - half), label, color, font);
+    }
   }
+}
+
+void paint_container(ImDrawList& list, const DrawnFrame& frame, bool is_hovered) {
+  DrawListPainter painter(list);
+  diagram::paint_frame(painter, frame);
+  const Box handle{frame.box.least, frame.box.least + Point{px(60), px(diagram::kContainerHeader)}};
+  if (frame.places.empty())
+    add_test_probe("frame:" + frame.name, to_imvec(frame.box.least), to_imvec(frame.box.greatest));
+  for (const PlaceFrame& place : frame.places) {
+    const Box& box = place.is_region() ? handle : place.box;
+    add_test_probe("frame:" + core::location_text(place.place) + ":" + place.trouble,
+                   to_imvec(box.least), to_imvec(box.greatest));
+    if (place.is_region() || box.height() < px(15)) continue;
+    const bool is_lit = is_hovered && box.contains(to_point(ImGui::GetMousePos()));
+    const Health health = place.grave ? Health::failing : Health::normal;
+    list.AddRect(to_imvec(box.least), to_imvec(box.greatest),
+                 health_color(health, faded(theme().strong_line, is_lit ? 1 : 0.45f)), px(4));
+    draw_text(list, {box.center().x, box.center().y - ui().fonts.small->FontSize / 2 - px(1)},
+              core::name_of(place.place.zone), health_color(health, theme().muted),
+              ui().fonts.small, 0.5f);
+  }
+}
+
+// A square for each worker, or a bar if there are too many, and then the queue.
+void paint_workers(ImDrawList& list, const Box& line, const core::WorkerStats& workers) {
+  const float square = px(9), step = px(12), top = line.center().y - square / 2;
+  const bool is_full = workers.busy >= workers.count;
+  const Health health = !is_full                         ? Health::normal
+                        : workers.queued > workers.count ? Health::failing
+                                                         : Health::degraded;
+  draw_text(list, {line.greatest.x, line.least.y}, "queue " + std::to_string(workers.queued),
+            health == Health::failing ? theme().bad : theme().muted, ui().fonts.small, 1);
+  const Box room{{line.least.x, top}, {line.greatest.x - px(66), top + square}};
+  TextSpace::take(to_imvec(room.least), to_imvec(room.greatest));
+  const auto count = static_cast<float>(workers.count);
+  if (count * step > room.width() + px(3))
+    return paint_utilization(list, room, static_cast<float>(workers.busy) / count, health);
+  for (std::uint32_t i = 0; i < workers.count; ++i) {
+    const ImVec2 least{room.least.x + step * static_cast<float>(i), top};
+    const ImVec2 greatest{least.x + square, top + square};
+    if (i < workers.busy)
+      list.AddRectFilled(least, greatest, health_color(health, theme().accent), px(2));
+    else list.AddRect(least, greatest, faded(theme().strong_line, 0.7f), px(2));
+  }
+}
+
+// On the card's last line, or above it if that is taken and there is room.
+void paint_workers_of(ImDrawList& list, const DrawnFrame& frame) {
+  const bool has_two_lines = frame.box.height() > px(diagram::kTallCardHeight + 16);
+  if (frame.box.height() < px(diagram::kCardHeight - 1) ||
+      (!has_two_lines && !frame.status.empty()))
+    return;
+  const float top = frame.box.greatest.y - px(has_two_lines ? 45 : 23);
+  paint_workers(list,
+                {{frame.box.least.x + px(diagram::kFramePadding), top},
+                 {frame.box.greatest.x - px(diagram::kFramePadding), top + px(15)}},
+                *frame.workers);
 }
 
 }  // namespace
 
 void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult under) {
   DrawListPainter painter(list);
+  for (std::size_t i = 0; i < drawing.frames.size() && drawing.frames[i].is_container; ++i)
+    paint_container(list, drawing.frames[i], under == HitResult{HitResult::Kind::header, i});
   for (const DrawnConnection& line : drawing.connections) {
     diagram::paint_line(painter, line);
-    if (!line.label.empty()) paint_rate(list, line, drawing);
+    if (!line.label.empty())
+      paint_line_label(list, line.label, health_color(line.health, theme().muted), line, drawing);
     const Point middle = line.at(0.5f);
     add_test_probe(
         "line:" + drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,
@@ -145,7 +219,9 @@ void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult 
   }
   for (std::size_t i = 0; i < drawing.frames.size(); ++i) {
     const DrawnFrame& frame = drawing.frames[i];
+    if (frame.is_container) continue;
     diagram::paint_frame(painter, frame);
+    if (frame.workers) paint_workers_of(list, frame);
     if (frame.is_open)
       add_test_probe("header:" + frame.name, to_imvec(frame.box.least),
                      to_imvec(frame.box.least + Point{px(70), px(diagram::kHeaderHeight)}));
@@ -160,11 +236,18 @@ void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult 
                          std::to_string(frame.more_shards) + " more", theme().muted,
                          ui().fonts.small, 1);
   }
-  for (const DrawnConnection& line : drawing.connections)
+  for (const DrawnConnection& line : drawing.connections) {
     for (const diagram::Line& branch : line.branches) diagram::paint_line(painter, branch);
+    if (!line.carried.empty())
+      paint_line_label(list, line.carried.front().first, theme().text, line, drawing);
+  }
 }
 
 void paint_framed_node(ImDrawList& list, const DrawnNode& node, bool is_hovered) {
+  // A large card has a free line for the logs of its only node.
+  if (node.shape == SiteShape::frame && !node.strips.empty() &&
+      2 * node.half.y > px(diagram::kTallCardHeight + 16))
+    paint_small_insides(list, node, node.at + Point{px(44) - node.half.x, node.half.y - px(46)});
   if (node.shape == SiteShape::row) paint_row(list, node, is_hovered);
   if (node.shape == SiteShape::pill) paint_companion(list, node, is_hovered);
   if (node.shape == SiteShape::circle) paint_framed_circle(list, node, is_hovered);

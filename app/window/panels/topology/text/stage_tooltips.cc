@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "app/window/panels/topology/cuts.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/output/charts/state_bands.h"
@@ -51,6 +53,9 @@ std::vector<std::string> node_tooltip(const RunView& view, const DrawnNode& node
   std::vector<std::string> lines{role_sentence(view, info)};
   if (node.look == DrawnNode::Appearance::stale)
     lines.push_back("It does not know yet that a later " + epoch_noun(info.kind) + " has begun.");
+  if (const core::Location place = view.moment.nodes[node.node - 1].location;
+      place.region != core::Region::none)
+    lines.push_back("It is in " + location_title(place) + ".");
   std::string insides;
   if (node.look != DrawnNode::Appearance::down) charts::indicator_of(picture, &insides);
   if (!insides.empty()) lines.push_back("It " + insides + ".");
@@ -63,12 +68,24 @@ std::vector<std::string> node_tooltip(const RunView& view, const DrawnNode& node
   return lines;
 }
 
-std::vector<std::string> group_tooltip(const GroupLayout& group, std::size_t down) {
+std::vector<std::string> group_tooltip(const GroupLayout& group, std::size_t nodes,
+                                       std::size_t down) {
   const std::string state =
       down == 0 ? "" : ", and " + std::to_string(down) + (down == 1 ? " is down" : " are down");
-  return {"The group " + group.name + " has " +
-              strings::format_integer(group.nodes.size(), "node") + state + ".",
+  return {"The group " + group.name + " has " + strings::format_integer(nodes, "node") +
+              (nodes < group.nodes.size() ? " here" : "") + state + ".",
           "Double-click to open it."};
+}
+
+std::string container_tooltip(const RunView& view, const ClusterLayout& places,
+                              const GroupFrame& container, core::Location place) {
+  if (!container.is_region()) return container.name + " shares no node with the other cells.";
+  if (place.zone == core::Zone::any)
+    return round_trips_from(container.region, places.frames) + "Right-click to take it down.";
+  const Ids nodes = nodes_in(places, place);
+  if (nodes.empty()) return location_title(place) + " is empty. Drag a node here.";
+  return location_title(place) + " has " + format_node_list(view.run.header().nodes, nodes) +
+         ".\nRight-click to take it down.";
 }
 
 std::string message_tooltip(const RunView& view, std::size_t send_row) {
@@ -104,6 +121,13 @@ std::string link_tooltip(const RunView& view, const DrawnLink& link) {
 }
 
 std::string connection_tooltip(const Drawing& drawing, const DrawnConnection& line) {
+  if (!line.has_arrow) {
+    std::string text = "A round trip between " + drawing.frames[line.caller].name + " and " +
+                       drawing.frames[line.callee].name + " takes " + line.label + ".";
+    for (const auto& [connection, rate] : line.carried)
+      text += "\n" + connection + ": " + strings::format_count(std::round(rate)) + "/s";
+    return text + "\nDrag across the line to cut it.";
+  }
   std::string text = strings::format_count(std::round(line.rate)) +
                      (line.carries_messages ? " messages" : " requests") + " per second go from " +
                      drawing.frames[line.caller].name + " to " + drawing.frames[line.callee].name +
@@ -123,9 +147,8 @@ std::string shard_tooltip(const RunView& view, const DrawnShard& shard) {
 
 std::string flow_tooltip(const RunView& view, const DrawnFlow& flow) {
   std::string text = node_name(view.run, flow.from) + " sends " + node_name(view.run, flow.to) +
-                     " " + strings::format_count(flow.rate) +
-                     (flow.both ? " requests per second."
-                                : " messages per second, mostly " + view.run.name(flow.most) + ".");
+                     " " + strings::format_count(flow.rate) + " messages per second, mostly " +
+                     view.run.name(flow.most) + ".";
   const auto add_share = [&](double rate, const char* predicate) {
     if (rate > 0)
       text += "\n" + strings::format_percent(rate / std::max(rate, flow.rate), 0) + " of them " +
@@ -133,7 +156,7 @@ std::string flow_tooltip(const RunView& view, const DrawnFlow& flow) {
   };
   add_share(flow.again, "are retries.");
   add_share(flow.failed, "report a failure.");
-  add_share(flow.lost, flow.both ? "fail." : "are lost.");
+  add_share(flow.lost, "are lost.");
   return text;
 }
 

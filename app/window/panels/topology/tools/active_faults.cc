@@ -70,7 +70,7 @@ void add_node_faults(const RunView& view, const ClusterLayout& places, const Gro
       add(fault, nodes, is_whole ? "" : strings::format_count(nodes.size(), "node") + ": ");
     else
       for (const core::NodeId id : nodes)
-        add(fault, {id}, group.collapsed ? view.run.node(id)->name + " " : "");
+        add(fault, {id}, places.site_for(id).node != id ? view.run.node(id)->name + " " : "");
   }
 }
 
@@ -141,7 +141,7 @@ void add_link_faults(const RunView& view, const ClusterLayout& places,
                               alike.directions.contains({far[0], near[0]});
       ActiveFault& fault =
           all.emplace_back(ActiveFault{text + (is_one_way ? " one way" : ""), near, {}, far});
-      if (near.size() == 1 && places.group_of(near[0]).collapsed)
+      if (near.size() == 1 && places.site_for(near[0]).node != near[0])
         fault.text = nodes[near[0] - 1].name + " " + fault.text;
       for (const std::string& verb : link_fault_verbs(*alike.faults))
         fault.removal.push_back(verb + links + " off");

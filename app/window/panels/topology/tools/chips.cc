@@ -1,7 +1,9 @@
 #include "app/window/panels/topology/tools/chips.h"
 
+#include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/engine/catalog/kinds.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 
@@ -28,6 +30,10 @@ Box anchor_of(const ActiveFault& fault, const ClusterLayout& places, const Drawi
     return point_box(route->at(0.5f));
   if (const DrawnShard* const tile = find_shard(places, drawing, fault.nodes, fault.shard))
     return tile->box;
+  if (const PlaceFrame* const region = frame_holding(places, fault.nodes);
+      region != nullptr && (fault.nodes.size() > 1 || !fault.far_ends.empty()))
+    for (const DrawnFrame& frame : drawing.frames)
+      if (frame.name == location_title(region->place)) return upper_edge_of(frame.box);
   const NodeSite& site = places.site_for(fault.nodes.front());
   if (!places.is_system() || (fault.nodes.size() == 1 && site.shape != SiteShape::frame))
     return shape_of(drawing.nodes[places.site_of[fault.nodes.front() - 1]]);
@@ -54,6 +60,11 @@ void add_setting_chips(const RunView& view, const ClusterLayout& places, const D
       view.run.name(last.event.type) + " = " + std::string(last.body.begin(), last.body.end());
   if (sites.empty() || text.size() > kMaxLength) return;
   const GroupLayout& group = places.groups[places.sites[*sites.begin()].group];
+  // `load` switches the users on too, which is not what it is about.
+  if (const world::Kind* const kind = catalog::find_kind(group.kind);
+      kind != nullptr && view.run.name(last.event.type) == kind->descriptor.load.active &&
+      text.ends_with(" on"))
+    return;
   std::set<std::size_t> of_group;
   for (const core::NodeId id : group.nodes) of_group.insert(places.site_of[id - 1]);
   if (places.is_system() && sites == of_group) {
@@ -73,43 +84,58 @@ std::string limit_text(const core::AdmissionLimit& limit) {
          " of " + std::to_string(limit.room);
 }
 
-// In a system, a line shows the worst of its breakers and the fullest of its limits.
+// The worst of some breakers, and the fullest of some limits.
+struct Guards {
+  core::BreakerViewState breaker = core::BreakerViewState::closed;
+  std::optional<core::AdmissionLimit> limit{};
+
+  bool is_full() const {
+    return limit && (limit->kept_out > 0 || (!limit->a_second && limit->inside >= limit->room));
+  }
+  void add(const core::BreakerView& view) { breaker = std::max(breaker, view.state); }
+  void add(const core::AdmissionLimit& other) {
+    if (!is_full()) limit = other;
+  }
+  void add_chips(const std::string& owner, const Box& anchor, std::vector<Chip>& chips) const {
+    if (breaker == core::BreakerViewState::open)
+      chips.push_back({owner, "breaker open", Health::failing, anchor});
+    if (breaker == core::BreakerViewState::half_open)
+      chips.push_back({owner, "breaker half open", Health::degraded, anchor});
+    if (limit)
+      chips.push_back(
+          {owner, limit_text(*limit), is_full() ? Health::failing : Health::normal, anchor});
+  }
+};
+
+// Beside a ring, they stand at the client that has them.
+void add_guard_chips(const DrawnNode& node, std::vector<Chip>& chips) {
+  Guards guards;
+  for (const core::BreakerView& view : node.switches) guards.add(view);
+  for (const core::AdmissionLimit& limit : node.gates) guards.add(limit);
+  guards.add_chips(node.name, shape_of(node), chips);
+}
+
 void add_guard_chips(const ClusterLayout& places, const Drawing& drawing, std::size_t index,
                      std::vector<Chip>& chips) {
   const DrawnConnection& line = drawing.connections[index];
-  const auto leads_to_callee = [&](core::NodeId to) {
-    return to - 1 < places.site_of.size() && places.site_for(to).frame == line.callee;
-  };
   const bool is_first_to_callee =
       &*std::ranges::find(drawing.connections, line.callee, &DrawnConnection::callee) == &line;
-  core::BreakerViewState breaker = core::BreakerViewState::closed;
-  std::optional<DrawnLimiter> fullest;
+  Guards guards;
+  if (line.is_breaker_open) guards.breaker = core::BreakerViewState::open;
   for (std::size_t site = 0; site < places.sites.size(); ++site) {
     const std::size_t frame = places.sites[site].frame;
+    const auto is_on_line = [&](core::NodeId to) {
+      if (to == core::kNobody) return frame == line.callee && is_first_to_callee;
+      return to <= places.site_of.size() && frame != line.callee &&
+             places.line_between(frame, places.site_for(to).frame) == &places.lines[index];
+    };
     for (const core::BreakerView& view : drawing.nodes[site].switches)
-      if (frame == line.caller && leads_to_callee(view.to)) breaker = std::max(breaker, view.state);
-    for (const core::AdmissionLimit& limit : drawing.nodes[site].gates) {
-      const bool is_here = limit.to == core::kNobody
-                               ? frame == line.callee && is_first_to_callee
-                               : frame == line.caller && leads_to_callee(limit.to);
-      if (is_here && (!fullest || !fullest->full())) fullest = DrawnLimiter{{}, {}, limit};
-    }
+      if (view.to != core::kNobody && is_on_line(view.to)) guards.add(view);
+    for (const core::AdmissionLimit& limit : drawing.nodes[site].gates)
+      if (is_on_line(limit.to)) guards.add(limit);
   }
-  const std::string owner =
-      drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name;
-  const Box middle = point_box(line.at(0.5f));
-  if (breaker == core::BreakerViewState::open)
-    chips.push_back({owner, "breaker open", Health::failing, middle});
-  if (breaker == core::BreakerViewState::half_open)
-    chips.push_back({owner, "breaker half open", Health::degraded, middle});
-  if (fullest)
-    chips.push_back({owner, limit_text(fullest->gate),
-                     fullest->full() ? Health::failing : Health::normal, middle});
-}
-
-float shared_area(const Box& a, const Box& b) {
-  return std::max(0.0f, std::min(a.greatest.x, b.greatest.x) - std::max(a.least.x, b.least.x)) *
-         std::max(0.0f, std::min(a.greatest.y, b.greatest.y) - std::max(a.least.y, b.least.y));
+  guards.add_chips(drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,
+                   point_box(line.at(0.5f)), chips);
 }
 
 Point nearest_in(const Box& box, Point to) {
@@ -187,6 +213,8 @@ void Chips::paint(ImDrawList& list, const RunView& view, const ClusterLayout& pl
                       anchor_of(fault, places, drawing), fault});
   for (std::size_t i = 0; i < drawing.connections.size(); ++i)
     add_guard_chips(places, drawing, i, chips_);
+  for (const DrawnNode& node : drawing.nodes)
+    if (!places.is_system() && node.box) add_guard_chips(node, chips_);
   add_setting_chips(view, places, drawing, chips_);
   chips_.resize(std::min(chips_.size(), kMaxChips));
   if (chips_.empty()) return offsets_.clear();

@@ -1,7 +1,7 @@
 #include "app/window/panels/topology/tools/fault_plan.h"
 
 #include "app/window/panels/topology/overload.h"
-#include "app/window/panels/topology/regions/region_layout.h"
+#include "app/window/panels/topology/regions/region_state.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
@@ -17,10 +17,6 @@ bool have_common_node(const Ids& some, const Ids& others) {
   return std::ranges::find_first_of(some, others) != some.end();
 }
 
-Ids nodes_at_site(const ClusterLayout& places, const NodeSite& site) {
-  return site.node != core::kNobody ? Ids{site.node} : places.groups[site.group].nodes;
-}
-
 class FaultPlanner {
  public:
   FaultPlanner(const FaultTarget& target, const FaultContext& context)
@@ -34,12 +30,16 @@ class FaultPlanner {
       return {"Cut off " + target_.name + " from its peers", {"isolate " + selector()}};
     Ids own = target_.nodes, others;
     const NodeSite& site = places_.site_for(own.front());
-    if (places_.is_system() && site.shape != SiteShape::pill && is_whole_group())
+    if (places_.is_system() && own == places_.group_frames[site.frame].owner().nodes)
       own = places_.line_end(site.frame);
-    for (const record::NodeInfo& node : view_.run.header().nodes)
-      if (places_.site_for(node.id).group != site.group && !have_common_node({node.id}, own) &&
-          places_.linked(own.front(), node.id))
+    for (const record::NodeInfo& node : view_.run.header().nodes) {
+      const auto reaches = [&](core::NodeId id) {
+        return places_.site_for(id).group != places_.site_for(node.id).group &&
+               places_.linked(id, node.id);
+      };
+      if (!have_common_node({node.id}, own) && std::ranges::any_of(target_.nodes, reaches))
         others.push_back(node.id);
+    }
     if (others.empty()) return {"Nothing is connected to " + target_.name};
     return {"Cut off " + target_.name, {"partition " + list(own) + " | " + list(others)}};
   }
@@ -82,7 +82,10 @@ class FaultPlanner {
         overload_command(view_, nodes, context_.settings.settings_at(view_),
                          context_.settings.initial_values(), target_.shard);
     if (command.give.empty()) return {"No users are running that could overload it."};
-    return {"Overload " + target_.name, {command.give}};
+    if (command.bottleneck.empty()) return {"Overload " + target_.name, {command.give}};
+    return {"Overload " + target_.name + ". On the way, " + command.bottleneck +
+                " is overloaded first.",
+            {command.give}};
   }
 
   FaultPlan heal() const {
@@ -103,9 +106,6 @@ class FaultPlanner {
  private:
   bool is_line() const { return !target_.far_ends.empty(); }
   bool is_place() const { return target_.place.region != core::Region::none; }
-  bool is_whole_group() const {
-    return target_.nodes == places_.group_of(target_.nodes.front()).nodes;
-  }
   std::string list(const Ids& ids) const { return format_node_list(view_.run.header().nodes, ids); }
   std::string selector() const {
     return is_place() ? core::location_text(target_.place) : list(target_.nodes);
@@ -122,7 +122,9 @@ class FaultPlanner {
   bool has_peers() const {
     const GroupLayout& group = places_.group_of(target_.nodes.front());
     const world::Kind* const kind = kind_of_node(view_, *view_.run.node(target_.nodes.front()));
-    return !is_whole_group() && !group.clients && (kind == nullptr || !kind->calls_interfaces());
+    const bool is_one_group = &places_.group_of(target_.nodes.back()) == &group;
+    return is_one_group && target_.nodes.size() * group.cells < group.nodes.size() &&
+           !group.clients && (kind == nullptr || !kind->calls_interfaces());
   }
 
   bool is_concerned(const Ids& near, const Ids& far) const {
@@ -145,19 +147,18 @@ FaultTarget fault_target(const Nodes& nodes, const ClusterLayout& places, const 
   using What = HitResult::Kind;
   const auto link_between = [&](core::NodeId from, core::NodeId to) {
     return FaultTarget{"the link between " + nodes[from - 1].name + " and " + nodes[to - 1].name,
-                       nodes_at_site(places, places.site_for(from)),
-                       nodes_at_site(places, places.site_for(to))};
+                       places.site_for(from).nodes, places.site_for(to).nodes};
   };
   const std::size_t i = under.index;
-  if (under.what == What::node)
-    return {drawing.nodes[i].name, nodes_at_site(places, places.sites[i])};
+  if (under.what == What::node) return {drawing.nodes[i].name, places.sites[i].nodes};
   if (under.what == What::link) return link_between(drawing.links[i].from, drawing.links[i].to);
   if (under.what == What::flow) return link_between(drawing.flows[i].from, drawing.flows[i].to);
   if (under.what == What::connection) {
     const FrameLine& line = places.lines[i];
-    return {
-        "the line from " + drawing.frames[line.from].name + " to " + drawing.frames[line.to].name,
-        places.line_end(line.from), places.line_end(line.to)};
+    const std::string &from = drawing.frames[line.from].name, &to = drawing.frames[line.to].name;
+    return {drawing.connections[i].has_arrow ? "the line from " + from + " to " + to
+                                             : "the line between " + from + " and " + to,
+            places.line_end(line.from), places.line_end(line.to)};
   }
   if (under.what == What::shard) {
     const DrawnShard& shard = drawing.frames[i].shards[under.shard];
@@ -166,9 +167,13 @@ FaultTarget fault_target(const Nodes& nodes, const ClusterLayout& places, const 
               .nodes = {shard.leader},
               .shard = shard.id};
   }
-  if (under.what == What::header || under.what == What::frame || under.what == What::shard)
-    return {"all of " + drawing.frames[i].name,
-            places.groups[places.group_frames[i].groups[0]].nodes};
+  if (under.what == What::header || under.what == What::frame || under.what == What::shard) {
+    const GroupFrame& frame = places.group_frames[i];
+    if (frame.is_container && !frame.is_region()) return {frame.name, places.line_end(i)};
+    if (frame.parent)
+      return {frame.name + " in " + places.group_frames[*frame.parent].name, frame.owner().nodes};
+    if (!frame.is_container) return {"all of " + frame.name, frame.owner().nodes};
+  }
   if (place.region == core::Region::none) return {};
   return {.name = location_title(place), .nodes = nodes_in(places, place), .place = place};
 }

@@ -1,21 +1,14 @@
-// The guards drawn on lines: breakers, bulkheads, a node's admission limits, and padlocks.
+// Padlocks on the links that are encrypted, and what an authority covers.
 #include <algorithm>
 #include <set>
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/widgets/padlock.h"
 #include "labs/engine/world/mesh/mesh.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
-
-// An admission limit is drawn on the busiest incoming line.
-const DrawnFlow* busiest_flow_to(const Drawing& out, core::NodeId node) {
-  const DrawnFlow* most = nullptr;
-  for (const auto& flow : out.flows)
-    if (flow.to == node && flow.both && (most == nullptr || flow.rate > most->rate)) most = &flow;
-  return most;
-}
 
 // A sidecar and its service are on one machine.
 bool share_transport(const world::System& system, const GroupLayout& one,
@@ -33,9 +26,7 @@ bool has_room_for_padlock(const Drawing& out, Point at, float radius) {
         (node.box ? node.half : Point{node.radius, node.radius}) + Point{radius, radius};
     return Box{node.at - half, node.at + half}.contains(at);
   };
-  return std::ranges::none_of(out.padlocks, is_near) &&
-         std::ranges::none_of(out.switches, is_near) && std::ranges::none_of(out.gates, is_near) &&
-         std::ranges::none_of(out.nodes, covers);
+  return std::ranges::none_of(out.padlocks, is_near) && std::ranges::none_of(out.nodes, covers);
 }
 
 // Among many links, one padlock stands for all between the same two groups.
@@ -43,6 +34,7 @@ void add_padlocks(const world::System& system, const ClusterLayout& places, floa
                   Drawing& out) {
   constexpr std::size_t kManyLinks = 16;
   for (const DrawnConnection& line : out.connections) {
+    if (out.frames[line.caller].is_container || out.frames[line.callee].is_container) continue;
     const core::NodeId from = places.line_end(line.caller).back(),
                        to = places.line_end(line.callee).back();
     if (share_transport(system, places.group_of(from), places.group_of(to)))
@@ -77,35 +69,6 @@ Route shortest_route(const ClusterLayout& places, const GroupLayout& from, const
 
 }  // namespace
 
-// Guards for a whole group and guards for one node get separate positions on the line, so that they
-// do not overlap.
-void add_breakers_and_limiters(const ClusterLayout& places, const Viewport& lens, Drawing& out) {
-  const auto is_node = [&](core::NodeId id) { return id >= 1 && id <= places.site_of.size(); };
-  for (const DrawnNode& node : out.nodes) {
-    const core::NodeId from =
-        node.node != core::kNobody ? node.node : places.groups[node.group].nodes.front();
-    for (const core::BreakerView& breaker_view : node.switches)
-      if (is_node(breaker_view.to))
-        out.switches.push_back(
-            {link_route(places, places.site_for(from), places.site_for(breaker_view.to), lens)
-                 .at(breaker_view.all ? 0.14f : 0.36f),
-             from, breaker_view.to, breaker_view.state});
-    float inwards = 32;
-    for (const core::AdmissionLimit& limit : node.gates) {
-      if (is_node(limit.to)) {
-        out.gates.push_back(
-            {link_route(places, places.site_for(from), places.site_for(limit.to), lens)
-                 .at(node.switches.empty() ? 0.5f : 0.62f),
-             from, limit});
-      } else if (const DrawnFlow* const flow = busiest_flow_to(out, from); flow != nullptr) {
-        out.gates.push_back(
-            {flow->b - flow->last_direction() * (inwards * lens.scale), from, limit});
-        inwards += 60;
-      }
-    }
-  }
-}
-
 void add_encryption(const RunView& view, SettingsTracker& settings, const ClusterLayout& places,
                     const Viewport& lens, Drawing& out) {
   out.padlocks.clear();
@@ -115,10 +78,18 @@ void add_encryption(const RunView& view, SettingsTracker& settings, const Cluste
   if (controller == nullptr) return;
   const auto authority = std::ranges::find(places.groups, controller->name, &GroupLayout::name);
   if (authority == places.groups.end()) return;
-  for (const GroupLayout& layout : places.groups)
-    if (const world::Group* group = system.find(layout.name);
-        group != nullptr && world::has_transport(system, *group) && !places.is_system())
+  std::vector<std::string> covered;
+  for (const GroupLayout& layout : places.groups) {
+    const world::Group* const group = system.find(layout.name);
+    if (group == nullptr || !world::has_transport(system, *group)) continue;
+    covered.push_back(layout.name);
+    if (!places.is_system())
       out.coverage.push_back(shortest_route(places, *authority, layout, lens));
+  }
+  // Among frames, such lines would look like connections.
+  for (DrawnFrame& frame : out.frames)
+    if (frame.name == controller->name && frame.status_health == Health::normal)
+      frame.status = "covers " + strings::join(covered, ", ");
   const NodeSettings& values = settings.settings_at(view)[authority->nodes.front() - 1];
   const auto mode = values.find(controller->kind->descriptor.transport_setting);
   if (mode == values.end() || mode->second != "off") add_padlocks(system, places, lens.scale, out);
