@@ -39,6 +39,10 @@ class Player {
   const session::Session& session_of(std::size_t branch) const {
     return *branches_[branch].session;
   }
+  // The run that the last change of the system has replaced; null if there is none.
+  const session::Session* replaced_session() const {
+    return current_branch().before.empty() ? nullptr : current_branch().before.back().session.get();
+  }
   const session::Session& session() const { return *current_branch().session; }
 
  private:

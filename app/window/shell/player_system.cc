@@ -67,7 +67,8 @@ void Player::change_system(session::SessionConfig changed, const std::string& de
   current_branch().before.push_back(std::move(replaced));
   current_branch().catch_up_to = at;
   answers.enqueue(ShowToast{"Restarted with " + description + " and replayed your commands up to " +
-                            strings::format_time(at) + ". Undo goes back."});
+                            strings::format_time(at) +
+                            ". Undo goes back, and Compare shows both."});
 }
 
 // False: a command has been given since the last change, or there was no change.

@@ -22,7 +22,7 @@ bool is_same_event(const record::Recording& a, const record::Row& x, const recor
 }
 
 std::string why_incomparable(const record::RunHeader& a, const record::RunHeader& b) {
-  if (a.lab_text != b.lab_text) return "they are runs of different labs";
+  if (a.lab_text != b.lab_text) return "they are runs of different labs or systems";
   if (a.world != b.world) return "one is simulated and the other is a loopback run";
   if (a.seed != b.seed) return "they have different seeds, so they differ from the start";
   if (a.level != b.level) return "they were recorded at different levels";

@@ -15,6 +15,22 @@
 namespace compare {
 namespace {
 
+// Both are lists such as `1 cache, 3 raft`. What they share is left out.
+std::string describe_changed_nodes(const std::string& before, const std::string& after) {
+  const auto only_in = [](const std::string& list, const std::string& other) {
+    std::vector<std::string> items;
+    for (const std::string_view item : strings::split(list, ','))
+      if (const std::string trimmed(strings::trim(item));
+          (", " + other + ",").find(", " + trimmed + ",") == std::string::npos)
+        items.push_back(trimmed);
+    return strings::join(items, ", ");
+  };
+  const std::string gone = only_in(before, after), added = only_in(after, before);
+  if (gone.empty()) return "adds the nodes " + added;
+  return added.empty() ? "removes the nodes " + gone
+                       : "changes nodes from " + gone + " to " + added;
+}
+
 constexpr std::size_t kMaxNamedChanges = 3;
 constexpr double kNoticeableChange = 0.05;
 
@@ -42,7 +58,10 @@ std::string describe_changes(const RunComparison& pair) {
   for (const InputRow& input : compare_inputs(pair.runs)) {
     const std::string was = bare_input_value(input.values[0]),
                       is = bare_input_value(input.values[1]);
-    if (was != is) changes.push_back("changes " + input.name + " from " + was + " to " + is);
+    if (was == is) continue;
+    changes.push_back(input.name == "nodes"
+                          ? describe_changed_nodes(was, is)
+                          : "changes " + input.name + " from " + was + " to " + is);
   }
   for (const CommandRow& row : compare_commands(pair.runs))
     if (row.in[0] != row.in[1])

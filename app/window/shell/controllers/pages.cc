@@ -112,7 +112,7 @@ void Pages::compare_files(const std::vector<std::string>& paths) {
   show_comparison(std::move(runs), ComparePage::Align::start);
 }
 
-// With the branch that it came from, or else with the latest other run of its lab.
+// With the run that a change of the system has replaced, with the branch that it came from, or else with the latest other run of its lab.
 void Pages::compare_current_run() {
   if (!run_.player()) return;
   const RunView view = run_.player()->view();
@@ -121,6 +121,13 @@ void Pages::compare_current_run() {
     return library::Comparison::RunSource{session.config().path, view.branches[branch].name,
                                           session.shared_recording()};
   };
+  if (const session::Session* const before = run_.player()->replaced_session()) {
+    const library::Comparison::RunSource after = source(view.branch);
+    return show_comparison(
+        {{before->config().path, "before the change", before->shared_recording()},
+         {after.path, "after the change", after.recording}},
+        ComparePage::Align::start);
+  }
   if (view.branches.size() > 1) {
     const std::size_t other =
         view.branch == 0 ? view.branches.size() - 1 : view.branches[view.branch].parent;
