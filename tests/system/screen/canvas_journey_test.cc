@@ -33,12 +33,13 @@ TEST(CanvasJourney, ASystemIsBuiltRunAndEditedWithoutTheKeyboard) {
   pull("users", "service");
   pull("service", "raft");
   screen.click("button:Run");
-  ASSERT_TRUE(screen.wait([](const Seen& s) { return s.number("at") > 1e9 && s.has("node:U1"); }));
+  ASSERT_TRUE(
+      screen.wait([](const Seen& s) { return s.number("at") > 1e9 && s.has("node:users-1"); }));
   screen.click("button:System");
   screen.click("button:Edit system");
   EXPECT_TRUE(screen.wait_for("line:users>service"));
   screen.click("button:Back to the run");
-  EXPECT_TRUE(screen.wait_for("node:U1"));
+  EXPECT_TRUE(screen.wait_for("node:users-1"));
 }
 
 }  // namespace

@@ -24,21 +24,15 @@
 namespace window {
 namespace {
 
-constexpr float kRegionsButton = 86;  // The width that it takes from the status line.
-
-// A separate column on one side of the sheet.
-void begin_column(const char* id, ImVec2 at, ImVec2 size) {
-  ImGui::SetCursorScreenPos(at);
-  ImGui::PushStyleColor(ImGuiCol_ChildBg, theme().ground);
-  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 16));
-  ImGui::BeginChild(id, {std::max(1.0f, size.x), std::max(1.0f, size.y)}, false,
-                    ImGuiWindowFlags_AlwaysUseWindowPadding);
-  ImGui::PopStyleVar();
-  ImGui::PopStyleColor();
-}
-
 // Editing a system that is not the user's own creates a copy.
 std::string title_for_copy(const std::string& title) { return title.substr(0, 70) + " (edited)"; }
+
+// Its lab's text and its settings.
+std::string origin_of(const RunView& run) {
+  std::string origin = run.lab.text;
+  for (const auto& setting : run.run.header().settings) origin += "\n" + setting;
+  return origin;
+}
 
 // Copies settings for the groups that exist in both.
 void copy_settings(const world::System& from, world::System& to) {
@@ -115,6 +109,7 @@ void SystemCanvas::begin(Draft fresh) {
 void SystemCanvas::open() {
   open_ = true;
   running_.reset();
+  capacity_.set_open(true);
   thought_of_ = {};
   if (begun_ && !borrowed_) return;
   begin(kept.all().empty() ? make_draft("My system", 1, starter_system()) : kept.all().front());
@@ -124,14 +119,21 @@ void SystemCanvas::open() {
 
 void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected,
                                        const std::vector<guide::Lab>& labs) {
+  // The stage's own tool for adding comes here too, and only asks for the shelf.
+  side_tab_ = kShelfTab;
+  if (open_ && running_) return;
+  stage_ = {};
+  stage_selection_ = {};
+  capacity_.set_open(false);  // The stage has the figures.
+  shows_sheet_ = !can_have_frames(run.run.header().nodes, run.lab.system);
   running_ = current_system(run);
   first_ = initial_system(run);
   open_ = true;
   restart_ = false;
   loopback_ = run.loopback;
   replays_ = !run.loopback && !run.status.attempt;
-  std::string origin = run.lab.text;
-  for (const auto& setting : run.run.header().settings) origin += "\n" + setting;
+  setting_changes_ = run.line.setting_change_rows().size();
+  const std::string origin = origin_of(run);
   if (std::exchange(lab_of_run_, origin) != origin) {
     const auto source_lab = std::find_if(labs.begin(), labs.end(), [&](const guide::Lab& lab) {
       return lab.text == run.lab.text && lab.name.find('/') != std::string::npos &&
@@ -150,6 +152,8 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
   const record::NodeInfo* const node = run.run.node(selected);
   for (std::size_t i = 0; node != nullptr && i < draft.system.groups.size(); ++i)
     if (draft.system.groups[i].name == node->group) diagram_.chosen = {i};
+  followed_ = diagram_.chosen;
+  arranges_itself_ = draft.spots == auto_layout(draft.system);
 }
 
 const Draft* SystemCanvas::find_draft(const std::string& id) const {
@@ -219,6 +223,7 @@ void SystemCanvas::follow_design(const std::string& id, const std::string& text,
 void SystemCanvas::analyze_draft() {
   if (content_fingerprint(draft) == thought_of_) return;
   update_wiring(draft);
+  if (is_on_stage() && arranges_itself_) draft.spots = auto_layout(draft.system);
   thought_of_ = content_fingerprint(draft);
   troubles_ = diagnose_system(draft.system);
   wrong_ = validation_error(draft);
@@ -264,6 +269,11 @@ void SystemCanvas::draw_header(ActionQueue& actions) {
                            "from there. Undo goes back."
                          : "Restarts with the new system. The current run is kept."))
     running_ && !restart_ ? exit_editor(actions) : run_draft(actions);
+  if (running_) {
+    place(sign);
+    if (icon_button(is_playing_ ? Icon::pause : Icon::play, is_playing_ ? "Pause" : "Resume"))
+      actions.enqueue(Play{!is_playing_});
+  }
   place_words("Review");
   if (button(
           "Review", {.primary = !run.primary, .enabled = wrong_.empty()},
@@ -354,7 +364,45 @@ void SystemCanvas::exit_editor(ActionQueue& actions) {
 void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
                         ActionQueue& actions) {
   if (run == nullptr) running_.reset();
+  is_playing_ = run != nullptr && run->playing;
+  if (running_) follow_run(*run, labs);
   analyze_draft();
+  const bool has_escape = !is_on_stage() || !stage_.wants_escape();
+  if (is_on_stage()) draw_with_stage(labs, *run, actions);
+  else draw_with_sheet(labs, run, actions);
+  analyze_draft();  // It may place boxes, which belongs to the same step of the history.
+  handle_keys(has_escape, actions);
+  autosave_draft(actions);
+  if (running_ && run != nullptr && !ImGui::IsAnyItemActive()) apply_live_changes(*run, actions);
+}
+
+// Undo in the palette may replace the run's system, and a fault tool may change a setting.
+void SystemCanvas::follow_run(const RunView& run, const std::vector<guide::Lab>& labs) {
+  if (origin_of(run) != lab_of_run_) {
+    running_.reset();
+    return edit_running_system(run, core::kNobody, labs);
+  }
+  const std::size_t changes = run.line.setting_change_rows().size();
+  if (restart_ || run.status.working || std::exchange(setting_changes_, changes) == changes) return;
+  const world::System now = current_system(run);
+  if (setting_change_commands(*running_, now).empty()) return;
+  copy_settings(now, *running_);
+  copy_settings(now, draft.system);
+}
+
+void SystemCanvas::draw_shelf(ActionQueue& actions) {
+  std::string note = missing_kinds_note;
+  if (kept.drafts_awaiting_build() > 0)
+    note += " They are needed to open " +
+            strings::format_count(kept.drafts_awaiting_build(), "more draft") + ".";
+  if (const auto taken = shelf_.draw(kept.all(), draft.id, note)) {
+    apply_shelf_choice(*taken, actions);
+    analyze_draft();
+  }
+}
+
+void SystemCanvas::draw_with_sheet(const std::vector<guide::Lab>& labs, const RunView* run,
+                                   ActionQueue& actions) {
   const ImVec2 at = ImGui::GetCursorScreenPos(), size = ImGui::GetContentRegionAvail();
   // Without room for three columns, the selection's properties replace the list.
   const bool narrow = size.x < px(720), chosen = diagram_.chosen.box != kNoGroup;
@@ -363,16 +411,8 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
   if (!narrow || !chosen) {
     begin_column("mechanisms", at, {left, size.y});
     if (narrow) draw_brief();
-    std::string note = missing_kinds_note;
-    if (kept.drafts_awaiting_build() > 0)
-      note += " They are needed to open " +
-              strings::format_count(kept.drafts_awaiting_build(), "more draft") + ".";
-    const auto taken = shelf_.draw(kept.all(), draft.id, note);
+    draw_shelf(actions);
     ImGui::EndChild();
-    if (taken) {
-      apply_shelf_choice(*taken, actions);
-      analyze_draft();
-    }
   }
   ImGui::SetCursorScreenPos({at.x + left, at.y});
   ImGui::PushStyleColor(ImGuiCol_ChildBg, theme().sunken);
@@ -401,9 +441,6 @@ void SystemCanvas::draw(const std::vector<guide::Lab>& labs, const RunView* run,
   if (!narrow)
     list.AddLine({at.x + size.x - right, at.y}, {at.x + size.x - right, at.y + size.y},
                  theme().line);
-  handle_keys(actions);
-  autosave_draft(actions);
-  if (running_ && run != nullptr && !ImGui::IsAnyItemActive()) apply_live_changes(*run, actions);
 }
 
 void SystemCanvas::draw_diagram(const RunView* run) {
@@ -417,8 +454,12 @@ void SystemCanvas::draw_diagram(const RunView* run) {
   draw_status_line();
   // In a window of its own, because the sheet takes the mouse.
   if (begin_region("regions button", {region_max().x - px(kRegionsButton), region_min().y + px(6)},
-                   px(kRegionsButton, 32), 0, {0, 0}))
+                   px(kRegionsButton, running_ ? 60 : 32), 0, {0, 0})) {
     diagram_.draw_regions_menu(draft);
+    if (running_ && can_have_frames(run->run.header().nodes, run->lab.system) &&
+        flat_button("Show stage", "Go on editing on the running stage"))
+      shows_sheet_ = false;
+  }
   ImGui::EndChild();
   const bool ran = run != nullptr && (running_ || run->lab.text == lab_of_run_);
   capacity_.draw(draft.system, estimate_,
@@ -433,15 +474,17 @@ void SystemCanvas::draw_status_line() const {
   std::string text = "drag from a box's right edge to the box it should call \u00b7 scroll to zoom";
   Color ink = theme().faint;
   if (running_) {
-    text = "Running. Setting changes apply immediately.";
+    text = "Settings apply at once. Drag from a box's right edge to the box it should call.";
     ink = theme().muted;
   }
   if (restart_) {
-    text = "Boxes, lines or links have changed. Restart to apply them.";
+    text = "These changes need a new run. Restart starts it, and keeps this run.";
     ink = theme().warn;
   }
   if (restart_ && replays_)
-    text = "Boxes, lines or links have changed. Apply re-runs the system up to now.";
+    text =
+        "These changes need a new run. Apply repeats your commands in it, and keeps this run for "
+        "Compare.";
   if (drops_steps_) {
     text = "The lab's steps no longer fit this system. They will be left out of the copy.";
     ink = theme().warn;
@@ -456,11 +499,7 @@ void SystemCanvas::draw_status_line() const {
 
 // Beside its box, on the side where it covers the fewest boxes.
 ImVec2 SystemCanvas::diagnostic_position(std::size_t which, Point size) const {
-  const auto outline = [&](BoxPosition spot) {
-    const ImVec2 least = diagram_.to_screen(spot), greatest = diagram_.to_screen(spot + kBoxSize);
-    return Box{{least.x, least.y}, {greatest.x, greatest.y}};
-  };
-  const Box box = outline(draft.spots[which]);
+  const Box box = diagram_.boxes()[which];
   const float gap = px(12);
   std::array sides{
       Point{box.least.x, box.greatest.y + gap}, Point{box.least.x, box.least.y - gap - size.y},
@@ -469,8 +508,8 @@ ImVec2 SystemCanvas::diagnostic_position(std::size_t which, Point size) const {
     at = {safe_clamp(at.x, region_min().x + gap, region_max().x - size.x - gap),
           safe_clamp(at.y, region_min().y + gap, region_max().y - size.y - gap)};
   const Point best = std::ranges::min(sides, {}, [&](Point at) {
-    return std::ranges::count_if(draft.spots, [&](BoxPosition spot) {
-      return overlap(outline(spot), {at, at + size});
+    return std::ranges::count_if(diagram_.boxes(), [&](const Box& other) {
+      return overlap(other, {at, at + size});
     });
   });
   return {best.x, best.y};
@@ -483,7 +522,7 @@ void SystemCanvas::draw_diagnostic() {
                diagram_.chosen == Diagram::SelectedItem{diagnostic.to};
       });
   const Diagnostic trouble = chosen != troubles_.end() ? *chosen : troubles_.front();
-  if (trouble.to >= draft.spots.size()) return;
+  if (trouble.to >= diagram_.boxes().size()) return;
   const ImVec2 least = region_min(), greatest = region_max();
   const float width = std::min(px(360), greatest.x - least.x - px(24));
   const ImVec2 at = diagnostic_position(trouble.to, {width, diagnostic_height_});
@@ -530,6 +569,7 @@ void SystemCanvas::apply_shelf_choice(const MechanismShelf::PickedItem& taken,
   }
   BoxPosition spot = taken.at ? diagram_.screen_to_diagram(*taken.at) : diagram_.view_center();
   spot = {std::round(spot.x - kBoxSize.x / 2), std::round(spot.y - kBoxSize.y / 2)};
+  if (is_on_stage() && !draft.spots.empty()) spot = draft.spots.back();  // The stage places it.
   diagram_.chosen = {add_group(draft, *taken.kind, spot)};
 }
 
@@ -544,12 +584,12 @@ void SystemCanvas::apply_live_changes(const RunView& run, ActionQueue& actions) 
   copy_settings(draft.system, *running_);
 }
 
-void SystemCanvas::handle_keys(ActionQueue& actions) {
+void SystemCanvas::handle_keys(bool has_escape, ActionQueue& actions) {
   const ImGuiIO& io = ImGui::GetIO();
   if (io.WantTextInput) return;  // A text field handles its own undo and the first Escape.
   if (!ImGui::IsAnyItemActive()) edits_.checkpoint(draft);
   if (ImGui::IsPopupOpen("", ImGuiPopupFlags_AnyPopupId | ImGuiPopupFlags_AnyPopupLevel)) return;
-  if (key_pressed(kEscape, false)) {
+  if (has_escape && key_pressed(kEscape, false)) {
     if (diagram_.chosen.box != kNoGroup) diagram_.chosen = {};
     else exit_editor(actions);
   }

@@ -1,7 +1,7 @@
 // The editor for custom systems. Mechanisms from the list on the left become boxes, lines show
 // which group calls which, and settings are on the right. It fills the workbench while open. Drafts
-// keep themselves (draft_store.h). A running system can be edited too: settings apply immediately,
-// and any other change re-runs it up to the present.
+// keep themselves (draft_store.h). A running system is edited on its stage: settings apply
+// immediately, and any other change re-runs it up to the present.
 #pragma once
 #include <functional>
 #include <optional>
@@ -14,6 +14,7 @@
 #include "app/window/pages/canvas/draft_store.h"
 #include "app/window/pages/canvas/mechanism_shelf.h"
 #include "app/window/pages/canvas/properties.h"
+#include "app/window/panels/topology/topology.h"
 #include "app/window/shell/view.h"
 
 namespace window {
@@ -55,14 +56,25 @@ class SystemCanvas {
   const Diagram& diagram() const { return diagram_; }
 
  private:
+  static constexpr std::size_t kShelfTab = 0, kSettingsTab = 1;
+  static constexpr float kRegionsButton = 86;  // The width that it takes from the status line.
+
   void analyze_draft();
   void apply_shelf_choice(const MechanismShelf::PickedItem& taken, ActionQueue& actions);
+  bool is_on_stage() const { return running_ && !shows_sheet_; }
+  void draw_shelf(ActionQueue& actions);
+  void draw_with_sheet(const std::vector<guide::Lab>& labs, const RunView* run,
+                       ActionQueue& actions);
+  void draw_with_stage(const std::vector<guide::Lab>& labs, const RunView& run,
+                       ActionQueue& actions);
+  void draw_stage(const RunView& run, ActionQueue& actions);
   void draw_diagram(const RunView* run);
   ImVec2 diagnostic_position(std::size_t which, Point size) const;
   void draw_diagnostic();
   void draw_status_line() const;
   void apply_live_changes(const RunView& run, ActionQueue& actions);
-  void handle_keys(ActionQueue& actions);
+  void follow_run(const RunView& run, const std::vector<guide::Lab>& labs);
+  void handle_keys(bool has_escape, ActionQueue& actions);
   void undo_or_redo(bool back);
   void autosave_draft(ActionQueue& actions);
   void save_as_lab(ActionQueue& actions);
@@ -91,6 +103,14 @@ class SystemCanvas {
   // It can be re-run with another system: it is simulated, and no challenge.
   bool replays_ = false;
   bool restart_ = false;  // The draft has changes that no command can make.
+  bool is_playing_ = false;
+  std::size_t setting_changes_ = 0;  // Those of the run that the draft knows.
+  Topology stage_;
+  Selection stage_selection_;
+  bool shows_sheet_ = false;        // In place of the stage, for its map of regions.
+  bool arranges_itself_ = false;    // Nobody has placed its boxes by hand.
+  std::size_t side_tab_ = 0;        // Beside the stage: the shelf, or the settings.
+  Diagram::SelectedItem followed_;  // The selection for which that tab was chosen.
 
   // Derived from the draft and cached until it changes.
   std::string thought_of_;  // Cache key: contents_of() the draft.

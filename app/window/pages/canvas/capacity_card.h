@@ -13,6 +13,7 @@ class CapacityCard {
   // run.
   void draw(const world::System& system, const catalog::Capacity& estimate,
             const catalog::Capacity& measured);
+  void set_open(bool is_open) { open_ = is_open; }  // Closed, it shows only its verdict.
   // How much of the region it covers.
   float required_height(const world::System& system) const;
 

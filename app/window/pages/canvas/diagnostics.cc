@@ -150,16 +150,39 @@ std::vector<Diagnostic::Fix> settings_to_try(const world::System& system, std::s
   return fixes;
 }
 
+// A step for a line that no handler uses yet.
+std::vector<Diagnostic::Fix> steps_to_try(const world::Group& group) {
+  std::vector<Diagnostic::Fix> fixes;
+  if (!runs_handlers(*group.kind)) return fixes;
+  for (const handlers::Action& action : suggested_actions(group))
+    for (NamedHandler handler : handlers_of(group)) {
+      if (handler.is_default) continue;
+      world::Group changed = group;
+      handler.steps.push_back({action});
+      set_handler(changed, handler.name, handler.steps);
+      fixes.push_back({.words = "Add a step to " + handler.name,
+                       .settings = changed.settings,
+                       .explanation = describe_action(action)});
+    }
+  return fixes;
+}
+
 // Only what has been tried, and works.
 std::vector<Diagnostic::Fix> contract_fixes(const world::System& system, std::size_t which) {
-  std::vector<Diagnostic::Fix> helps = missing_inputs(system, which);
-  for (Diagnostic::Fix& fix : settings_to_try(system, which)) {
-    if (helps.size() == kMaxHelps) break;
-    world::System trial = system;
-    trial.groups[which].settings = fix.settings;
-    world::connect_groups(trial);
-    if (trial.groups[which].contract.error.empty()) helps.push_back(std::move(fix));
-  }
+  std::vector<Diagnostic::Fix> helps;
+  const auto try_each = [&](std::vector<Diagnostic::Fix> fixes) {
+    for (Diagnostic::Fix& fix : fixes) {
+      if (helps.size() == kMaxHelps) break;
+      if (std::ranges::count(helps, fix.words, &Diagnostic::Fix::words) > 0) continue;
+      world::System trial = system;
+      trial.groups[which].settings = fix.settings;
+      world::connect_groups(trial);
+      if (trial.groups[which].contract.error.empty()) helps.push_back(std::move(fix));
+    }
+  };
+  try_each(steps_to_try(system.groups[which]));
+  if (helps.empty()) helps = missing_inputs(system, which);
+  try_each(settings_to_try(system, which));
   return helps;
 }
 

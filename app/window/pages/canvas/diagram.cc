@@ -19,6 +19,7 @@ void Diagram::draw(Draft& draft, const std::vector<Diagnostic>& troubles,
   const ImVec2 least = region_min(), greatest = region_max();
   const bool resized = greatest.x - least.x != greatest_.x - top_left_.x ||
                        greatest.y - least.y != greatest_.y - top_left_.y;
+  if (std::exchange(is_on_stage_, false)) fits_ = true;
   top_left_ = least;
   greatest_ = greatest;
   drop_stale_state(draft);
@@ -33,13 +34,7 @@ void Diagram::draw(Draft& draft, const std::vector<Diagnostic>& troubles,
   paint_regions(list);
   for (const RegionMap::Chip& chip : map_.chips) paint_chip(list, draft, chip);
   paint_connections(list, draft, troubles);
-  for (std::size_t i = 0; i < draft.spots.size(); ++i) {
-    const bool trouble = std::any_of(
-        troubles.begin(), troubles.end(),
-        [&](const Diagnostic& diagnostic) { return diagnostic.to == i && !diagnostic.is_warning; });
-    paint_box(list, draft, i, trouble, i < facts.size() ? facts[i] : BoxSummary{});
-  }
-  if (is_dragging_line()) paint_dragged_line(list, draft);
+  paint_boxes(list, draft, troubles, facts);
   list.PopClipRect();
   draw_menu(draft);
   draw_connect_suggestions(draft);
@@ -63,17 +58,24 @@ void Diagram::update_routes(const Draft& draft) {
   std::vector<std::vector<std::size_t>> callees;
   for (std::size_t i = 0; i < draft.spots.size(); ++i)
     callees.push_back(callees_of(draft.system, i));
-  if (callees == routed_callees_ && draft.spots == routed_spots_) return;
-  if (callees != routed_callees_) arrangement_ = arrange_boxes(draft.system);
-  routed_callees_ = std::move(callees);
-  routed_spots_ = draft.spots;
-  diagram::Layout layout = default_layout(arrangement_, draft.spots.size());
-  if (!std::ranges::equal(layout.boxes, draft.spots, {}, &Box::least)) {
-    std::vector<Box> boxes;
-    for (const BoxPosition spot : draft.spots) boxes.push_back({spot, spot + kBoxSize});
-    layout = arrangement_.connect(std::move(boxes));
+  std::vector<Box> boxes;
+  for (const BoxPosition spot : draft.spots) boxes.push_back({spot, spot + kBoxSize});
+  if (callees != routed_callees_ || draft.spots != routed_spots_) {
+    if (callees != routed_callees_) arrangement_ = arrange_boxes(draft.system);
+    routed_callees_ = std::move(callees);
+    routed_spots_ = draft.spots;
+    const diagram::Layout layout = default_layout(arrangement_, boxes.size());
+    const bool is_default = std::ranges::equal(layout.boxes, draft.spots, {}, &Box::least);
+    routes_ = is_default ? layout.routes : arrangement_.connect(boxes).routes;
   }
-  routes_ = std::move(layout.routes);
+  boxes_.clear();
+  for (const Box& box : boxes) boxes_.push_back(camera().on_screen(box));
+  is_running_.assign(boxes_.size(), false);
+  connections_.clear();
+  for (std::size_t i = 0; i < routes_.size(); ++i) {
+    const auto [from, to] = arrangement_.edges()[i];
+    connections_.push_back({from, to, camera().on_screen(routes_[i])});
+  }
 }
 
 void Diagram::fit_to_view(const Draft& draft, float covered) {
@@ -137,9 +139,9 @@ ImVec2 Diagram::to_screen(BoxPosition spot) const {
           top_left_.y + shift_.y + spot.y * pixels_per_unit()};
 }
 
-ImVec2 Diagram::port_position(const Draft& draft, std::size_t which, bool out) const {
-  const BoxPosition& spot = draft.spots[which];
-  return to_screen(BoxPosition{spot.x + (out ? kBoxSize.x : 0), spot.y + kBoxSize.y / 2});
+ImVec2 Diagram::port_position(std::size_t which, bool out) const {
+  const Box& box = boxes_[which];
+  return {out ? box.greatest.x : box.least.x, box.center().y};
 }
 
 }  // namespace window

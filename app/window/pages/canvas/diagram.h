@@ -3,6 +3,8 @@
 // Dragging a box moves it, dragging the background pans, and the wheel zooms.
 // Dragging from a box's port draws a line; dropping it on empty space offers groups to connect.
 // A click selects, and a right click opens a menu.
+//
+// A system that runs is edited on its stage instead, whose frames and lines then are the boxes and lines.
 #pragma once
 #include <string>
 #include <string_view>
@@ -10,10 +12,13 @@
 
 #include "app/window/pages/canvas/diagnostics.h"
 #include "app/window/pages/canvas/region_map.h"
+#include "app/window/shell/view.h"
 #include "app/window/widgets/ui_context.h"
 #include "labs/engine/outcome/outcome.h"
 
 namespace window {
+
+class Topology;
 
 class Diagram {
  public:
@@ -30,6 +35,17 @@ class Diagram {
   // Fills the current region, allowing for the height that is covered at the bottom.
   void draw(Draft& draft, const std::vector<Diagnostic>& troubles,
             const std::vector<BoxSummary>& facts, float covered);
+  struct RunningStage {
+    Topology& stage;
+    const RunView& run;
+    Selection& selection;
+    ActionQueue& actions;
+  };
+  // Fills the current region with the stage, and shows on it how the draft differs from the run.
+  void draw_on(const RunningStage& running, Draft& draft, const std::vector<Diagnostic>& troubles,
+               const std::vector<BoxSummary>& facts);
+  // On the screen, as of the last frame. By group.
+  const std::vector<Box>& boxes() const { return boxes_; }
   void request_fit() { fits_ = true; }
   // Call when switching to another draft.
   void clear_state() {
@@ -65,9 +81,20 @@ class Diagram {
     bool moved = false;
   };
 
+  struct Connection {
+    std::size_t from = 0, to = 0;
+    Route route;              // On the screen.
+    bool is_running = false;  // The stage has drawn it.
+  };
+
   void fit_to_view(const Draft& draft, float covered);
   void drop_stale_state(const Draft& draft);
   void update_routes(const Draft& draft);
+
+  // On the stage (diagram_on_stage.cc).
+  void follow_stage(const Topology& stage, const Draft& draft);
+  bool handle_stage_mouse(Draft& draft, bool is_free);
+  void paint_removals(ImDrawList& list, const RunningStage& running, const Draft& draft) const;
 
   // Mouse input (diagram_input.cc).
   void handle_mouse(Draft& draft);
@@ -91,15 +118,18 @@ class Diagram {
   void paint_coverage(ImDrawList& list, const Draft& draft) const;
   void paint_connections(ImDrawList& list, const Draft& draft,
                          const std::vector<Diagnostic>& troubles) const;
+  void paint_boxes(ImDrawList& list, const Draft& draft, const std::vector<Diagnostic>& troubles,
+                   const std::vector<BoxSummary>& facts) const;
   void paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,
                  const BoxSummary& fact) const;
+  void paint_ports(ImDrawList& list, const world::Group& group, std::size_t which) const;
   void paint_dragged_line(ImDrawList& list, const Draft& draft) const;
   void paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Color ink, ImFont* font,
                    float room, float align = 0) const;
   Camera camera() const {
     return {pixels_per_unit(), {top_left_.x + shift_.x, top_left_.y + shift_.y}};
   }
-  ImVec2 port_position(const Draft& draft, std::size_t which, bool out) const;
+  ImVec2 port_position(std::size_t which, bool out) const;
 
   ImVec2 top_left_{}, greatest_{};  // The region's bounds.
   ImVec2 shift_{};                  // The sheet's origin within the region.
@@ -110,6 +140,10 @@ class Diagram {
   std::vector<BoxPosition> routed_spots_;
   diagram::Arrangement arrangement_;
   std::vector<Route> routes_;  // By edge of the arrangement.
+  std::vector<Box> boxes_;
+  std::vector<bool> is_running_;  // By group: the stage has drawn it.
+  std::vector<Connection> connections_;
+  bool is_on_stage_ = false;
   RegionMap map_;
   HitTarget under_;
   Gesture gesture_;

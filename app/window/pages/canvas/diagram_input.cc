@@ -45,19 +45,17 @@ void Diagram::handle_mouse(Draft& draft) {
 Diagram::HitTarget Diagram::hit_test(const Draft& draft, ImVec2 mouse) const {
   const auto& groups = draft.system.groups;
   const float near = px(11) * std::max(0.8f, zoom_);
-  for (std::size_t i = groups.size(); i-- > 0;) {
-    if (has_out_port(*groups[i].kind) && distance(mouse, port_position(draft, i, true)) < near)
+  for (std::size_t i = std::min(groups.size(), boxes_.size()); i-- > 0;) {
+    if (boxes_[i].width() <= 0) continue;
+    if (has_out_port(*groups[i].kind) && distance(mouse, port_position(i, true)) < near)
       return {HitTarget::Kind::out, i};
-    if (is_callable(*groups[i].kind) && distance(mouse, port_position(draft, i, false)) < near)
+    if (is_callable(*groups[i].kind) && distance(mouse, port_position(i, false)) < near)
       return {HitTarget::Kind::in, i};
-    const ImVec2 least = to_screen(draft.spots[i]);
-    if (mouse.x >= least.x && mouse.x < least.x + kBoxSize.x * pixels_per_unit() &&
-        mouse.y >= least.y && mouse.y < least.y + kBoxSize.y * pixels_per_unit())
-      return {HitTarget::Kind::box, i};
+    if (boxes_[i].contains({mouse.x, mouse.y})) return {HitTarget::Kind::box, i};
   }
-  for (std::size_t i = 0; i < routes_.size(); ++i)
-    if (distance_to_route({mouse.x, mouse.y}, camera().on_screen(routes_[i])) < px(7))
-      return {HitTarget::Kind::line, arrangement_.edges()[i].from, arrangement_.edges()[i].to};
+  for (const Connection& line : connections_)
+    if (distance_to_route({mouse.x, mouse.y}, line.route) < px(7))
+      return {HitTarget::Kind::line, line.from, line.to};
   for (const RegionMap::Chip& chip : map_.chips)
     if (chip.box.contains(screen_to_diagram(mouse)))
       return {.what = HitTarget::Kind::chip, .box = chip.group, .place = chip.zone};
@@ -83,6 +81,7 @@ void Diagram::on_drag(Draft& draft, ImVec2 mouse) {
   const bool begins = !std::exchange(gesture_.moved, true);
   const HitTarget& on = gesture_.on;
   under_ = hit_test(draft, mouse);
+  if (is_on_stage_) return;  // The stage decides where its boxes stand.
   if (gesture_.button == 0 && on.what == HitTarget::Kind::box) {
     draft.spots[on.box] = {
         std::round(gesture_.grabbed.x + (mouse.x - gesture_.pressed.x) / pixels_per_unit()),
@@ -105,7 +104,9 @@ void Diagram::on_release(Draft& draft, ImVec2 mouse) {
     const HitTarget end = hit_test(draft, mouse);
     if (end.what == HitTarget::Kind::ground || end.what == HitTarget::Kind::line) {
       if (!contains(mouse)) return;
-      const BoxPosition spot = screen_to_diagram(mouse);
+      const BoxPosition spot = is_on_stage_ ? draft.spots[done.on.box] +
+                                                  Point{out ? kBoxSize.x + 72 : -72, kBoxSize.y / 2}
+                                            : screen_to_diagram(mouse);
       open_end_ = {done.on.box, out, {spot.x - (out ? 0 : kBoxSize.x), spot.y - kBoxSize.y / 2}};
       ImGui::OpenPopup(kOffers);
     } else if (end.box != done.on.box) {
@@ -120,7 +121,7 @@ void Diagram::on_release(Draft& draft, ImVec2 mouse) {
   }
   if (done.moved) return drop_into_frame(draft, done);
   if (done.on.what == HitTarget::Kind::ground) chosen = {};
-  if (done.button == 1) ImGui::OpenPopup(kMenu);
+  if (done.button == 1 && (!is_on_stage_ || chosen.box != kNoGroup)) ImGui::OpenPopup(kMenu);
 }
 
 void Diagram::draw_menu(Draft& draft) {

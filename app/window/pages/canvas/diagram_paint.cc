@@ -47,7 +47,7 @@ void Diagram::paint_coverage(ImDrawList& list, const Draft& draft) const {
   if (controller == nullptr) return;
   const auto center_of = [&](const world::Group& group) {
     const auto index = static_cast<std::size_t>(&group - draft.system.groups.data());
-    return to_point(to_screen(draft.spots[index] + kBoxSize * 0.5f));
+    return boxes_[index].center();
   };
   for (const world::Group& group : draft.system.groups)
     if (world::has_transport(draft.system, group) &&
@@ -69,12 +69,12 @@ void Diagram::paint_background(ImDrawList& list) const {
 
 void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
                                 const std::vector<Diagnostic>& troubles) const {
-  paint_coverage(list, draft);
+  if (!is_on_stage_) paint_coverage(list, draft);
   DrawListPainter painter(list);
-  for (std::size_t i = 0; i < routes_.size(); ++i) {
-    const std::size_t from = arrangement_.edges()[i].from, to = arrangement_.edges()[i].to;
+  for (const Connection& connection : connections_) {
+    const std::size_t from = connection.from, to = connection.to;
     const world::Group &source = draft.system.groups[from], &target = draft.system.groups[to];
-    diagram::Line line{camera().on_screen(routes_[i])};
+    diagram::Line line{connection.route};
     line.is_broken = std::ranges::any_of(troubles, [&](const Diagnostic& diagnostic) {
       return diagnostic.from == from && diagnostic.to == to;
     });
@@ -83,6 +83,8 @@ void Diagram::paint_connections(ImDrawList& list, const Draft& draft,
     line.is_highlighted =
         chosen == SelectedItem{from, to} ||
         (under_.what == HitTarget::Kind::line && under_.box == from && under_.to == to);
+    line.is_idle = is_on_stage_;
+    if (connection.is_running && !line.is_broken && !line.is_highlighted) continue;
     diagram::paint_line(painter, line);
     const ImVec2 middle = to_imvec(line.at(0.5f));
     if (!line.is_broken && is_line_encrypted(draft.system, source, target))
@@ -107,19 +109,38 @@ void Diagram::paint_label(ImDrawList& list, ImVec2 at, std::string_view text, Co
     add_test_probe("text:" + shown, at, end);
 }
 
+void Diagram::paint_boxes(ImDrawList& list, const Draft& draft,
+                          const std::vector<Diagnostic>& troubles,
+                          const std::vector<BoxSummary>& facts) const {
+  for (std::size_t i = 0; i < boxes_.size(); ++i) {
+    const bool trouble = std::ranges::any_of(troubles, [&](const Diagnostic& diagnostic) {
+      return diagnostic.to == i && !diagnostic.is_warning;
+    });
+    if (boxes_[i].width() <= 0) continue;
+    add_test_probe("box:" + draft.system.groups[i].name, to_imvec(boxes_[i].least),
+                   to_imvec(boxes_[i].greatest));
+    if (!is_running_[i]) {
+      paint_box(list, draft, i, trouble, i < facts.size() ? facts[i] : BoxSummary{});
+    } else if (trouble || chosen == SelectedItem{i}) {
+      const Box around = grown(boxes_[i], px(2));
+      list.AddRect(to_imvec(around.least), to_imvec(around.greatest),
+                   trouble ? theme().bad : theme().accent, px(11), 0, px(2));
+    }
+    paint_ports(list, draft.system.groups[i], i);
+  }
+  if (is_dragging_line()) paint_dragged_line(list, draft);
+}
+
 void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which, bool trouble,
                         const BoxSummary& fact) const {
-  const Theme& t = theme();
-  const world::Group& group = draft.system.groups[which];
-  const float u = pixels_per_unit();
-  diagram::Frame frame = diagram::frame_of(group);
-  frame.box = camera().on_screen(Box{draft.spots[which], draft.spots[which] + kBoxSize});
+  diagram::Frame frame = diagram::frame_of(draft.system.groups[which]);
+  frame.box = boxes_[which];
+  if (is_on_stage_) frame.subtitle = "not running yet";
   frame.status = fact.words;
   frame.status_health = fact.health;
   frame.health = trouble ? diagram::Health::failing : diagram::Health::normal;
   frame.is_selected = chosen == SelectedItem{which};
   frame.is_hovered = under_.box == which && under_.what != HitTarget::Kind::line;
-  add_test_probe("box:" + group.name, to_imvec(frame.box.least), to_imvec(frame.box.greatest));
   // A box that reaches beyond the sheet fits its text to the part that can be seen.
   const float beyond = px(diagram::kFramePadding - 1);
   frame.box.least.x = std::max(frame.box.least.x, top_left_.x - beyond);
@@ -127,9 +148,14 @@ void Diagram::paint_box(ImDrawList& list, const Draft& draft, std::size_t which,
   if (frame.box.width() <= 2 * px(diagram::kFramePadding)) return;
   DrawListPainter painter(list);
   diagram::paint_frame(painter, frame);
+}
+
+void Diagram::paint_ports(ImDrawList& list, const world::Group& group, std::size_t which) const {
+  const Theme& t = theme();
+  const float u = is_on_stage_ ? px(1) : pixels_per_unit();
   for (const bool out : {false, true}) {
     if (out ? !has_out_port(*group.kind) : !is_callable(*group.kind)) continue;
-    const ImVec2 at = port_position(draft, which, out);
+    const ImVec2 at = port_position(which, out);
     const bool here =
         under_.box == which && under_.what == (out ? HitTarget::Kind::out : HitTarget::Kind::in);
     list.AddCircleFilled(at, (here ? 6.5f : 4.5f) * u, here ? t.accent : t.sunken);
@@ -149,15 +175,13 @@ void Diagram::paint_dragged_line(ImDrawList& list, const Draft& draft) const {
     if (i == source_box) continue;
     const bool fit = out ? can_connect(*groups[source_box].kind, *groups[i].kind)
                          : can_connect(*groups[i].kind, *groups[source_box].kind);
-    const ImVec2 least = to_screen(draft.spots[i]),
-                 greatest{least.x + kBoxSize.x * pixels_per_unit(),
-                          least.y + kBoxSize.y * pixels_per_unit()};
+    const ImVec2 least = to_imvec(boxes_[i].least), greatest = to_imvec(boxes_[i].greatest);
     if (fit) list.AddRect(least, greatest, theme().good, 8 * pixels_per_unit(), 0, px(2));
     else list.AddRectFilled(least, greatest, faded(theme().sunken, 0.6f), 8 * pixels_per_unit());
     if (under_.box == i && under_.what != HitTarget::Kind::line) bad = !fit;
   }
   const Point mouse = to_point(ImGui::GetIO().MousePos);
-  const Point port = to_point(port_position(draft, source_box, out));
+  const Point port = to_point(port_position(source_box, out));
   diagram::Line line{out ? diagram::gentle_curve(port, mouse) : diagram::gentle_curve(mouse, port)};
   line.health = bad ? diagram::Health::failing : diagram::Health::normal;
   line.is_broken = bad;

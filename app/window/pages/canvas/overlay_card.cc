@@ -1,5 +1,7 @@
 #include "app/window/pages/canvas/overlay_card.h"
 
+#include <algorithm>
+
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -24,6 +26,16 @@ OverlayCard::~OverlayCard() { ImGui::EndChild(); }
 float OverlayCard::content_height() const {
   return ImGui::GetCursorScreenPos().y + ImGui::GetScrollY() - region_min().y -
          ImGui::GetStyle().ItemSpacing.y + px(12);
+}
+
+void begin_column(const char* id, ImVec2 at, ImVec2 size) {
+  ImGui::SetCursorScreenPos(at);
+  ImGui::PushStyleColor(ImGuiCol_ChildBg, theme().ground);
+  ImGui::PushStyleVar(ImGuiStyleVar_WindowPadding, px(16, 16));
+  ImGui::BeginChild(id, {std::max(1.0f, size.x), std::max(1.0f, size.y)}, false,
+                    ImGuiWindowFlags_AlwaysUseWindowPadding);
+  ImGui::PopStyleVar();
+  ImGui::PopStyleColor();
 }
 
 bool menu_row(const std::string& label, const std::string& note) {

@@ -17,6 +17,9 @@ class OverlayCard {
   float content_height() const;
 };
 
+// A separate column on one side of the sheet. ImGui::EndChild() ends it.
+void begin_column(const char* id, ImVec2 at, ImVec2 size);
+
 // An entry of a popup menu. `note` is drawn muted at its right.
 bool menu_row(const std::string& label, const std::string& note = "");
 

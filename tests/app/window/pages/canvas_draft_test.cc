@@ -78,7 +78,7 @@ TEST(CanvasDraft, StepsThatNameARemovedGroupAreLeftOut) {
   EXPECT_TRUE(would_drop_lab_steps(draft));
   EXPECT_EQ(validation_error(draft), "");
   EXPECT_TRUE(read(draft).steps.empty());
-  EXPECT_NE(read(draft).prose.find("C1 is a cache"), std::string::npos);
+  EXPECT_NE(read(draft).prose.find("A cache stands in front of a store"), std::string::npos);
 }
 
 TEST(CanvasDraft, EverythingThatCanBeSetIsInTheFile) {
