@@ -137,9 +137,11 @@ void add_cut_problems(const RunView& view, const ClusterLayout& places,
 }
 
 // A slow network card is one problem, however many links it affects.
-void add_link_problems(const RunView& view, std::vector<StatusItem>& items) {
+void add_link_problems(const RunView& view, const ClusterLayout& places,
+                       std::vector<StatusItem>& items) {
   struct Faulty {
     std::map<core::NodeId, std::size_t> ends{};
+    std::map<std::string, std::size_t> groups{};  // How many of the links each one touches.
     std::size_t links = 0;
     Time since = Time::max();
   };
@@ -151,6 +153,10 @@ void add_link_problems(const RunView& view, std::vector<StatusItem>& items) {
     ++entry.ends[link.from];
     ++entry.ends[link.to];
     ++entry.links;
+    const auto* const from = view.run.node(link.from);
+    const auto* const to = view.run.node(link.to);
+    if (from != nullptr) ++entry.groups[from->group];
+    if (to != nullptr && (from == nullptr || to->group != from->group)) ++entry.groups[to->group];
     entry.since = std::min(entry.since, link.since);
   }
   for (const auto& [description, entry] : faulty) {
@@ -161,6 +167,11 @@ void add_link_problems(const RunView& view, std::vector<StatusItem>& items) {
     const auto* const info = view.run.node(most->first);
     std::string who =
         one_node && info != nullptr ? info->name : strings::format_count(entry.links, "link");
+    std::vector<std::string> on_all_links;
+    for (const auto& [group, links] : entry.groups)
+      if (links == entry.links) on_all_links.push_back(group);
+    if (places.is_system() && !one_node && !on_all_links.empty())
+      who = strings::join(on_all_links, " \u2194 ");
     if (entry.ends.size() == 2)
       who = node_name(view.run, entry.ends.begin()->first) + "\u2013" +
             node_name(view.run, entry.ends.rbegin()->first);
@@ -235,7 +246,7 @@ std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayo
                                           const Drawing& drawing, const std::vector<Cut>& cuts) {
   std::vector<StatusItem> items;
   add_cut_problems(view, places, cuts, items);
-  add_link_problems(view, items);
+  add_link_problems(view, places, items);
   add_node_problems(view, names, insides, drawing, items);
   add_overloaded_targets(view, drawing, items);
   if (!places.is_system()) add_abnormal_states(view, names, items);

@@ -1,4 +1,5 @@
 // A system on the stage: frames and lines that can be read, and that show what is wrong, and where.
+#include "app/window/panels/topology/tools/active_faults.h"
 #include "labs/engine/catalog/templates.h"
 #include "tests/app/window/panels/stage_scene.h"
 #include "tests/app/window/pictures.h"
@@ -165,6 +166,22 @@ TEST(SystemStage, AFrameIsNotBlamedForALossyLine) {
   scene.run_for(4s);
   EXPECT_NE(scene.line("users", "servers").health, Health::normal);
   EXPECT_NE(scene.frame("servers").status, "calls to it fail");
+}
+
+TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {
+  StageScene scene("shop");
+  scene.run_for(2s);
+  scene.give("delay payment 400ms");
+  scene.run_for(4s);
+  EXPECT_EQ(scene.frame("payment").health, Health::failing);
+  EXPECT_EQ(scene.frame("orders").health, Health::normal);
+  EXPECT_TRUE(scene.tester.sees("wrong:payment +400 ms:since 2.00 s")) << scene.tester.all();
+  const RunView view = scene.playing.view();
+  const std::vector<ActiveFault> faults = active_faults(view, scene.panel.cluster_layout());
+  ASSERT_EQ(faults.size(), 1u);
+  scene.give(faults[0].removal.at(0));
+  scene.run_for(100ms);
+  EXPECT_TRUE(active_faults(scene.playing.view(), scene.panel.cluster_layout()).empty());
 }
 
 TEST(Regions, ShowHowTheirOwnUsersFare) {

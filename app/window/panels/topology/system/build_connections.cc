@@ -24,6 +24,8 @@ class ConnectionBuilder {
         counts_(places.lines.size()) {
     for (const timeline::LinkTraffic& item : view.line.traffic_between(recent_.from, recent_.until))
       count(item);
+    for (const timeline::LinkState& link : view.moment.links)
+      if (!link.faults.cut && link.faults != world::LinkFaults{}) ++faulty_links_[link.from];
   }
 
   bool is_busy(const DrawnLink& link) const { return busy_links_.contains({link.from, link.to}); }
@@ -36,13 +38,14 @@ class ConnectionBuilder {
     else if (is_divided(line)) add_share_of_calls(counts_[index], drawn);
     else if (!add_subscriptions(drawn)) add_calls(counts_[index], drawn);
     drawn.is_idle = drawn.rate == 0;
-    drawn.width = std::clamp(static_cast<float>(1.25 * std::log10(1 + drawn.rate)), 1.4f, 5.0f);
+    drawn.width = width_for(drawn.rate);
     if (drawn.label.empty() && drawn.rate >= 0.5)
       drawn.label = strings::format_count(std::round(drawn.rate)) + "/s";
     const Ids cut_off = cut_callees(line);
     drawn.has_link_fault =
         std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
           return is_node(link.from) && is_node(link.to) && link.faults != world::LinkFaults{} &&
+                 !has_faulty_network(is_at(link.to, line.to) ? link.to : link.from) &&
                  places_.line_between(places_.site_for(link.from).frame,
                                       places_.site_for(link.to).frame) == &line;
         });
@@ -65,6 +68,15 @@ class ConnectionBuilder {
            places_.is_divided(places_.group_frames[line.to]);
   }
   bool is_node(core::NodeId id) const { return id - 1 < places_.site_of.size(); }
+  // All its links have a fault, and not everyone's: the node is to blame, and not a line.
+  bool has_faulty_network(core::NodeId id) const {
+    const auto has_all = [&](const auto& node) {
+      return node.second + 1 == places_.site_of.size();
+    };
+    const auto node = faulty_links_.find(id);
+    return node != faulty_links_.end() && has_all(*node) &&
+           !std::ranges::all_of(faulty_links_, has_all);
+  }
   // Then a cut inside its frame shows which nodes are out of reach.
   bool is_split(const Ids& nodes) const {
     return std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
@@ -194,6 +206,16 @@ class ConnectionBuilder {
     drawn.failed_share = counts.sent > 0 ? std::min(1.0, failed / counts.sent) : 0;
   }
 
+  // Relative to the busiest connection, so that the main path stands out at any load.
+  float width_for(double rate) const {
+    constexpr double kThinnest = 1.4, kThickest = 5.6;
+    double busiest = std::max(1.0, rate);
+    for (const outcome::Connection& calls : recent_.connections)
+      busiest = std::max(busiest, recent_.per_second(calls.calls));
+    const double widest = std::clamp(2 * std::log10(busiest), kThinnest, kThickest);
+    return static_cast<float>(std::lerp(kThinnest, widest, std::sqrt(rate / busiest)));
+  }
+
   static void judge_calls(DrawnConnection& drawn) {
     drawn.health = outcome::health_of(drawn.failed_share);
     if (drawn.retries >= 1 && drawn.retries > drawn.rate / 20)
@@ -272,6 +294,7 @@ class ConnectionBuilder {
   const Viewport& lens_;
   const outcome::Outcome& recent_;
   std::vector<MessageCounts> counts_;                           // By line.
+  std::map<core::NodeId, std::size_t> faulty_links_;            // By the node that they leave.
   std::set<std::pair<core::NodeId, core::NodeId>> busy_links_;  // Within frames; lower ID first.
 };
 

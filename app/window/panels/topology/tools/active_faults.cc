@@ -1,6 +1,7 @@
 #include "app/window/panels/topology/tools/active_faults.h"
 
 #include <map>
+#include <numeric>
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/cuts.h"
@@ -106,6 +107,22 @@ std::map<Ids, Ids> bundle_links(Neighbors neighbors) {
   }
 }
 
+// The same fault at each node of a group, on its links to all others, is one fault of that group.
+void take_group_bundles(const ClusterLayout& places, Neighbors& neighbors,
+                        std::map<Ids, Ids>& bundles) {
+  Ids everyone(places.site_of.size()), near;
+  std::iota(everyone.begin(), everyone.end(), 1);
+  for (const GroupLayout& group : places.groups)
+    if (near.empty() && group.nodes.size() > 1 &&
+        std::ranges::all_of(group.nodes, [&](core::NodeId id) {
+          return neighbors[id].size() + 1 == everyone.size();
+        }))
+      near = group.nodes;
+  for (const core::NodeId id : near)
+    for (const core::NodeId other : std::exchange(neighbors[id], {})) neighbors[other].erase(id);
+  if (!near.empty()) bundles[everyone] = near;
+}
+
 void add_link_faults(const RunView& view, const ClusterLayout& places,
                      std::vector<ActiveFault>& all) {
   constexpr std::size_t kMaxBundles = 4;
@@ -128,7 +145,11 @@ void add_link_faults(const RunView& view, const ClusterLayout& places,
     alike.directions.insert({link.from, link.to});
   }
   for (const auto& [text, alike] : by_text) {
-    std::map<Ids, Ids> bundles = bundle_links(alike.neighbors);
+    std::map<Ids, Ids> bundles;
+    Neighbors rest = alike.neighbors;
+    const bool is_everywhere = alike.directions.size() == nodes.size() * (nodes.size() - 1);
+    if (places.is_system() && !is_everywhere) take_group_bundles(places, rest, bundles);
+    bundles.merge(bundle_links(std::move(rest)));
     if (bundles.size() > kMaxBundles) {
       Ids involved;
       for (const auto& [node, others] : alike.neighbors) involved.push_back(node);

@@ -23,10 +23,12 @@ Box upper_edge_of(const Box& frame) {
 }
 
 Box anchor_of(const ActiveFault& fault, const ClusterLayout& places, const Drawing& drawing) {
+  const bool is_to_everyone = places.is_system() && fault.far_ends.size() == places.site_of.size();
   if (const Route* const route = find_route(places, drawing, fault.nodes, fault.far_ends);
-      route != nullptr && (fault.nodes.size() > 1 || fault.far_ends.size() == 1 ||
-                           places.site_for(fault.far_ends.front()).group ==
-                               places.site_for(fault.far_ends.back()).group))
+      route != nullptr && !is_to_everyone &&
+      (fault.nodes.size() > 1 || fault.far_ends.size() == 1 ||
+       places.site_for(fault.far_ends.front()).group ==
+           places.site_for(fault.far_ends.back()).group))
     return point_box(route->at(0.5f));
   if (const DrawnShard* const tile = find_shard(places, drawing, fault.nodes, fault.shard))
     return tile->box;
