@@ -253,18 +253,19 @@ TEST(StepMoments, PlotsAndChecksWaitForThePrediction) {
 TEST(StepMoments, TheRunWaitsAtTheExplanationWithTheWholeStepInView) {
   Whole whole;
   whole.shell().open(lost_requests());
+  const Selection& shown = whole.shell().selection();
+  const core::Duration usual_span = shown.to - shown.from;
   run_whole_to(whole, 20s);
   whole.want(IssueCommand{"loss C1 -> S1 99%"});
   whole.want(Play{true});
   ASSERT_TRUE(whole.until([&] { return whole.sees("moment:Explain") && !whole.view().playing; }));
-  const Selection& shown = whole.shell().selection();
   EXPECT_LT(shown.from, core::kStart + 20s);
   EXPECT_GT(shown.to, whole.view().at);
   EXPECT_LT(shown.to - shown.from, 10s);
   EXPECT_TRUE(whole.sees("button:What if \u2026"));
   whole.click("button:Next step");
   EXPECT_TRUE(whole.until([&] { return whole.view().playing; }));
-  EXPECT_EQ(shown.to - shown.from, 10s);
+  EXPECT_EQ(shown.to - shown.from, usual_span);
 }
 
 TEST(StepMoments, AnotherActIsNamedAndCanBeRewound) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/crash_report.h"
+#include "app/window/panels/topology/system/frame_layout.h"
 #include "app/window/widgets/ui_context.h"
 #include "labs/engine/record/run_file.h"
 
@@ -11,6 +12,8 @@ namespace window {
 namespace {
 
 constexpr double kSaveViewSeconds = 2;
+// A system takes longer than a cluster to show what a fault has done.
+constexpr auto kSystemSpan = std::chrono::seconds(24);
 // The plots of an incident keep the calm before it in view.
 constexpr auto kIncidentSpan = std::chrono::seconds(40);
 
@@ -24,6 +27,8 @@ void CurrentRun::open(std::unique_ptr<session::Session> session, const std::stri
       saved != context_.preferences.plots.end())
     workbench.plots.set_plot_spec_lines(saved->second);
   selection = {};
+  if (is_system(session->recording().header().nodes, session->config().lab.system))
+    selection.to = core::kStart + kSystemSpan;
   // A challenge is judged from its start, so its plots keep the start in view too.
   if (const auto& config = session->config(); config.challenge)
     selection.to = core::kStart + std::min<core::Duration>(
