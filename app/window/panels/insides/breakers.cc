@@ -25,15 +25,16 @@ void draw_breaker(const RunView& view, const core::BreakerView& breaker_view,
   if (breaker_view.state == State::half_open)
     for (const float x : {0.0f, 11.0f, 22.0f})
       list.AddLine(point(20 + x, 16 - x / 4), point(27 + x, 14 - x / 4), ink, px(2.4f));
-  const std::string text = whose + "breaker for " + node_name(view.run, breaker_view.to) +
-                           (breaker_view.all ? " and the others" : "") +
-                           (breaker_view.state == State::closed ? ": closed"
+  const std::string name = whose + "breaker for " + node_name(view.run, breaker_view.to) +
+                           (breaker_view.all ? " and the others" : "");
+  const std::string state = breaker_view.state == State::closed ? ": closed"
                             : breaker_view.state == State::open ? ": open"
-                                                                : ": half open");
+                                                                : ": half open";
   const float width = ImGui::GetContentRegionAvail().x;
-  draw_text(list, point(96, 7), ellipsize_to_width(text, width - px(96)),
+  draw_text(list, point(96, 7),
+            ellipsize_to_width(name, width - px(96) - text_size(state).x) + state,
             breaker_view.state == State::closed ? t.muted : t.warn);
-  add_test_probe("picture:switch:" + text, at, {at.x + width, at.y + px(24)});
+  add_test_probe("picture:switch:" + name + state, at, {at.x + width, at.y + px(24)});
 }
 
 }  // namespace

@@ -300,6 +300,7 @@ void draw_hash_ring(const RunView& view, const NodeInsides& node) {
   const float radius = px(50),
               tall = std::max(116.0f,
                               18.0f * static_cast<float>(std::min(parts.size(), kMaxOwners) + 1));
+  const float right = ImGui::GetCursorScreenPos().x + ImGui::GetContentRegionAvail().x;
   const ImVec2 at = reserve_area(tall);
   draw_ring_arcs(ring, {at.x + radius + px(6), at.y + radius + px(6)}, radius);
   ImDrawList& list = *ImGui::GetWindowDrawList();
@@ -314,8 +315,9 @@ void draw_hash_ring(const RunView& view, const NodeInsides& node) {
     }
     list.AddRectFilled({x, y + px(3)}, {x + px(10), y + px(13)}, color_of_owner(owner), px(2));
     const std::string name = owner == core::kNobody ? "nobody" : node_name(view.run, owner);
-    draw_text(list, {x + px(16), y}, name, t.text);
-    draw_text(list, {x + px(116), y}, percent_of(part), t.text, ui().fonts.mono, 1);
+    draw_text(list, {x + px(54), y}, percent_of(part), t.text, ui().fonts.mono, 1);
+    draw_text(list, {x + px(62), y}, ellipsize_to_width(name, right - x - px(62), ui().fonts.small),
+              t.text, ui().fonts.small);
     add_test_probe("picture:owner:" + name + ":" + percent_of(part), {x, y},
                    {x + px(116), y + px(16)});
     y += px(18);

@@ -17,6 +17,12 @@ constexpr std::size_t kMaxLabeledPairs = 3;
 
 Point mouse_position() { return to_point(ImGui::GetIO().MousePos); }
 
+// In whole seconds, so that the label does not jitter.
+std::string age_text(core::Duration age) {
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(age).count();
+  return seconds < 1 ? "just now" : std::to_string(seconds) + " s ago";
+}
+
 // The best place for a label: near its curve, but clear of it and of what is `taken`, and away from
 // the `ring`'s center, where the links are.
 Box place_label(const std::vector<Point>& curve, Point half, Point ring,
@@ -105,8 +111,8 @@ std::vector<std::vector<Point>> CutTool::update(const RunView& view, const Clust
         drag_.what == Drag::Kind::cut && drag_.moved && drag_.cut.key(*nodes_) == cut.key(*nodes_);
     for (const Point p : cut_curve(places, cut, carried ? drag_offset() : Point{}))
       drawn.curve.push_back(lens.camera.to_screen(p));
-    drawn.words = (cut.a_to_b && cut.b_to_a ? "cut since " : "one-way cut since ") +
-                  strings::format_duration(cut.since - core::kStart);
+    drawn.words =
+        (cut.a_to_b && cut.b_to_a ? "cut " : "one-way cut ") + age_text(view.at - cut.since);
     drawn.quiet = !cut.sides && pairs > kMaxLabeledPairs;
     curves.push_back(drawn.curve);
   }

@@ -157,9 +157,12 @@ HitResult hit_test_frames(const Drawing& drawing, Point mouse) {
 
 std::vector<Box> occupied_by_nodes(const Drawing& drawing, const Box& window) {
   std::vector<Box> boxes;
-  for (const DrawnConnection& line : drawing.connections)
-    for (const float part : {0.1f, 0.3f, 0.5f, 0.7f, 0.85f, 0.97f})
+  for (const DrawnConnection& line : drawing.connections) {
+    for (const float part : {0.1f, 0.3f, 0.5f, 0.7f, 0.85f})
       boxes.push_back(grown({line.at(part), line.at(part)}, px(3)));
+    boxes.push_back(
+        grown({line.b, line.b}, px(16)));  // A label at the tip would seem to be the line's.
+  }
   for (const DrawnFrame& frame : drawing.frames) {
     boxes.push_back(
         {frame.box.least, {frame.box.greatest.x, frame.box.least.y + header_height_of(frame)}});

@@ -26,7 +26,7 @@ struct MeasureInfo {
 };
 constexpr std::array<MeasureInfo, guide::kOutcomePlots.size()> kMeasures{{
     {"Success rate", "percent", "The share of requests that were answered.", 100},
-    {"Latency, p99", "ms", "99 % of the answers took no longer than this.", 50},
+    {"Latency of answers, p99", "ms", "99 % of the answers took no longer than this.", 50},
     {"Backlog", "messages", "Messages that a subscriber has not processed yet.", 20},
     {"Age of the backlog", "ms", "How long the oldest unprocessed message has waited.", 1000},
 }};

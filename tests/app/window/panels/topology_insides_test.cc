@@ -209,7 +209,7 @@ TEST(TopologyInsides, TheLabelOfACutCoversNeitherItsCurveNorTheLabelsOfNodes) {
   InsidesScene at("sloppy-quorum-and-hints", 76 + 600, 408);  // With the bar of tools.
   at.play({{1s, "isolate N3"}}, 2s);
   const DrawnCut& cut = at.panel.cuts().drawn_cuts().at(0);
-  EXPECT_EQ(cut.words, "cut since 1.00 s");
+  EXPECT_EQ(cut.words, "cut 1 s ago");
   for (const Point p : cut.curve) EXPECT_FALSE(cut.label.contains(p));
   for (const TestProbe& probe : at.stage.probes())
     if (probe.name.starts_with("badge:") || probe.name.starts_with("tile:")) {
@@ -417,7 +417,7 @@ TEST(TopologyInsides, ACardShowsItsWorkersAndItsMainSettingsAsTheyAreNow) {
   InsidesScene at("retry-storm");
   at.play({{1s, "set servers workers=6"}}, 2s);
   EXPECT_EQ(at.frame_of("servers-1").workers.value().count, 6u);
-  EXPECT_TRUE(at.sees("text:workers 6 \u00b7 time 20ms")) << at.tester.all();
+  EXPECT_TRUE(at.sees("text:6 workers \u00b7 time 20ms")) << at.tester.all();
 }
 
 struct TopologyInsidesSizes : testing::TestWithParam<std::tuple<int, int, float>> {};

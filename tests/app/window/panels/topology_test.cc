@@ -397,7 +397,7 @@ TEST_F(TopologyPanel, OneGestureIsOneAction) {
 TEST_F(TopologyPanel, AOneWayCutIsLabeledAndCanBeMadeTwoWay) {
   give("partition S3 -> S1 S2 S4 S5");
   ASSERT_EQ(panel.cuts().drawn_cuts().size(), 1u);
-  EXPECT_EQ(panel.cuts().drawn_cuts()[0].words.substr(0, 17), "one-way cut since");
+  EXPECT_EQ(panel.cuts().drawn_cuts()[0].words.substr(0, 20), "one-way cut just now");
   tester.click("cut:0");
   tester.click("menu:Cut both ways");
   EXPECT_EQ(given(), Words{"partition S3 | S1 S2 S4 S5"});

@@ -128,10 +128,11 @@ TEST_F(Dashboard, BeginsWithWhatUsersSeeAndGoesOnWithWhatKindsDeclare) {
       all.push_back(plot_title(line, spec, metrics));
     return all;
   };
-  EXPECT_EQ(titles(), (std::vector<std::string>{
-                          "Success rate", "Latency, p99", "Cache hit rate", "Replication lag",
-                          "Waiting jobs", "Who leads products", "Who leads orders",
-                          "Breaker, api to orders", "Backlog", "Age of the backlog"}));
+  EXPECT_EQ(titles(),
+            (std::vector<std::string>{"Success rate", "Latency of answers, p99", "Cache hit rate",
+                                      "Replication lag", "Waiting jobs", "Who leads products",
+                                      "Who leads orders", "Breaker, api to orders", "Backlog",
+                                      "Age of the backlog"}));
   lab.steps.emplace_back().show.plots = {{"backlog", "Mail to send"}};
   EXPECT_EQ(titles().front(), "Backlog");
   EXPECT_EQ(std::ranges::count(titles(), "Backlog"), 1);

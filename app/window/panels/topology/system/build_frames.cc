@@ -23,10 +23,21 @@ constexpr core::Duration kStartup = std::chrono::seconds(3);
 constexpr double kFull = 0.9;
 
 std::string busy_text(double utilization) {
-  return charts::figure_text(100 * utilization, "percent");
+  return utilization > 0 && utilization < 0.005 ? "<1 %"
+                                                : charts::figure_text(100 * utilization, "percent");
 }
 
 std::string rate_label(double rate) { return strings::format_count(std::round(rate)) + "/s"; }
+
+// "10,000 entries", but "ttl 5s".
+std::string setting_phrase(std::string_view name, const std::string& value) {
+  const std::string words =
+      strings::replace_all(strings::replace_all(std::string(name), "_", " "), ".", " ");
+  std::uint64_t count = 0;
+  if (!core::parse(value, count) || count < 2 || !name.ends_with('s') || words != name)
+    return words + " " + value;
+  return strings::format_count(static_cast<double>(count)) + " " + words;
+}
 
 Health health_of_problem(const DrawnNode& node) {
   return node.grave ? Health::failing : Health::degraded;
@@ -157,7 +168,7 @@ class FrameBuilder {
     return all;
   }
 
-  // "capacity 1000 · ttl 5s": as many of the main settings as fit.
+  // "10,000 entries · ttl 5s": as many of the main settings as fit.
   std::string settings_summary(float width) const {
     constexpr std::size_t kMostSettings = 2;
     if (lens_.settings == nullptr || group_.clients) return "";
@@ -168,9 +179,7 @@ class FrameBuilder {
       const auto value = values.find(name);
       if (value == values.end() || value->second.empty()) continue;
       const std::string longer =
-          summary + (summary.empty() ? "" : " \u00b7 ") +
-          strings::replace_all(strings::replace_all(std::string(name), "_", " "), ".", " ") + " " +
-          value->second;
+          summary + (summary.empty() ? "" : " \u00b7 ") + setting_phrase(name, value->second);
       if (text_size(longer, ui().fonts.small).x <= width) summary = longer;
     }
     return summary;
@@ -178,9 +187,15 @@ class FrameBuilder {
 
   // A low card has one line for them, which a node that only computes gives to its workers.
   void add_settings_and_workers(DrawnFrame& drawn) {
-    if (frame_.is_open || frame_.box.height() < diagram::kCardHeight) return;
+    if (frame_.is_open) return;
     const std::string summary =
         settings_summary(drawn.box.width() - px(2 * diagram::kFramePadding));
+    if (frame_.box.height() < diagram::kCardHeight) {
+      // A strip has room for them only in place of a kind that repeats its name.
+      if (!summary.empty() && strings::to_lower(drawn.subtitle) == group_.name)
+        drawn.subtitle = summary;
+      return;
+    }
     if (!summary.empty()) drawn.status = summary;
     if (nodes_.size() > 1 || !is_up(nodes_.front())) return;
     const bool has_two_lines = frame_.box.height() > diagram::kTallCardHeight;
