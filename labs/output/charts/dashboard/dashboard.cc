@@ -84,6 +84,19 @@ std::vector<PlotSpec> declared_plots(const timeline::Timeline& line,
   return plots;
 }
 
+// A mean over unlike groups, such as a busy cache and an idle one, is true of neither.
+void add_by_group(const PlotSpec& spec, const std::vector<PlotSpec>& declared,
+                  std::vector<PlotSpec>& plots) {
+  const auto is_part = [&](const PlotSpec& other) {
+    return other.what == spec.what && other.name == spec.name && !other.group.empty() &&
+           other.to.empty();
+  };
+  if (spec == plot_of(PlotSpec::Kind::metric, spec.name) &&
+      std::ranges::count_if(declared, is_part) > 1)
+    std::ranges::copy_if(declared, std::back_inserter(plots), is_part);
+  else plots.push_back(spec);
+}
+
 // Whether the plot shows the nodes as the figure of its key metric combines them.
 bool agrees_with_key(const PlotSpec& spec, const core::KeyMetric& key) {
   using Aggregation = core::KeyMetric::Aggregation;
@@ -100,17 +113,18 @@ std::vector<PlotSpec> default_plots(const timeline::Timeline& line,
       return other.what == spec.what && other.name == spec.name;
     });
   };
+  const std::vector<PlotSpec> declared = declared_plots(line, metrics);
   for (const guide::LabStep& step : lab.steps)
     for (const guide::Direction::Item& item : step.show.plots)
       if (const PlotSpec spec = plot_spec_of(item); !is_among_first(spec, plots.size()))
-        plots.push_back(spec);
+        add_by_group(spec, declared, plots);
   const std::size_t of_lab = plots.size();
   const auto is_about_companion = [&](const PlotSpec& spec) {
     const world::Group* const group =
         spec.what == PlotSpec::Kind::roles ? lab.system.find(spec.name) : nullptr;
     return group != nullptr && !group->owner.empty();
   };
-  for (const PlotSpec& spec : declared_plots(line, metrics))
+  for (const PlotSpec& spec : declared)
     if (!is_among_first(spec, of_lab) && !is_about_companion(spec)) plots.push_back(spec);
   return plots;
 }

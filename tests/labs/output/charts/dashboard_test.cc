@@ -9,6 +9,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/output/charts/key_figure.h"
+#include "labs/text/strings.h"
 
 namespace charts {
 namespace {
@@ -65,8 +66,8 @@ settings = { timeout = "500ms", breakers = "all", breaker = { window_calls = 20,
 )";
 
 struct Dashboard : testing::Test {
-  Dashboard()
-      : lab(guide::read_lab("shop", kSmallShop, catalog::kind_resolver())),
+  explicit Dashboard(const std::string& text = kSmallShop)
+      : lab(guide::read_lab("shop", text, catalog::kind_resolver())),
         world(lab.system, 1),
         run(header()),
         line(run) {
@@ -136,6 +137,22 @@ TEST_F(Dashboard, BeginsWithWhatUsersSeeAndGoesOnWithWhatKindsDeclare) {
   lab.steps.emplace_back().show.plots = {{"backlog", "Mail to send"}};
   EXPECT_EQ(titles().front(), "Backlog");
   EXPECT_EQ(std::ranges::count(titles(), "Backlog"), 1);
+}
+
+struct DashboardOfTwoCaches : Dashboard {
+  DashboardOfTwoCaches()
+      : Dashboard(strings::replace_all(
+            strings::replace_all(kSmallShop, "via cache\"",
+                                 "via cache\", \"orders.get {key} via second\""),
+            "name = \"cache\"",
+            "name = \"second\"\nkind = \"cache\"\n[[group]]\nname = \"cache\"")) {}
+};
+
+TEST_F(DashboardOfTwoCaches, ALabsPlotDoesNotAverageOverGroups) {
+  lab.steps.emplace_back().show.plots = {{"cache_hit_rate_percent", "Cache hit rate"}};
+  const std::vector<PlotSpec> plots = default_plots(line, metrics, lab);
+  EXPECT_EQ(plot_title(line, plots.at(0), metrics), "Cache hit rate, second");
+  EXPECT_EQ(plot_title(line, plots.at(1), metrics), "Cache hit rate, cache");
 }
 
 TEST_F(Dashboard, HealthyLagIsSmallOnItsAxisAndTheHeaderIsTheFigureOfTheFrame) {
