@@ -27,21 +27,6 @@ namespace {
 // Editing a system that is not the user's own creates a copy.
 std::string title_for_copy(const std::string& title) { return title.substr(0, 70) + " (edited)"; }
 
-// Its lab's text and its settings.
-std::string origin_of(const RunView& run) {
-  std::string origin = run.lab.text;
-  for (const auto& setting : run.run.header().settings) origin += "\n" + setting;
-  return origin;
-}
-
-// Copies settings for the groups that exist in both.
-void copy_settings(const world::System& from, world::System& to) {
-  for (auto& group : to.groups)
-    for (const auto& other : from.groups)
-      if (other.name == group.name && other.kind->name == group.kind->name)
-        group.settings = other.settings;
-}
-
 // The first template, or an empty system while its families are not built.
 world::System starter_system() {
   try {

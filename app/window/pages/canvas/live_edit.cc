@@ -162,4 +162,17 @@ catalog::Capacity measure_capacity(const RunView& view, const world::System& sys
   return measured;
 }
 
+std::string origin_of(const RunView& run) {
+  std::string origin = run.lab.text;
+  for (const auto& setting : run.run.header().settings) origin += "\n" + setting;
+  return origin;
+}
+
+void copy_settings(const world::System& from, world::System& to) {
+  for (auto& group : to.groups)
+    for (const auto& other : from.groups)
+      if (other.name == group.name && other.kind->name == group.kind->name)
+        group.settings = other.settings;
+}
+
 }  // namespace window

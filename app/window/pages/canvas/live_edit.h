@@ -25,4 +25,9 @@ bool needs_restart(const world::System& now, const world::System& wanted);
 // `offered` is below 0 for a group that doesn't count its requests.
 catalog::Capacity measure_capacity(const RunView& view, const world::System& system);
 
+// What a run was started from: its lab's text and its settings.
+std::string origin_of(const RunView& run);
+// Copies settings for the groups that exist in both.
+void copy_settings(const world::System& from, world::System& to);
+
 }  // namespace window
