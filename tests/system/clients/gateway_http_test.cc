@@ -75,7 +75,7 @@ TEST(GatewayHttp, CurlReadsWritesAppendsAndRemoves) {
   EXPECT_EQ(curl({key, key}), large + "\n200" + large + "\n200")
       << "two requests of one connection";
   EXPECT_NE(curl({site}).find("curl -X PUT -d 1 localhost:"), std::string::npos);
-  EXPECT_EQ(curl({site + "/healthz"}), "U1 is up\n\n200");
+  EXPECT_EQ(curl({site + "/healthz"}), "users-1 is up\n\n200");
   EXPECT_EQ(curl({"-H", "Host: evil.example", key}).substr(0, 12), "this is loca");
   EXPECT_TRUE(curl({"-H", "Host: evil.example", key}).ends_with("\n403"));
   EXPECT_TRUE(curl({"-H", "Origin: http://evil.example", key}).ends_with("\n403"));

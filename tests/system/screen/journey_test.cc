@@ -211,12 +211,13 @@ TEST_F(Journey, APartitionIsDrawnAndUndoneWithoutTheKeyboard) {
 TEST_F(Journey, ANodeIsOverloadedAndRelievedWithoutTheKeyboard) {
   Screen screen({"open", "retry-storm"});
   warm_up(screen);
-  EXPECT_EQ(screen.seen().first("trouble:S1:"), "");
-  screen.click("node:S1", 3);
+  EXPECT_EQ(screen.seen().first("headline:"), "");
+  screen.click("node:servers-1", 3);
   screen.click("menu:Overload");
   screen.click("button:Play");
-  await(screen, "trouble:S1:");
-  screen.click("node:S1", 3);
+  await(screen, "chip:servers-1:overload");
+  await(screen, "headline:");
+  screen.click("node:servers-1", 3);
   screen.click("menu:End the overload");
   EXPECT_TRUE(screen.wait([](const Seen& s) { return s.number("commands") == 2; }));
 }
