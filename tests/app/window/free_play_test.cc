@@ -90,6 +90,18 @@ TEST_F(FreePlay, AConnectionHasItsTimeoutRetriesAndBreaker) {
   save_picture(window().stage(), "details-of-a-connection");
 }
 
+TEST_F(FreePlay, AServiceShowsItsStepsAndWhichOfThemFails) {
+  want(IssueCommand{"crash orders"});
+  select_group("api");
+  const auto blames = [&](const std::string& group) {
+    return all().find("% of calls to " + group + " fail") != std::string::npos;
+  };
+  EXPECT_TRUE(sees("text:ON BROWSE")) << all();
+  want(Play{true});
+  EXPECT_TRUE(until([&] { return blames("orders"); })) << all();
+  EXPECT_FALSE(blames("catalog"));
+}
+
 TEST_F(FreePlay, TheColumnStaysWhenItsGroupGetsMoreNodes) {
   want(Play{false});
   select_group("cache");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/window/pages/canvas/overlay_card.h"
+#include "app/window/panels/settings/steps.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/focus.h"
 #include "app/window/widgets/widgets.h"
@@ -72,11 +73,7 @@ bool HandlerEditor::draw_action(const world::Group& service, NamedHandler& handl
   bool changed = false;
   {
     const Card card({.padding = 8});
-    const std::string number =
-        place.action == 0 ? std::to_string(place.step + 1) + "  " : "and, in parallel: ";
-    paragraph(number + describe_action(action), theme().text);
-    if (const std::string options = describe_options(action); !options.empty())
-      paragraph(options, theme().muted, ui().fonts.small);
+    draw_action_text(action, place.step, place.action);
     if (typing_ == place) changed = draw_action_field(action);
   }
   const ImVec2 greatest{least.x + width,

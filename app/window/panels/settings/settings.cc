@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "app/window/panels/settings/steps.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
@@ -117,7 +118,8 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
     if (group.kind == nullptr) return;
     if (!view.status.attempt) draw_node_count(view, group, actions);
     draw_list(view, *node, sort_settings(*group.kind), actions);
-    return draw_connection_links(view, *node, selection);
+    draw_connection_links(view, *node, selection);
+    return draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
   }
   const record::NodeInfo *caller = view.run.node(selection.link_from),
                          *callee = view.run.node(selection.link_to);

@@ -1,0 +1,15 @@
+// A service's handlers as lists of steps.
+#pragma once
+#include "app/window/panels/settings/values.h"
+#include "mechanisms/interfaces/endpoint/handler.h"
+
+namespace window {
+
+// `step` and `place`, among the actions that run in parallel, count from 0.
+void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place);
+
+// What the nodes of this group do now. A step whose calls fail stands out.
+void draw_running_handlers(const RunView& view, const std::string& group,
+                           const NodeSettings& settings);
+
+}  // namespace window
