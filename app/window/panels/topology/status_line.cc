@@ -173,7 +173,8 @@ void add_link_problems(const RunView& view, const ClusterLayout& places,
     if (places.is_system() && !one_node && !on_all_links.empty())
       who = strings::join(on_all_links, " \u2194 ");
     if (entry.ends.size() == 2)
-      who = node_name(view.run, entry.ends.begin()->first) + "\u2013" +
+      who = node_name(view.run, entry.ends.begin()->first) +
+            (places.is_system() ? " \u2194 " : "\u2013") +
             node_name(view.run, entry.ends.rbegin()->first);
     add_status_item(items, {who, description, entry.since, false});
   }

@@ -184,6 +184,14 @@ TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {
   EXPECT_TRUE(active_faults(scene.playing.view(), scene.panel.cluster_layout()).empty());
 }
 
+TEST(SystemStage, WhereRoutesPartEachLineNamesItsOwn) {
+  StageScene scene("shop");
+  scene.run_for(1s);
+  EXPECT_EQ(scene.line("gateway", "orders").carried.at(0).first, "checkout");
+  EXPECT_TRUE(scene.tester.sees("text:checkout")) << scene.tester.all();
+  EXPECT_TRUE(scene.line("users", "gateway").carried.empty());
+}
+
 TEST(Regions, ShowHowTheirOwnUsersFare) {
   StageScene scene("data-that-may-not-leave");
   scene.run_for(3s);

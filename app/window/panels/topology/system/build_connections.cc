@@ -3,6 +3,8 @@
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 
 namespace window {
 namespace {
@@ -37,6 +39,7 @@ class ConnectionBuilder {
     if (places_.group_frames[line.from].is_region()) add_wide_area_traffic(counts_[index], drawn);
     else if (is_divided(line)) add_share_of_calls(counts_[index], drawn);
     else if (!add_subscriptions(drawn)) add_calls(counts_[index], drawn);
+    if (!is_divided(line) && drawn.has_arrow) add_routes(drawn);
     drawn.is_idle = drawn.rate == 0;
     drawn.width = width_for(drawn.rate);
     if (drawn.label.empty() && drawn.rate >= 0.5)
@@ -204,6 +207,28 @@ class ConnectionBuilder {
     drawn.rate = counts.sent * recent_.per_second(1);
     drawn.retries = counts.again * recent_.per_second(1);
     drawn.failed_share = counts.sent > 0 ? std::min(1.0, failed / counts.sent) : 0;
+  }
+
+  // Where a proxy's routes part, each line says which of them it carries.
+  void add_routes(DrawnConnection& drawn) const {
+    constexpr std::size_t kMostNamed = 2;
+    if (lens_.settings == nullptr || owner_of(drawn.caller).to.size() < 2) return;
+    const world::Group& callee =
+        view_.lab.system.groups[places_.group_frames[drawn.callee].owner().group];
+    std::vector<std::string> names;
+    for (const auto& [setting, text] :
+         (*lens_.settings)[owner_of(drawn.caller).nodes.front() - 1]) {
+      if (!setting.starts_with(routes::kSettingPrefix)) continue;
+      const std::string name = setting.substr(routes::kSettingPrefix.size());
+      routes::Route route;
+      if (!text.empty() && !routes::parse_route(text, route).empty()) continue;
+      // A route without a target leads to the group that has the endpoint.
+      if (route.group.empty() ? std::ranges::count(callee.contract.offer.endpoints, name) > 0
+                              : route.group == callee.name)
+        names.push_back(name);
+    }
+    if (!names.empty() && names.size() <= kMostNamed && names.front() != callee.name)
+      drawn.carried.emplace_back(strings::join(names, ", "), drawn.rate);
   }
 
   // Relative to the busiest connection, so that the main path stands out at any load.

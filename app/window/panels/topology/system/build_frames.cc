@@ -177,7 +177,8 @@ class FrameBuilder {
     for (const std::string_view name :
          std::span(declared_.kind->descriptor.main_settings).first(kMostSettings)) {
       const auto value = values.find(name);
-      if (value == values.end() || value->second.empty()) continue;
+      // A zero often stands for "automatic" or "no limit".
+      if (value == values.end() || value->second.empty() || value->second == "0") continue;
       const std::string longer =
           summary + (summary.empty() ? "" : " \u00b7 ") + setting_phrase(name, value->second);
       if (text_size(longer, ui().fonts.small).x <= width) summary = longer;
@@ -185,17 +186,29 @@ class FrameBuilder {
     return summary;
   }
 
+  // "Service · 8 workers". A kind that only repeats the group's name gives way to the settings.
+  std::string kind_with_settings(const std::string& kind, float width) const {
+    const std::string start = strings::to_lower(kind) == group_.name ? "" : kind + " \u00b7 ";
+    const std::string summary = settings_summary(width - text_size(start, ui().fonts.small).x);
+    return summary.empty() ? kind : start + summary;
+  }
+
   // A low card has one line for them, which a node that only computes gives to its workers.
   void add_settings_and_workers(DrawnFrame& drawn) {
-    if (frame_.is_open) return;
-    const std::string summary =
-        settings_summary(drawn.box.width() - px(2 * diagram::kFramePadding));
-    if (frame_.box.height() < diagram::kCardHeight) {
-      // A strip has room for them only in place of a kind that repeats its name.
-      if (!summary.empty() && strings::to_lower(drawn.subtitle) == group_.name)
-        drawn.subtitle = summary;
+    const float width = drawn.box.width() - px(2 * diagram::kFramePadding);
+    if (frame_.is_open) {
+      const float taken = px(diagram::kIconWidth + 12) +
+                          text_size(drawn.name, ui().fonts.strong).x + drawn.reserved;
+      // Shards may have split since they were set, and have their own tiles.
+      if (drawn.note == drawn.subtitle && !declared_.kind->descriptor.has_routing_table)
+        drawn.note = kind_with_settings(drawn.subtitle, width - taken);
       return;
     }
+    if (frame_.box.height() < diagram::kCardHeight) {
+      drawn.subtitle = kind_with_settings(drawn.subtitle, width);
+      return;
+    }
+    const std::string summary = settings_summary(width);
     if (!summary.empty()) drawn.status = summary;
     if (nodes_.size() > 1 || !is_up(nodes_.front())) return;
     const bool has_two_lines = frame_.box.height() > diagram::kTallCardHeight;

@@ -115,9 +115,9 @@ void paint_framed_circle(ImDrawList& list, const DrawnNode& node, bool is_hovere
             health_color(node.label_health, normal), fonts.small, is_beside ? 0 : 0.5f);
 }
 
-// Beside the line, as near to its middle as the frames and the other lines allow.
+// Beside the line, as near to its `middle` as the frames and the other lines allow.
 void paint_line_label(ImDrawList& list, const std::string& label, Color color,
-                      const DrawnConnection& line, const Drawing& drawing) {
+                      const DrawnConnection& line, const Drawing& drawing, float middle = 0.5f) {
   ImFont* const font = ui().fonts.small;
   const Point half = to_point(text_size(label, font)) * 0.5f;
   const auto is_free = [&](const Box& box) {
@@ -130,7 +130,8 @@ void paint_line_label(ImDrawList& list, const std::string& label, Color color,
           [&](Point a, Point b) { is_crossed = is_crossed || enters_box(a, b, box); });
     return !is_crossed && TextSpace::is_free(to_imvec(box.least), to_imvec(box.greatest));
   };
-  for (const float part : {0.5f, 0.35f, 0.65f, 0.2f, 0.8f}) {
+  for (const float shift : {0.0f, -0.15f, 0.15f, -0.3f, 0.3f}) {
+    const float part = std::clamp(middle + shift, 0.1f, 0.9f);
     const Point normal = right_normal(line.at(part - 0.05f), line.at(part + 0.05f));
     const float reach =
         std::abs(normal.x) * half.x + std::abs(normal.y) * half.y + px(line.width + 3);
@@ -238,8 +239,10 @@ void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult 
   }
   for (const DrawnConnection& line : drawing.connections) {
     for (const diagram::Line& branch : line.branches) diagram::paint_line(painter, branch);
+    // A rate takes the middle of its line only later, so the routes keep away from it.
     if (!line.carried.empty())
-      paint_line_label(list, line.carried.front().first, theme().text, line, drawing);
+      paint_line_label(list, line.carried.front().first, theme().text, line, drawing,
+                       line.has_arrow ? 0.8f : 0.5f);
   }
 }
 
