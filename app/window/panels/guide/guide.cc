@@ -218,6 +218,8 @@ void GuidePanel::pause_for_explanation(const GuidePage& page, const RunView& vie
   if (!page.done || !view.live || !view.slowed.empty()) return;
   if (!view.status.gateways.empty()) return;  // Real clients would time out.
   if (view.playing && view.at < *status.done_at[status.step] + kAftermath) return;
+  // While the index of a paused run catches up, the time shown is not yet the end of the step.
+  if (!view.playing && view.line.rows() < view.run.size()) return;
   explaining_ = {view.status.own_commands, selection.to - selection.from, view.playing};
   if (view.playing) actions.enqueue(Play{false});
   if (!selection.follow) return;
