@@ -20,10 +20,12 @@ struct Metric {
     none,
     utilization,    // Of the node's workers, in percent.
     response_time,  // Of one request that the node has answered.
+    shed_request,   // Each sample is one request for which the node had no room or no time.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
     answered_call,
     failed_call,
     retry,
+    call_time,      // Of one answered call, in ms.
     breaker_state,  // 0 closed, 1 half open, 2 open.
   };
 

@@ -34,13 +34,14 @@ constexpr auto names(LimitAlgorithm) {
 
 inline constexpr core::Metric kConcurrencyLimit{"concurrency_limit", core::Metric::Kind::gauge,
                                                 "requests", "Current limit on requests in flight."};
-inline constexpr core::Metric kConcurrencyRejected{"concurrency_rejected_total",
-                                                   core::Metric::Kind::counter,
-                                                   "requests",
-                                                   "Requests rejected by the concurrency limit.",
-                                                   core::BetterDirection::lower,
-                                                   {},
-                                                   "refuses %/s: too many at once"};
+inline constexpr core::Metric kConcurrencyRejected = core::with_meaning(
+    core::Metric::Meaning::shed_request, {"concurrency_rejected_total",
+                                          core::Metric::Kind::counter,
+                                          "requests",
+                                          "Requests rejected by the concurrency limit.",
+                                          core::BetterDirection::lower,
+                                          {},
+                                          "refuses %/s: too many at once"});
 
 class ConcurrencyLimit {
  public:

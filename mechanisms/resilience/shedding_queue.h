@@ -49,13 +49,14 @@ inline constexpr core::Metric kQueueLength{"request_queue_length",
 inline constexpr core::Metric kQueueDelay{"request_queue_delay_ms", core::Metric::Kind::timing,
                                           "ms", "How long a request waited before it was served.",
                                           core::BetterDirection::lower};
-inline constexpr core::Metric kShed{"requests_shed_total",
-                                    core::Metric::Kind::counter,
-                                    "requests",
-                                    "Requests shed so that others are served in time.",
-                                    core::BetterDirection::lower,
-                                    {},
-                                    "refuses %/s: queue full"};
+inline constexpr core::Metric kShed = core::with_meaning(
+    core::Metric::Meaning::shed_request, {"requests_shed_total",
+                                          core::Metric::Kind::counter,
+                                          "requests",
+                                          "Requests shed so that others are served in time.",
+                                          core::BetterDirection::lower,
+                                          {},
+                                          "refuses %/s: queue full"});
 
 class SheddingQueue {
  public:

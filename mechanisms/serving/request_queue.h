@@ -46,14 +46,15 @@ inline constexpr core::Metric kRejected{"requests_rejected_total", core::Metric:
 inline constexpr core::Metric kErrors{
     "requests_failed_total", core::Metric::Kind::counter, "requests",
     "Requests that were admitted but ended in an error.", core::BetterDirection::lower};
-inline constexpr core::Metric kTooLate{
-    "requests_too_late_total",
-    core::Metric::Kind::counter,
-    "requests",
-    "Requests dropped from the queue because their deadline had passed.",
-    core::BetterDirection::lower,
-    {},
-    "drops %/s: too late"};
+inline constexpr core::Metric kTooLate =
+    core::with_meaning(core::Metric::Meaning::shed_request,
+                       {"requests_too_late_total",
+                        core::Metric::Kind::counter,
+                        "requests",
+                        "Requests dropped from the queue because their deadline had passed.",
+                        core::BetterDirection::lower,
+                        {},
+                        "drops %/s: too late"});
 inline constexpr core::Metric kInVain{"work_in_vain_total", core::Metric::Kind::counter, "requests",
                                       "Requests completed after the caller had stopped waiting.",
                                       core::BetterDirection::lower};

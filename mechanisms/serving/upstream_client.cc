@@ -337,9 +337,8 @@ void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
     if (!pass) {
       sample(step, metrics_->kept_back);
       if (one.picked) pool_.end(step.now, target, false);
-      return on_attempt_failed(
-          step, it, failure(Status::unavailable, "is not called: its circuit breaker is open"),
-          core::kNobody);
+      return on_attempt_failed(step, it, failure(Status::unavailable, kBreakerIsOpen),
+                               core::kNobody);
     }
     one.pass = *pass;
   }
@@ -462,7 +461,7 @@ void UpstreamClient::on_attempt_failed(Step& step, Calls::Entry* it, const Reply
     return end(step, it, reply, from);
   }
   ++retried_;
-  sample(step, metrics_->retries);
+  sample(step, metrics_->retries, 1, call.last_target);
   step.set_timer(UpstreamTimer::retry, it->first, *wait);
 }
 
@@ -481,10 +480,10 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
     reply.value = interfaces::kPreloadedValue;
   }
   if (is_answered(reply.status)) {
-    sample(step, metrics_->answered);
-    sample(step, metrics_->latency, core::to_ms(step.now - call.began));
+    sample(step, metrics_->answered, 1, call.last_target);
+    sample(step, metrics_->latency, core::to_ms(step.now - call.began), call.last_target);
   } else {
-    sample(step, metrics_->failed);
+    sample(step, metrics_->failed, 1, call.last_target);
     reply.reason = reason_for(reply);
   }
   const auto entry = calls_.remove(it->first);

@@ -227,7 +227,10 @@ class UpstreamClient {
                                 std::string_view weight);
   resilience::Breaker* breaker_of(core::NodeId target);
   void report_metrics(Step& step) const;
-  void sample(Step& step, const core::Metric& metric, double value = 1) const;
+  // `target`: that of the call's last attempt, if the sample is about one call.
+  void sample(Step& step, const core::Metric& metric, double value = 1,
+              core::NodeId target = core::kNobody) const;
+  core::NodeId sampled_peer(const Step& step, core::NodeId target) const;
   bool only_reads(const Request& request) const;
   bool uses_library() const { return !callee_.libraries.empty(); }
   core::NodeId library_of(std::string_view key) const;

@@ -47,10 +47,22 @@ void UpstreamClient::add_to_insides(core::Time now, std::vector<core::BreakerVie
       all.owners.nodes.push_back(target);
 }
 
-void UpstreamClient::sample(Step& step, const core::Metric& metric, double value) const {
+// A node of the callee: the target if it is one, and otherwise the nearest.
+core::NodeId UpstreamClient::sampled_peer(const Step& step, core::NodeId target) const {
   // A pool of several groups has no one connection that its samples would be about.
-  const bool is_one_group = callee_.caller != core::kNobody && !callee_.nodes.empty();
-  const core::NodeId peer = is_one_group ? callee_.nodes.front() : core::kNobody;
+  if (callee_.caller == core::kNobody || callee_.nodes.empty()) return core::kNobody;
+  if (target != core::kNobody && uses_library()) return shown_node(target);
+  if (std::ranges::find(callee_.nodes, target) != callee_.nodes.end()) return target;
+  if (step.locations.empty()) return callee_.nodes.front();
+  return *std::ranges::min_element(callee_.nodes, {}, [&](core::NodeId node) {
+    return core::round_trip(step.here, step.locations.of(node));
+  });
+}
+
+void UpstreamClient::sample(Step& step, const core::Metric& metric, double value,
+                            core::NodeId target) const {
+  const bool needs_peer = metric.meaning != core::Metric::Meaning::none;
+  const core::NodeId peer = needs_peer ? sampled_peer(step, target) : core::kNobody;
   step.as(callee_.metrics_part, [&] { step.sample_connection(metric, peer, value); });
 }
 

@@ -7,6 +7,9 @@
 
 namespace serving {
 
+// The end of the reason that a call gets if a breaker does not let it through.
+inline constexpr std::string_view kBreakerIsOpen = "is not called: its circuit breaker is open";
+
 // A node with two upstreams reports each under its own metric names.
 struct UpstreamMetrics {
   core::Metric calls, answered, failed, retries, timeouts, kept_back, hedges, breaker, healthy,
@@ -16,6 +19,7 @@ constexpr UpstreamMetrics with_meanings(UpstreamMetrics metrics) {
   metrics.answered.meaning = core::Metric::Meaning::answered_call;
   metrics.failed.meaning = core::Metric::Meaning::failed_call;
   metrics.retries.meaning = core::Metric::Meaning::retry;
+  metrics.latency.meaning = core::Metric::Meaning::call_time;
   metrics.breaker.meaning = core::Metric::Meaning::breaker_state;
   return metrics;
 }

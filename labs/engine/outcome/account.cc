@@ -37,9 +37,11 @@ core::Time step_start(core::Time from, core::Duration step, std::size_t index) {
 
 struct Account::Impl {
   Impl(const std::vector<record::NodeInfo>& infos, const AccountOptions& options)
-      : members(infos), max_latency(options.max_latency), requests(options.max_rows) {
-    if (options.measures_nodes) nodes.emplace(members, options.step_times, totals);
-  }
+      : members(infos),
+        max_latency(options.max_latency),
+        measures_nodes(options.measures_nodes),
+        requests(options.max_rows),
+        nodes(members, options.step_times, totals) {}
 
   void advance_time(core::Time at);
   void save_totals(core::Time tick);
@@ -59,6 +61,7 @@ struct Account::Impl {
 
   Members members;
   core::Duration max_latency;
+  bool measures_nodes;
   core::Time now{};
   core::Time next_tick = core::kStart + kTick;
   std::vector<std::string> names;
@@ -68,7 +71,7 @@ struct Account::Impl {
 
   RequestLog requests;
   Totals totals;
-  std::optional<NodeUsage> nodes;
+  NodeUsage nodes;
   ConnectionTotals connections;
   // By broker, topic and subscriber.
   std::map<std::tuple<GroupId, record::NameId, GroupId>, SubscriptionLog> subscriptions;
@@ -93,8 +96,9 @@ void Account::Impl::advance_time(core::Time at) {
 }
 
 void Account::Impl::save_totals(core::Time tick) {
-  if (nodes) nodes->on_tick(tick, totals);
+  nodes.on_tick(tick, totals);
   for (const auto& [key, subscription] : subscriptions) subscription.on_tick(tick, totals);
+  connections.on_tick(tick);
   totals.save(tick);
 }
 
@@ -102,18 +106,19 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
   switch (event.kind) {
     case EventKind::deliver:
     case EventKind::timer:
-      if (nodes) nodes->on_step(event.node, totals);
+      if (measures_nodes) nodes.on_step(event.node, totals);
       return;
     case EventKind::send:
-      if (nodes && members.has(event.peer)) nodes->on_send(event, body.size(), members, totals);
+      if (measures_nodes && members.has(event.peer))
+        nodes.on_send(event, body.size(), members, totals);
       return;
     case EventKind::metric:
       return on_metric(event);
     case EventKind::show:
-      if (nodes) nodes->on_state_shown(event.node, body, now, totals);
+      if (measures_nodes) nodes.on_state_shown(event.node, body, now, totals);
       return;
     case EventKind::crash:
-      if (nodes) nodes->on_crash(event.node, now, totals);
+      nodes.on_crash(event.node, now, totals);
       connections.on_crash(event.node, now, totals);
       return requests.on_crash(now, event.node);
     case EventKind::invoke:
@@ -162,9 +167,11 @@ void Account::Impl::on_metric(const record::Event& event) {
   const Meaning meaning = event.type < meanings.size() ? meanings[event.type] : Meaning::none;
   if (meaning == Meaning::none) return;
   if (meaning == Meaning::utilization) {
-    if (nodes) nodes->set_utilization(event.node, event.value / 100, now, totals);
+    nodes.set_utilization(event.node, event.value / 100, now, totals);
   } else if (meaning == Meaning::response_time) {
-    if (nodes) nodes->on_answer(event.node, event.value, totals);
+    nodes.on_answer(event.node, event.value, totals);
+  } else if (meaning == Meaning::shed_request) {
+    nodes.on_shed(event.node, totals);
   } else if (members.has(event.peer)) {
     connections.on_sample(event, meaning, members, now, totals);
   }
@@ -214,8 +221,9 @@ void Account::on_name(record::NameId id, std::string_view name) {
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr) return;
   // What a part reports of its node is also in the node's own metric.
-  const bool is_about_node =
-      metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time;
+  const bool is_about_node = metric->meaning == Meaning::utilization ||
+                             metric->meaning == Meaning::response_time ||
+                             metric->meaning == Meaning::shed_request;
   if (!is_about_node || !core::is_part_name(name)) impl_->meanings[id] = metric->meaning;
 }
 
@@ -238,7 +246,8 @@ Outcome Account::Impl::describe(RequestQuery& query, core::Time from, core::Time
   query.fill(outcome);
   outcome.connections =
       connections.between(totals.read(from, now), totals.read(until, now), members);
-  if (nodes) outcome.nodes = nodes->loads(from, until, now, totals);
+  connections.add_legs(from, until, now, members, outcome.connections);
+  outcome.nodes = nodes.loads(from, until, now, members, totals);
   outcome.incidents = query.incidents(from, until, commands);
   for (const auto& [key, subscription] : subscriptions) {
     outcome.subscriptions.push_back(subscription.between(from, until, now, totals));
@@ -279,12 +288,14 @@ Requests Account::requests(core::Time from, core::Time until, const RequestFilte
   return impl_->query(false).sum(clamp_time(from), clamp_time(until), filter);
 }
 
-Usage Account::usage() const {
-  return impl_->nodes ? impl_->nodes->usage(now(), impl_->totals) : Usage{};
-}
+Usage Account::usage() const { return impl_->nodes.usage(now(), impl_->totals); }
 
 std::uint64_t Account::operation_count(core::Outcome outcome) const {
   return impl_->operations[static_cast<std::size_t>(outcome)];
+}
+
+std::uint64_t Account::failure_count(core::NodeId user) const {
+  return impl_->requests.failure_count(user);
 }
 
 core::Time Account::settled_until() const {
@@ -380,6 +391,7 @@ std::vector<Connection> Account::connection_series(std::string_view caller, std:
 
 std::size_t Account::memory_usage() const {
   std::size_t bytes = sizeof(Impl) + impl_->requests.memory_usage() + impl_->totals.memory_usage() +
+                      impl_->connections.memory_usage() +
                       impl_->names.capacity() * sizeof(std::string) +
                       impl_->commands.capacity() * sizeof(GivenCommand);
   for (const auto& [key, subscription] : impl_->subscriptions) bytes += subscription.memory_usage();

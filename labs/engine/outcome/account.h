@@ -51,7 +51,8 @@ struct AccountOptions {
   std::size_t max_rows = 1 << 18;  // Of 32 bytes. Each holds one request, or several merged ones.
   // Whatever the users' deadline, a request that takes longer has failed.
   core::Duration max_latency = core::Duration::max();
-  bool measures_nodes = true;  // Without it, there is no Usage and no NodeLoad.
+  // Without it, all that is known of a node's load is what its metrics say.
+  bool measures_nodes = true;
   // By ID - 1: how long the world keeps the node busy with each step. No event tells that.
   std::vector<core::Duration> step_times{};
 };
@@ -78,6 +79,8 @@ class Account : public record::Listener {
   Usage usage() const;
   // The operations of the history that have ended in this way. They include polls and audited calls.
   std::uint64_t operation_count(core::Outcome outcome) const;
+  // How many requests of one user have failed so far.
+  std::uint64_t failure_count(core::NodeId user) const;
   // All requests that were made before this time have ended, or have exceeded `max_latency`.
   core::Time settled_until() const;
 

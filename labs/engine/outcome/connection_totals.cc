@@ -1,6 +1,7 @@
 #include "labs/engine/outcome/connection_totals.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace outcome {
 
@@ -16,15 +17,30 @@ void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meani
     found = first_columns_.emplace(ends, totals.add_columns(kColumns)).first;
   }
   const std::size_t first = found->second;
-  if (meaning == Meaning::answered_call) ++totals[first + kAnswered];
-  if (meaning == Meaning::failed_call) ++totals[first + kFailed];
-  if (meaning == Meaning::retry) ++totals[first + kRetried];
+  if (meaning == Meaning::answered_call) count_call(event, kAnswered, first, totals);
+  if (meaning == Meaning::failed_call) count_call(event, kFailed, first, totals);
+  if (meaning == Meaning::retry) count_call(event, kRetried, first, totals);
+  if (meaning == Meaning::call_time && std::isfinite(event.value))
+    totals[first + kAnswerMs] += event.value;
   if (meaning != Meaning::breaker_state) return;
   if (const auto was_open = open_breakers_.extract({event.node, event.type}))
     count_open_breakers(was_open.mapped(), -1, now, totals);
   if (event.value != kOpen || open_breakers_.size() == kMaxOpenBreakers) return;
   open_breakers_[{event.node, event.type}] = first + kOpenBreakers;
   count_open_breakers(first + kOpenBreakers, 1, now, totals);
+}
+
+void ConnectionTotals::count_call(const record::Event& event, Column column, std::size_t first,
+                                  Totals& totals) {
+  constexpr std::size_t kMaxLegs = 4096;
+  ++totals[first + column];
+  const std::pair ends(event.node, event.peer);
+  auto leg = first_leg_columns_.find(ends);
+  if (leg == first_leg_columns_.end()) {
+    if (first_leg_columns_.size() == kMaxLegs) return;
+    leg = first_leg_columns_.emplace(ends, leg_totals_.add_columns(kLegColumns)).first;
+  }
+  ++leg_totals_[leg->second + column];
 }
 
 void ConnectionTotals::count_open_breakers(std::size_t column, int more, core::Time now,
@@ -78,11 +94,33 @@ std::vector<Connection> ConnectionTotals::between(const Totals::Reading& before,
                                 .calls = after.count_since(before, first + kAnswered) + failed,
                                 .failed = failed,
                                 .retries = after.count_since(before, first + kRetried),
-                                .is_breaker_open = after.count(first + kOpenBreakers) > 0};
+                                .is_breaker_open = after.count(first + kOpenBreakers) > 0,
+                                .answer_ms = after[first + kAnswerMs] - before[first + kAnswerMs]};
     if (connection.calls + connection.retries > 0 || connection.is_breaker_open)
       connections.push_back(connection);
   }
   return connections;
+}
+
+void ConnectionTotals::add_legs(core::Time from, core::Time until, core::Time now,
+                                const Members& members,
+                                std::vector<Connection>& connections) const {
+  const Totals::Reading before = leg_totals_.read(from, now), after = leg_totals_.read(until, now);
+  std::map<std::pair<std::string_view, std::string_view>, Connection*> by_groups;
+  for (Connection& connection : connections)
+    by_groups[{connection.caller, connection.callee}] = &connection;
+  for (const auto& [ends, first] : first_leg_columns_) {
+    const std::uint64_t failed = after.count_since(before, first + kFailed);
+    const Leg leg{.caller = ends.first,
+                  .callee = ends.second,
+                  .calls = after.count_since(before, first + kAnswered) + failed,
+                  .failed = failed,
+                  .retries = after.count_since(before, first + kRetried)};
+    if (leg.calls + leg.retries == 0) continue;
+    const auto connection = by_groups.find({members.group_name(members.nodes[leg.caller].group),
+                                            members.group_name(members.nodes[leg.callee].group)});
+    if (connection != by_groups.end()) connection->second->legs.push_back(leg);
+  }
 }
 
 }  // namespace outcome

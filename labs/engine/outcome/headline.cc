@@ -1,11 +1,13 @@
 // An Outcome in words. Each sentence is a whole template, in which a name is only a label.
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "labs/engine/outcome/outcome.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/serving/upstream_metrics.h"
 
 namespace outcome {
 namespace {
@@ -100,24 +102,57 @@ bool blames(const std::string& reason, const std::string& group) {
   return reason.find('`' + group + '`') != reason.npos;
 }
 
-std::string connection_sentence(const Connection& connection) {
-  const std::string ends = " from " + connection.caller + " to " + connection.callee;
-  return connection.is_breaker_open ? "The circuit breaker" + ends + " is open."
-                                    : "Calls" + ends + " fail.";
-}
-
 // A name such as `servers` would not agree with the verb that follows it.
-std::string reason_sentence(std::string reason) {
+std::string reason_clause(std::string reason) {
   if (const std::size_t end = reason.find('`', 1);
       reason.starts_with('`') && end != reason.npos && reason[end - 1] == 's')
     reason = "the " + reason.insert(end, " group");
   std::erase(reason, '`');
-  return strings::capitalize(reason) + ".";
+  return strings::capitalize(reason);
 }
 
-// Why the calls of this group fail. `reason` is what its requests were told, if anything.
+// The one node among several at which nearly all the failures are, and whose peers answer. Null if there is none.
+const NodeLoad* odd_one_out(const Outcome& outcome, const Connection& connection) {
+  std::map<core::NodeId, Connection> by_callee;
+  for (const Leg& leg : connection.legs) {
+    by_callee[leg.callee].calls += leg.calls;
+    by_callee[leg.callee].failed += leg.failed;
+  }
+  for (const auto& [id, calls] : by_callee)
+    if (10 * calls.failed >= 9 * connection.failed && 10 * calls.calls <= 9 * connection.calls &&
+        calls.failed >= kFewFailures && !outcome.nodes.at(id - 1).has_library)
+      return &outcome.nodes[id - 1];
+  return nullptr;
+}
+
+// "Node orders-1 is overloaded", without a period. Empty if no node of the group is.
+std::string overload_clause(const Outcome& outcome, const std::string& group) {
+  std::vector<std::string> names;
+  for (const NodeLoad& node : outcome.nodes)
+    if (node.group == group && node.is_overloaded()) names.push_back(node.name);
+  if (names.empty()) return "";
+  if (names.size() == 1 && std::ranges::count(outcome.nodes, group, &NodeLoad::group) > 1)
+    return "Node " + names.front() + " is overloaded";
+  return reason_clause('`' + group + "` is overloaded");
+}
+
+// `has_rejected`: the connection's breaker has made requests fail, whatever its state is now.
+std::string connection_sentence(const Outcome& outcome, const Connection& connection,
+                                bool has_rejected = false) {
+  const bool is_about_breaker = connection.is_breaker_open || has_rejected;
+  const std::string state = connection.is_breaker_open ? " is open." : " was open.";
+  if (const std::string overload = overload_clause(outcome, connection.callee); !overload.empty())
+    return overload + (is_about_breaker ? ", so the breaker" + state : ".");
+  const std::string from = " from " + connection.caller + " to ";
+  if (is_about_breaker) return "The circuit breaker" + from + connection.callee + state;
+  const NodeLoad* const node = odd_one_out(outcome, connection);
+  return "Calls" + from + (node != nullptr ? node->name : connection.callee) + " fail.";
+}
+
+// Why the calls of this group fail. `requests` tell what their users were told, if anything.
 std::string cause_sentence(const Outcome& outcome, const std::string& group,
-                           const std::string& reason) {
+                           const Requests& requests) {
+  const std::string& reason = requests.reason;
   const std::vector<const Connection*> path = failing_path(outcome, group);
   const auto is_blamed = [&](const Connection* connection) {
     return blames(reason, connection->callee);
@@ -125,18 +160,24 @@ std::string cause_sentence(const Outcome& outcome, const std::string& group,
   // A caller that times out blames its own callee, although that only waits for another.
   const bool is_vague = reason.empty() || std::ranges::any_of(path, is_blamed);
   if (!path.empty() && is_vague && !is_blamed(path.back()))
-    return connection_sentence(*path.back());
-  // The reason is as old as its request, and the breaker may have closed since.
-  const Connection* rejecting = nullptr;
+    return connection_sentence(outcome, *path.back());
+  const Connection* blamed = nullptr;
   for (const Connection& connection : outcome.connections) {
     if (connection.failed == 0 || !is_blamed(&connection)) continue;
-    if (connection.is_breaker_open) return connection_sentence(connection);
-    if (rejecting == nullptr || connection.failed > rejecting->failed) rejecting = &connection;
+    if (connection.is_breaker_open) return connection_sentence(outcome, connection);
+    if (blamed == nullptr || connection.failed > blamed->failed) blamed = &connection;
   }
-  if (rejecting != nullptr && reason.ends_with("circuit breaker is open"))
-    return "The circuit breaker from " + rejecting->caller + " to " + rejecting->callee +
-           " was open.";
-  return reason.empty() ? "" : reason_sentence(reason);
+  if (blamed == nullptr) return reason.empty() ? "" : reason_clause(reason) + ".";
+  // The reason is as old as its request, and the breaker may have closed since.
+  if (reason.ends_with(serving::kBreakerIsOpen)) return connection_sentence(outcome, *blamed, true);
+  // A timeout says nothing about its cause, and a reason does not name the node.
+  const bool is_explained =
+      2 * requests.unknown > requests.failed && !overload_clause(outcome, blamed->callee).empty();
+  if (is_explained) return connection_sentence(outcome, *blamed);
+  if (const NodeLoad* const node = odd_one_out(outcome, *blamed);
+      node != nullptr && reason.starts_with('`' + node->group + '`'))
+    return "Node " + node->name + reason.substr(node->group.size() + 2) + ".";
+  return reason_clause(reason) + ".";
 }
 
 std::string unaffected_endpoints_sentence(const std::vector<std::string>& names) {
@@ -198,7 +239,7 @@ Story requests_story(const Outcome& outcome) {
   story.harm = failure_sentence(*requests, subject);
   if (!are_all_alike && requests->failed + requests->overdue >= kFewFailures)
     story.harm += fellow_sufferers_sentence(outcome.endpoints, endpoint->name);
-  story.cause = cause_sentence(outcome, origin, requests->reason);
+  story.cause = cause_sentence(outcome, origin, *requests);
   story.health = std::max(Health::degraded, health_of(requests->failed_share()));
   return story;
 }
@@ -222,7 +263,7 @@ Story subscriptions_story(const Outcome& outcome) {
       [](const Subscription& each) { return std::pair(each.health(), each.oldest_age); });
   if (worst == outcome.subscriptions.end() || worst->health() == Health::normal) return {};
   Story story{.harm = subscription_sentence(*worst),
-              .cause = cause_sentence(outcome, worst->subscriber, ""),
+              .cause = cause_sentence(outcome, worst->subscriber, {}),
               .health = worst->health()};
   if (story.cause.empty() && worst->oldest_age >= kLongWait && !worst->always_fails() &&
       worst->processed < worst->published)

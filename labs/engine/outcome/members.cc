@@ -16,7 +16,8 @@ Members::Members(const std::vector<record::NodeInfo>& infos) : nodes(1) {
     if (nodes.size() > kMaxNodes) break;
     const auto [group, is_new] = group_ids.emplace(info.group, static_cast<GroupId>(groups.size()));
     if (is_new) groups.push_back(info.group);
-    Node& node = nodes.emplace_back(Node{.group = group->second, .location = info.location});
+    Node& node = nodes.emplace_back(
+        Node{.name = info.name, .group = group->second, .location = info.location});
     const auto kind = std::ranges::find(kinds, info.kind, &world::Kind::name);
     if (kind == kinds.end()) continue;
     node.kind = *kind;

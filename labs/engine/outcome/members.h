@@ -15,6 +15,7 @@ using GroupId = std::uint16_t;
 
 struct Members {
   struct Node {
+    std::string name{};
     GroupId group = 0;
     const world::Kind* kind = nullptr;  // Null if this program does not have it.
     bool generates_load = false;

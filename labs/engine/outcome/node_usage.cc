@@ -123,14 +123,20 @@ Usage NodeUsage::usage(core::Time now, const Totals& totals) const {
 }
 
 std::vector<NodeLoad> NodeUsage::loads(core::Time from, core::Time until, core::Time now,
-                                       const Totals& totals) const {
+                                       const Members& members, const Totals& totals) const {
   // The busy time is complete only up to the last tick.
   const core::Time counted = std::min(until, totals.last_tick());
   const Totals::Reading before = totals.read(from, now), after = totals.read(until, now),
                         complete = totals.read(counted, now);
   std::vector<NodeLoad> result;
   for (std::size_t id = 1; id < nodes_.size(); ++id) {
-    NodeLoad& load = result.emplace_back();
+    const Members::Node& member = members.nodes[id];
+    NodeLoad& load = result.emplace_back(
+        NodeLoad{.name = member.name,
+                 .group = members.group_name(member.group),
+                 .has_library = member.kind != nullptr && member.kind->library != nullptr,
+                 .answered = after.count_since(before, column(id, kAnswers)),
+                 .shed = after.count_since(before, column(id, kShed))});
     load.calls = after.count_since(before, column(id, kCalls)) +
                  after.count_since(before, column(id, kRetries));
     if (!nodes_[id].has_limit) continue;

@@ -17,6 +17,7 @@ class NodeUsage {
                Totals& totals);
   void on_state_shown(core::NodeId node, core::BytesView state, core::Time now, Totals& totals);
   void on_answer(core::NodeId node, double ms, Totals& totals) const;
+  void on_shed(core::NodeId node, Totals& totals) const { ++totals[column(node, kShed)]; }
   // `share` is that of its workers that are busy from now on.
   void set_utilization(core::NodeId node, double share, core::Time now, Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
@@ -25,10 +26,18 @@ class NodeUsage {
 
   Usage usage(core::Time now, const Totals& totals) const;
   std::vector<NodeLoad> loads(core::Time from, core::Time until, core::Time now,
-                              const Totals& totals) const;
+                              const Members& members, const Totals& totals) const;
 
  private:
-  enum Column : std::size_t { kBusySeconds, kCalls, kRetries, kAnswers, kAnswerMs, kColumns };
+  enum Column : std::size_t {
+    kBusySeconds,
+    kCalls,
+    kRetries,
+    kAnswers,
+    kAnswerMs,
+    kShed,
+    kColumns
+  };
   struct Node {
     double step_seconds = 0;
     const world::Kind* pictured = nullptr;  // If only its picture tells how busy its workers are.

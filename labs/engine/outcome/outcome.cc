@@ -35,6 +35,14 @@ std::optional<double> Requests::latency_ms_at(std::uint64_t rank) const {
 
 double Connection::failed_share() const { return share_of(failed, calls); }
 
+std::optional<double> Connection::mean_answer_ms() const {
+  if (calls == failed) return std::nullopt;
+  return answer_ms / static_cast<double>(calls - failed);
+}
+
+// A node that answers nothing is stuck, however busy its workers look.
+bool NodeLoad::is_overloaded() const { return shed >= 3 || (utilization >= 0.95 && answered > 0); }
+
 // A failed attempt is tried again, so by itself it is no more than a warning.
 Health Subscription::health() const {
   constexpr core::Duration kFarBehind = std::chrono::seconds(10);

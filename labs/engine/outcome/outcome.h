@@ -68,6 +68,13 @@ struct Locality {
   Requests requests{};
 };
 
+// The part of a connection between two nodes. A call counts where its last attempt went, and a retry where
+// the attempt before it failed. If a client library or a registry chose the node, `callee` only stands for its shard.
+struct Leg {
+  core::NodeId caller{}, callee{};
+  std::uint64_t calls = 0, failed = 0, retries = 0;
+};
+
 // The calls that the nodes of one group have made to another.
 struct Connection {
   std::string caller, callee;
@@ -75,8 +82,12 @@ struct Connection {
   std::uint64_t failed = 0;  // Also by a timeout, or because a breaker did not let them through.
   std::uint64_t retries = 0;
   bool is_breaker_open = false;  // At any caller, at the end of the stretch.
+  double answer_ms = 0;          // Of all answered calls together.
+  std::vector<Leg>
+      legs{};  // In a long run of a large system, those of old stretches are rougher than the totals.
 
   double failed_share() const;
+  std::optional<double> mean_answer_ms() const;  // Nullopt if no call was answered.
 };
 
 // A subscriber whose oldest message has waited this long is behind.
@@ -98,8 +109,13 @@ struct Subscription {
 };
 
 struct NodeLoad {
-  std::optional<double> utilization{};  // From 0 to 1. Nullopt if nothing limits the node.
-  std::uint64_t calls = 0;              // That it has received.
+  std::string name, group;
+  bool has_library = false;  // Its callers do not choose among the nodes of its group themselves.
+  std::optional<double> utilization{};   // From 0 to 1. Nullopt if nothing limits the node.
+  std::uint64_t calls = 0;               // That it has received.
+  std::uint64_t answered = 0, shed = 0;  // Of a node with a queue of requests.
+
+  bool is_overloaded() const;
 };
 
 // A time in which an endpoint failed or a subscription fell behind.

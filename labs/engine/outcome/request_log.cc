@@ -64,29 +64,36 @@ void RequestLog::begin(core::Time now, core::NodeId node, const Members::Node& u
   rows_.push_back(row);
   // Open requests cannot be merged, so they must leave room for the others.
   if (open_count_ <= max_rows_ / 2) return;
-  close(request, now, RequestStatus::unknown, "too many requests wait for an answer");
+  close(node, request, now, RequestStatus::unknown, "too many requests wait for an answer");
   open.erase(operation);
 }
 
 void RequestLog::end(core::Time now, core::NodeId node, const core::Completion& completion) {
   const auto request = open_[node].extract(completion.id);
-  if (request) close(request.mapped(), now, status_of(completion), completion.reason);
+  if (request) close(node, request.mapped(), now, status_of(completion), completion.reason);
 }
 
 void RequestLog::on_crash(core::Time now, core::NodeId node) {
   const auto open = open_.extract(node);
   if (!open) return;
   for (const auto& [operation, request] : open.mapped())
-    close(request, now, RequestStatus::unknown, "the client has crashed");
+    close(node, request, now, RequestStatus::unknown, "the client has crashed");
 }
 
-void RequestLog::close(const OpenRequest& request, core::Time now, RequestStatus status,
-                       std::string_view reason) {
+void RequestLog::close(core::NodeId user, const OpenRequest& request, core::Time now,
+                       RequestStatus status, std::string_view reason) {
   RequestRow& row = rows_[request.row];
   row.status = status;
   row.latency = now - request.began;
-  if (!row.is_answered()) row.reason = reasons_.intern(reason);
   --open_count_;
+  if (row.is_answered()) return;
+  row.reason = reasons_.intern(reason);
+  ++failures_[user];
+}
+
+std::uint64_t RequestLog::failure_count(core::NodeId user) const {
+  const auto found = failures_.find(user);
+  return found == failures_.end() ? 0 : found->second;
 }
 
 std::span<const RequestRow> RequestLog::rows(core::Time from, core::Time until) const {

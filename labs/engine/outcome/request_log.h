@@ -73,6 +73,7 @@ class RequestLog {
   }
   // When the oldest open request was made, of those since `from`; `otherwise` if there is none.
   core::Time oldest_open(core::Time from, core::Time otherwise) const;
+  std::uint64_t failure_count(core::NodeId user) const;
   std::size_t memory_usage() const;
 
  private:
@@ -83,7 +84,7 @@ class RequestLog {
   using OpenRequests = std::unordered_map<std::uint64_t, OpenRequest>;  // By operation.
 
   std::uint64_t count_before(const RequestRow& row, core::Time at) const;
-  void close(const OpenRequest& request, core::Time now, RequestStatus status,
+  void close(core::NodeId user, const OpenRequest& request, core::Time now, RequestStatus status,
              std::string_view reason);
   void make_room(core::Time now);
   void compact(core::Time now);
@@ -96,6 +97,7 @@ class RequestLog {
   core::Duration old_width_ = kTick;  // are merged into intervals of this width.
   std::map<core::NodeId, OpenRequests> open_;
   std::size_t open_count_ = 0;
+  std::map<core::NodeId, std::uint64_t> failures_;  // By user.
   WordTable endpoints_{256};
   WordTable reasons_{4096};  // A reason may quote a key.
 };

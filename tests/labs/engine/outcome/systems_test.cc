@@ -116,6 +116,38 @@ TEST(Outcome, AConnectionFailsWhileItsBreakerLetsNothingThrough) {
   EXPECT_GT(times_closed, 0);
 }
 
+TEST(Outcome, OneFailingNodeIsNamedAndNotItsGroup) {
+  SystemRun run(users_of_api("rate = 150") +
+                group("api", "service", 3, R"(on.view = ["work 20ms"])"));
+  run.apply("set users to.api.retry.attempts=1");
+  EXPECT_NEAR(run.measure(2s).find_connection("users", "api")->mean_answer_ms().value(), 24, 4);
+  run.apply("crash api-2");
+  run.run_for(4s);
+  EXPECT_TRUE(said(run).ends_with("Node api-2 does not answer in time.")) << said(run);
+  const Outcome now = present(run);
+  const std::vector<Leg>& legs = now.find_connection("users", "api")->legs;
+  ASSERT_EQ(legs.size(), 3u);
+  for (const Leg& leg : legs) EXPECT_EQ(leg.failed, leg.callee == 3 ? leg.calls : 0);
+
+  run.apply("crash api");
+  run.run_for(4s);
+  EXPECT_TRUE(said(run).ends_with("Api does not answer in time.")) << said(run);
+}
+
+TEST(Outcome, AnOverloadIsNamedBeforeTheBreakerThatItOpens) {
+  SystemRun run(
+      users_of_api("rate = 300") + group("api", "service", 1, R"(on.buy = ["stock.take"])") +
+      group("stock", "service", 1, "on.take = [\"work 30ms\"]\nsettings = { workers = 1 }") +
+      "[[connection]]\nfrom = \"api\"\nto = \"stock\"\n"
+      "settings = { timeout = \"300ms\", breakers = \"all\", breaker = { window_calls = 50, "
+      "minimum_calls = 50, open_for = \"5s\" } }\n");
+  run.run_for(1500ms);
+  EXPECT_TRUE(said(run).ends_with("Stock is overloaded, so the breaker is open.")) << said(run);
+  run.run_for(3500ms);
+  EXPECT_TRUE(said(run).ends_with("The circuit breaker from api to stock is open."))
+      << "it is idle now";
+}
+
 TEST(Outcome, WaitingForTheFirstElectionIsNotAFailure) {
   SystemRun run(group("users", "users", 1, "to = [\"db\"]\nsettings = { rate = 100 }") +
                 group("db", "raft", 3));
