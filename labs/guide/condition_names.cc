@@ -18,7 +18,7 @@ struct KnownNames {
 KnownNames collect_names(const world::System& system) {
   KnownNames names;
   names.messages.emplace_back("any");
-  names.metrics.emplace_back(kSuccess);
+  names.metrics = {std::string(kSuccess), std::string(kFailures)};
   for (const auto& group : system.groups)
     names.messages.insert(names.messages.end(), group.kind->messages.begin(),
                           group.kind->messages.end());

@@ -49,7 +49,8 @@ void add_operand_figure(const Condition::Operand& operand, std::vector<std::stri
     case Measure::elapsed:
       return;
   }
-  if (operand.what == kSuccess) name = "operations failed";  // Over the whole run.
+  if (operand.what == kSuccess || operand.what == kFailures)
+    name = "operations failed";  // Over the whole run.
   // A timing has only percentiles.
   if (name.ends_with(')') && is_timing(operand.what)) name = operand.what + " p50";
   if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);

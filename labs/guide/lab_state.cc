@@ -66,12 +66,14 @@ void LabState::begin_step() {
     series.step_samples = series.total_sample_count();
     series.step_sum = series.sum();
   }
+  failures_.step_sum = failures_.sum();
 }
 
 void LabState::on_event(const record::Event& e, core::BytesView body) {
   ++events;
   now_ = std::max(now_, e.at);
   account_.on_event(e, body);
+  if (e.kind == EventKind::complete || e.kind == EventKind::crash) update_failures(e.node);
   switch (e.kind) {
     case EventKind::command:
       ++commands;
@@ -188,7 +190,12 @@ void LabState::on_metric(const record::Event& e) {
     series.forget_samples(series.samples.size() - kRecentSamples);
 }
 
+void LabState::update_failures(core::NodeId user) {
+  failures_.last[user] = static_cast<double>(account_.failure_count(user));
+}
+
 const LabState::Series* LabState::find_series(std::string_view metric) const {
+  if (metric == kFailures) return &failures_;
   const auto it = metrics_.find(metric);
   return it == metrics_.end() ? nullptr : &series_[it->second];
 }

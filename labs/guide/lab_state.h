@@ -17,6 +17,8 @@ namespace guide {
 // Conditions read it like a gauge of each user: the percentage of recent requests that have succeeded.
 // It comes from the outcome, so it is the figure that the stage and the plots show.
 inline constexpr std::string_view kSuccess = "success";
+// They read this like a counter of each user: its requests that have failed. It too comes from the outcome.
+inline constexpr std::string_view kFailures = "failures";
 
 // What conditions will ask of a run's past.
 struct Retention {
@@ -120,6 +122,7 @@ class LabState : public record::Listener {
   const Series* find_series(std::string_view metric) const;  // Null if no node has reported it.
   const std::map<core::NodeId, double>& recent_success() const;
   void on_metric(const record::Event& event);
+  void update_failures(core::NodeId user);
   void on_note(std::string_view text);
   bool keeps_history() const { return !retention_ || retention_->history; }
   void on_restart(core::NodeId node);
@@ -129,6 +132,7 @@ class LabState : public record::Listener {
   outcome::Account account_;
   mutable std::map<core::NodeId, double> success_;  // A cache, and what it is for.
   mutable outcome::Account::RecentVersion success_version_{};
+  Series failures_{.is_counter = true};
   std::vector<std::string> names_{""};
   core::Time now_{}, step_began_{};
   std::map<std::string, record::NameId, std::less<>> metrics_;

@@ -1,7 +1,6 @@
 #include "mechanisms/serving/users.h"
 
 #include <algorithm>
-#include <bit>
 
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/access.h"
@@ -315,10 +314,6 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
 void Users::count_outcome(Step& step, const Session& session, core::Outcome outcome) {
   const bool ok = outcome == core::Outcome::ok;
   ++(ok ? counts_.answered : outcome == core::Outcome::failed ? counts_.failed : counts_.unknown);
-  recent_successes_ = recent_successes_ << 1 | (ok ? 1 : 0);
-  recent_count_ = std::min<std::uint64_t>(recent_count_ + 1, 64);
-  step.gauge(kSuccess,
-             std::popcount(recent_successes_) * 100.0 / static_cast<double>(recent_count_));
   step.count(ok ? kServed : kLeft);
   if (ok) step.timing(kUserLatency, core::to_ms(step.now - session.began));
   measure_outage(step, session, ok);

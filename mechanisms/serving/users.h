@@ -44,9 +44,6 @@ inline constexpr core::Metric kLeft{"user_errors_total",
 inline constexpr core::Metric kTurnedAway{
     "user_not_issued_total", core::Metric::Kind::counter, "requests",
     "Requests not started because too many were open.", core::BetterDirection::lower};
-inline constexpr core::Metric kSuccess{"user_success_percent", core::Metric::Kind::gauge, "percent",
-                                       "Share of the last 64 requests that were answered.",
-                                       core::BetterDirection::higher};
 inline constexpr core::Metric kUserLatency{"user_latency_ms", core::Metric::Kind::timing, "ms",
                                            "Latency seen by users, for answered requests.",
                                            core::BetterDirection::lower};
@@ -95,8 +92,8 @@ class Users {
   using ConnectionSettings = serving::ConnectionSettings;
   static constexpr auto& kAdminCommands = RequestMix::kCommands;
   static constexpr auto kMetrics =
-      core::concat_metrics(std::array{&kAsked, &kServed, &kLeft, &kTurnedAway, &kSuccess,
-                                      &kUserLatency, &kAge, &kStale, &kOwnHits, &kOutage},
+      core::concat_metrics(std::array{&kAsked, &kServed, &kLeft, &kTurnedAway, &kUserLatency, &kAge,
+                                      &kStale, &kOwnHits, &kOutage},
                            metrics_of(kUpstream), kScatterMetrics);
 
   Users(const core::Roster& roster, const Settings& settings, Durable);
@@ -211,7 +208,6 @@ class Users {
   clients::RecentMap<std::uint64_t, interfaces::SessionToken> session_tokens_;  // By user.
   Insides counts_;
   // One bit per recently finished request, and their count.
-  std::uint64_t recent_successes_ = 0, recent_count_ = 0;
   core::Time last_success_{};
   std::optional<core::Time> outage_began_;
   core::Duration longest_outage_{};

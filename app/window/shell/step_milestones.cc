@@ -68,7 +68,8 @@ bool condition_matches(const Condition& c, const record::Event& event, std::stri
   const std::string& subject = c.left.what;
   if (c.left.term == Term::count) return takes_role(subject);
   if (c.left.term == Term::ops) return event.kind == EventKind::complete && type == subject;
-  if (subject == guide::kSuccess) return event.kind == EventKind::complete;
+  if (subject == guide::kSuccess || subject == guide::kFailures)
+    return event.kind == EventKind::complete;
   if (c.left.term == Term::sent)
     return event.kind == EventKind::send && (subject == "any" || type == subject);
   if (c.left.term == Term::dropped)

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/guide/lab_state.h"
 #include "labs/guide/playbook.h"
 #include "labs/output/exports/metrics_writer.h"
 #include "labs/output/exports/writers.h"
@@ -12,6 +13,10 @@
 namespace exports {
 namespace {
 
+// Prometheus has no outcome of a run, but it has the users' counters.
+constexpr std::string_view kSuccessInPromql =
+    "100 - 100 * rate(user_errors_total[15s]) / rate(user_requests_total[15s])";
+
 // Prometheus alerts on each series, so `max` and `min` need no translation.
 std::string promql_of(const guide::Condition& condition) {
   using Term = guide::Condition::Term;
@@ -19,7 +24,9 @@ std::string promql_of(const guide::Condition& condition) {
   const std::string& metric = condition.left.what;
   const MetricFamily family = metric_family(metric, catalog::find_metric(metric));
   std::string term = family.name;
-  if (family.kind == core::Metric::Kind::counter) term = "sum(increase(" + term + "_total[1m]))";
+  if (metric == guide::kSuccess) term = kSuccessInPromql;
+  else if (family.kind == core::Metric::Kind::counter)
+    term = "sum(increase(" + term + "_total[1m]))";
   else if (family.kind == core::Metric::Kind::timing)
     term = std::string("histogram_quantile(") +
            (condition.left.term == Term::p99 ? "0.99" : "0.5") + ", rate(" + term + "_bucket[1m]))";
@@ -71,6 +78,7 @@ void write_alerting_rules(ExportContext& e) {
     for (const core::AlertingRule& rule : kind->picture(insides[node.id], false).rules)
       groups[node.group].insert(rule_yaml(rule));
   }
+  if (metrics.contains("user_requests_total")) metrics.emplace(guide::kSuccess);
   for (const guide::PlaybookEntry& entry : guide::playbooks())
     if (metrics.contains(entry.alert.left.what))
       groups[entry.family + " playbook"].insert(rule_yaml(rule_of(entry)));

@@ -64,7 +64,8 @@ TEST(Playbooks, EveryFamilyHasAlertsOnMetricsThatExist) {
   for (const guide::PlaybookEntry& entry : guide::playbooks()) {
     SCOPED_TRACE(entry.alert.goal);
     EXPECT_EQ(guide::find_playbook_entry(entry.alert.goal), &entry);
-    EXPECT_NE(catalog::find_metric(entry.alert.left.what), nullptr);
+    EXPECT_TRUE(catalog::find_metric(entry.alert.left.what) != nullptr ||
+                entry.alert.left.what == guide::kSuccess);
     EXPECT_EQ(entry.alert.right.term, guide::Condition::Term::number);
     EXPECT_FALSE(entry.steps.empty());
   }

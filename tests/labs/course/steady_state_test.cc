@@ -142,7 +142,7 @@ const std::vector<Trial> kTrials{
     {.lab = "causality-not-chronology",
      .events = 200'000,
      .settings = {{"sync", "1s"}, {"question_every", "200ms"}}},
-    {"celebrity-post"},
+    {"celebrity-post", 1'600'000},  // Its lists of followers take that long to fill.
     {"clock-skew-and-ntp"},
     {"commit-wait", 2 * kFillsSessions},
     {"one-cell-falls", kFillsSessions},

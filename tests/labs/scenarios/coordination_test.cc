@@ -165,8 +165,7 @@ TEST(Discovery, SidecarsAreToldOfAChangeAtOnceAndFailOnlyTheirOwnClient) {
   EXPECT_TRUE(mesh.run("send registries deregister servers-1; wait 20ms; crash servers-1; wait 2s")
                   .shows("ops ok > 100; gained(upstream_timeouts_total) == 0"));
   EXPECT_TRUE(
-      mesh.run("crash left; wait 4s")
-          .shows("user_success_percent of app-1 == 0; user_success_percent of batch-1 == 100"));
+      mesh.run("crash left; wait 4s").shows("success of app-1 == 0; success of batch-1 == 100"));
 }
 
 TEST(Discovery, AClientThatIgnoresTheTtlKeepsADeadAddress) {

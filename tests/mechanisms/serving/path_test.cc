@@ -235,7 +235,7 @@ TEST(Users, OfAnOpenLoopAskWhetherTheyAreAnsweredOrNot) {
   world.run_for(10s);
   EXPECT_NEAR(static_cast<double>(world.scripted(kService).asked.size()), 1000, 100);
   EXPECT_NEAR(world.sampled(kUsers, serving::kLeft), 950, 100);
-  EXPECT_EQ(world.sampled(kUsers, serving::kSuccess), 0);
+  EXPECT_EQ(world.sampled(kUsers, serving::kServed), 0);
 }
 
 TEST(Users, OfAClosedLoopWaitForTheirAnswers) {

@@ -68,6 +68,15 @@ serving::ProxySettings of_connections(core::Duration life = {}) {
   return settings;
 }
 
+// Of the crowd's requests, in percent.
+double success_in_next_second(auto& world) {
+  const double served = world.sampled(kCrowd, serving::kServed),
+               failed = world.sampled(kCrowd, serving::kLeft);
+  world.run_for(1s);
+  const double more = world.sampled(kCrowd, serving::kServed) - served;
+  return 100 * more / (more + world.sampled(kCrowd, serving::kLeft) - failed);
+}
+
 TEST(Proxy, PassesEachRequestToTheNextAndItsAnswerBack) {
   Front front;
   std::set<std::string> who;
@@ -391,7 +400,7 @@ TEST(HealthChecks, ThatAreDeepFailWhileTheStoreCannotBeReachedAndHealWithIt) {
   well = true;
   world.run_for(2s);
   EXPECT_EQ(world.sampled(kFront, serving::kUpstream.healthy), 1);
-  EXPECT_EQ(world.sampled(kCrowd, serving::kSuccess), 100);
+  EXPECT_EQ(success_in_next_second(world), 100);
 }
 
 // --- Flaws, and their effect on users.
@@ -421,7 +430,7 @@ TEST(ProxyFlaws, EjectEverybodyLeavesNoBackendWhenTheFaultIsElsewhere) {
     EXPECT_EQ(world.sampled(kFront, balancing::kEjected), flaw ? 3 : 1);
     well = true;
     world.run_for(5s);
-    EXPECT_EQ(world.sampled(kCrowd, serving::kSuccess), flaw ? 0 : 100);
+    EXPECT_EQ(success_in_next_second(world), flaw ? 0 : 100);
   }
 }
 

@@ -16,7 +16,7 @@ TEST(GuideWords, ProgressCountsUpOrGivesTheValueWithItsUnit) {
     return condition_progress(lab, guide::parse_condition_line(line, 1), value);
   };
   EXPECT_EQ(progress("p50(user_latency_ms) > 100", "12.5").text, "now 12.5 ms");
-  EXPECT_EQ(progress("user_success_percent of C1 < 85", "90").text, "now 90 %");
+  EXPECT_EQ(progress("success of C1 < 85", "90").text, "now 90 %");
   EXPECT_EQ(progress("elapsed > 5s", "1250 ms").text, "1.25 s of 5 s");
   EXPECT_EQ(progress("count(leader) == 12", "9").text, "9 of 12");
   EXPECT_EQ(progress("count(leader) == 12", "9").part, 0.75);

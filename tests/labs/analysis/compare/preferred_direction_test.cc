@@ -270,8 +270,7 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                      "upstream_answered_total",
                                      "upstream_healthy",
                                      "user_answers_total",
-                                     "user_cache_hits_total",
-                                     "user_success_percent"};
+                                     "user_cache_hits_total"};
   std::set<std::string> declared;
   std::vector<const world::Kind*> kinds = catalog::kinds_and_forms();
   for (const auto* kind : catalog::kinds_and_forms())

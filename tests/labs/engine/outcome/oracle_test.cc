@@ -78,13 +78,16 @@ class Recount {
         {"upstream_answered_total", " calls answered"}, {"cache_answered_total", " calls answered"},
         {"upstream_failed_total", " calls failed"},     {"cache_failed_total", " calls failed"},
         {"upstream_retries_total", " retries"},         {"cache_retries_total", " retries"},
-        {"service_messages_total", " handled"}};
+        {"service_messages_total", " handled"},         {"requests_shed_total", " shed"},
+        {"requests_too_late_total", " shed"},           {"concurrency_rejected_total", " shed"}};
     const auto counted = kCounted.find(run_.name(event.type));
     if (counted == kCounted.end()) return;
     const double before = std::exchange(totals_[event.node][event.type], event.value);
-    if (is_inside(event))
-      counts[group_of(event.node) + counted->second] +=
-          static_cast<std::uint64_t>(event.value - before);
+    if (!is_inside(event)) return;
+    const auto more = static_cast<std::uint64_t>(event.value - before);
+    if (counted->second != " shed") counts[group_of(event.node) + counted->second] += more;
+    if (counted->second != " handled")
+      counts["node " + std::to_string(event.node) + counted->second] += more;
   }
   void on_topic(const record::Event& event, const core::TopicFact& fact) {
     if (fact.stage != core::TopicFact::Stage::processed) return;
@@ -110,7 +113,15 @@ Counts counts_of(const Outcome& stretch) {
     counts[connection.caller + " calls answered"] += connection.calls - connection.failed;
     counts[connection.caller + " calls failed"] += connection.failed;
     counts[connection.caller + " retries"] += connection.retries;
+    for (const Leg& leg : connection.legs) {
+      const std::string node = "node " + std::to_string(leg.caller);
+      counts[node + " calls answered"] += leg.calls - leg.failed;
+      counts[node + " calls failed"] += leg.failed;
+      counts[node + " retries"] += leg.retries;
+    }
   }
+  for (std::size_t i = 0; i < stretch.nodes.size(); ++i)
+    counts["node " + std::to_string(i + 1) + " shed"] = stretch.nodes[i].shed;
   for (const Subscription& subscription : stretch.subscriptions) {
     counts[subscription.subscriber + " handled"] += subscription.processed + subscription.doubled;
     counts[subscription.subscriber + " doubled"] += subscription.doubled;
@@ -134,6 +145,9 @@ TEST_P(OutcomeOfARandomSystem, AgreesWithARecount) {
   inject_random_faults(run, seed);
   timeline::Timeline line(recording);
   while (!line.catch_up(1s)) {}
+  EXPECT_EQ(run.stats.counter_total(guide::kFailures), run.stats.account().whole_run().all.failed);
+  EXPECT_EQ(run.stats.counter_total(guide::kFailures),
+            run.stats.counter_total("user_errors_total"));
 
   for (const auto& [from, until] : {std::pair(0ms, 60'000ms), {1750ms, 3000ms}, {2500ms, 4250ms}}) {
     Recount expected(recording, core::Time(from), core::Time(until));

@@ -123,7 +123,7 @@ TEST(QuorumPath, WithoutAQuorumNothingIsAnsweredAndThenServiceResumes) {
   EXPECT_TRUE(path.holds("sum(user_errors_total) >= 6"));  // Each of the six has timed out.
   path.world.apply("restart all");
   path.world.run_for(4s);
-  EXPECT_TRUE(path.holds("user_success_percent of users-1 == 100"));
+  EXPECT_TRUE(path.holds("success of users-1 == 100"));
   EXPECT_TRUE(path.holds("linearizable"));
 }
 

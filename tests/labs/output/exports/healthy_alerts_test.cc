@@ -22,6 +22,13 @@ class Rule {
       : alert(condition),
         family(metric_family(alert.left.what, catalog::find_metric(alert.left.what))) {}
 
+  void on_sample(const MetricStream::Series& series, core::Time at, double value) {
+    if (series.family.name == family.name) add(series.labels, at, value);
+    const bool is_error = series.family.name == "user_errors";
+    if (alert.left.what == "success" && (is_error || series.family.name == "user_requests"))
+      requests_[series.labels][is_error].push_back(at);
+  }
+
   void add(const std::string& labels, core::Time at, double value) {
     const double before = std::exchange(latest[labels], value);
     if (family.kind == core::Metric::Kind::counter) windows_[""].emplace_back(at, value - before);
@@ -45,7 +52,20 @@ class Rule {
   std::map<std::string, double> latest;  // By the labels of the series.
 
  private:
+  std::map<std::string, double> success(core::Time now) {
+    std::map<std::string, double> result;
+    for (auto& [labels, times] : requests_) {
+      for (auto& window : times)
+        while (!window.empty() && now - window.front() > 15s) window.pop_front();
+      if (!times[0].empty())
+        result[labels] =
+            100 - 100 * static_cast<double>(times[1].size()) / static_cast<double>(times[0].size());
+    }
+    return result;
+  }
+
   std::map<std::string, double> values(core::Time now) {
+    if (alert.left.what == "success") return success(now);
     if (family.kind == core::Metric::Kind::gauge) return latest;
     std::map<std::string, double> result;
     for (auto& [labels, window] : windows_) {
@@ -63,6 +83,7 @@ class Rule {
   }
 
   std::map<std::string, std::deque<std::pair<core::Time, double>>> windows_;
+  std::map<std::string, std::array<std::deque<core::Time>, 2>> requests_;  // Made, and failed.
   std::map<std::string, core::Time> since_;  // When the condition began to hold.
 };
 
@@ -73,8 +94,7 @@ class WatchedTemplate : record::Listener {
         stream_(
             world.nodes(), [this](record::NameId id) { return names_[id]; },
             [this](const MetricStream::Series& series, core::Time at, double value) {
-              for (Rule& rule : rules)
-                if (rule.family.name == series.family.name) rule.add(series.labels, at, value);
+              for (Rule& rule : rules) rule.on_sample(series, at, value);
             }) {
     for (const guide::PlaybookEntry& entry : guide::playbooks()) rules.emplace_back(entry.alert);
     world.add_listener(this);
