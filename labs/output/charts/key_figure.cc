@@ -6,6 +6,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/outcome/outcome.h"
 #include "labs/output/charts/axis.h"
+#include "labs/output/charts/buckets.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 
@@ -86,6 +87,25 @@ std::optional<KeyFigure> key_figure(const timeline::Timeline& line,
       gauge->better == core::BetterDirection::higher ? total < metric.limit : total >= metric.limit;
   return KeyFigure{figure_text(total, gauge->unit), metric.caption, metric.limit > 0 && is_beyond,
                    gauge->unit == "percent" ? std::optional(total / 100) : std::nullopt};
+}
+
+std::pair<core::Time, core::Time> recent_stretch(const timeline::Timeline& line, core::Time at) {
+  const outcome::Outcome& recent = line.recent_outcome(at);
+  if (recent.all.offered() > 0) return {recent.from, recent.until};
+  return {std::max(core::kStart, at - std::chrono::seconds(1)), at + core::Duration(1)};
+}
+
+double recent_rate(const timeline::Timeline& line, core::NodeId node, record::NameId counter,
+                   core::Time at) {
+  const timeline::Series* const series = line.find(node, counter);
+  if (series == nullptr) return 0;
+  const auto [from, until] = recent_stretch(line, at);
+  std::vector<timeline::ColumnSummary> stretch(1);
+  series->samples.summarize_columns(from, until, stretch);
+  if (stretch[0].samples == 0) return 0;
+  double before = 0;
+  series->samples.value_at(from - core::Duration(1), before);
+  return 1000 * counter_increase(stretch[0], before) / std::max(1.0, core::to_ms(until - from));
 }
 
 std::string figure_text(double value, std::string_view unit) {

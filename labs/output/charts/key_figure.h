@@ -24,6 +24,13 @@ std::optional<KeyFigure> key_figure(const timeline::Timeline& line,
                                     std::span<const core::NodeId> nodes,
                                     const core::KeyMetric& metric, core::Time at);
 
+// The stretch that all figures at this moment cover: that of `line.recent_outcome(at)` or, if nobody has made a
+// request in it, the last second.
+std::pair<core::Time, core::Time> recent_stretch(const timeline::Timeline& line, core::Time at);
+// The increase per second of a node's counter in that stretch.
+double recent_rate(const timeline::Timeline& line, core::NodeId node, record::NameId counter,
+                   core::Time at);
+
 // A value in a metric's unit, rounded so that it can be read while it changes.
 std::string figure_text(double value, std::string_view unit);
 

@@ -274,6 +274,8 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
   const MetricInfo* const info = charts::metric_of(plot_state.spec, metrics_);
   const record::NameId name = charts::series_id(frame.view.line, plot_state.spec);
   const auto& range = frame.selection.range;
+  // Under the mouse, and among several runs, a line tells the value of one piece.
+  const bool is_at_present = frame.at == frame.view.at && frame.sources.size() == 1;
   std::vector<LegendItem> entries;
   for (const PlotLine& line : folded.lines) {
     if (line.source > 0) continue;
@@ -285,6 +287,11 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
     if (range && info != nullptr && (whole_node || line.part > 0))
       entry.value = range_summary_text(plot_state.spec, *info, frame.sources[0], line.node,
                                        line.part, range->first, range->second, columns_);
+    else if (const auto recent = is_at_present
+                                     ? charts::recent_value(frame.view.line, plot_state.spec,
+                                                            metrics_, line, frame.at, columns_)
+                                     : std::nullopt)
+      entry.value = charts::value_text(*recent);
     else entry.value = value_text_at(folded, line, frame.sources[0], name, frame.at);
     entries.push_back(std::move(entry));
   }

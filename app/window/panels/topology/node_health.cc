@@ -15,18 +15,6 @@ namespace {
 
 using core::Duration;
 
-// A counter's rate per second over the last second.
-double counter_rate(const RunView& view, const NameCache& names, core::NodeId node,
-                    const core::Metric& counter) {
-  const auto* counted = view.line.find(node, names.find(counter.name));
-  const core::Time from = std::max(core::kStart, view.at - std::chrono::seconds(1));
-  double now = 0, before = 0;
-  if (counted == nullptr || !counted->samples.value_at(view.at, now)) return 0;
-  counted->samples.value_at(from, before);
-  return std::max(0.0, now - before) /
-         std::max(0.001, static_cast<double>((view.at - from).count()) / 1e9);
-}
-
 // The most frequent failure: `refuses 210/s: queue full`.
 NodeProblem top_failure(const RunView& view, const NameCache& names, core::NodeId node,
                         const world::Kind& kind) {
@@ -34,7 +22,8 @@ NodeProblem top_failure(const RunView& view, const NameCache& names, core::NodeI
   const core::Metric* worst = nullptr;
   for (const auto* metric : kind.metrics) {
     if (metric->trouble.empty() || metric->kind != core::Metric::Kind::counter) continue;
-    if (const double rate = counter_rate(view, names, node, *metric); rate > most) {
+    if (const double rate = charts::recent_rate(view.line, node, names.find(metric->name), view.at);
+        rate > most) {
       most = rate;
       worst = metric;
     }
@@ -107,14 +96,15 @@ std::string client_summary(const RunView& view, const NameCache& names, const Gr
       count = metric;
     if (metric->kind == core::Metric::Kind::timing && time == nullptr) time = metric;
   }
-  const core::Time from = std::max(core::kStart, view.at - std::chrono::seconds(1));
+  const auto [from, until] = charts::recent_stretch(view.line, view.at);
   double rate = 0, latency = 0;
   std::size_t timed = 0;
   for (const auto node : nodes) {
-    if (count != nullptr) rate += counter_rate(view, names, node, *count);
+    if (count != nullptr)
+      rate += charts::recent_rate(view.line, node, names.find(count->name), view.at);
     std::vector<double> half(1);
     if (time == nullptr || names.find(time->name) == 0) continue;
-    view.line.percentile(names.find(time->name), node, 0.5, from, view.at, half);
+    view.line.percentile(names.find(time->name), node, 0.5, from, until, half);
     if (!std::isnan(half[0])) {
       latency += half[0];
       ++timed;

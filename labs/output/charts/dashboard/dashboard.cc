@@ -178,6 +178,26 @@ std::optional<PlotFigure> plot_figure(const timeline::Timeline& line, const Plot
   return result;
 }
 
+std::optional<double> recent_value(const timeline::Timeline& line, const PlotSpec& spec,
+                                   const std::vector<MetricInfo>& metrics, const PlotLine& curve,
+                                   core::Time at, ColumnCache& columns) {
+  if (spec.what == PlotSpec::Kind::outcome) return recent_outcome_value(line, spec, curve.name, at);
+  const MetricInfo* const info = metric_of(spec, metrics);
+  const outcome::Outcome& recent = line.recent_outcome(at);
+  if (info == nullptr || recent.all.offered() == 0) return std::nullopt;
+  const record::NameId name = series_id(line, spec);
+  if (curve.part > 0)
+    return columns.percentile(line, name, curve.node, curve.part, recent.from, recent.until);
+  if (info->kind != core::Metric::Kind::counter || spec.total) return std::nullopt;
+  if (curve.node != core::kNobody) return recent_rate(line, curve.node, name, at);
+  double total = 0;
+  for (const core::NodeId node : plotted_nodes(line, spec, *info)) {
+    const double rate = recent_rate(line, node, name, at);
+    total = spec.nodes == PlotSpec::NodeAggregation::max ? std::max(total, rate) : total + rate;
+  }
+  return total;
+}
+
 std::optional<PlotFigure> leader_figure(const LeaderHistory& leaders, core::Time from,
                                         core::Time at) {
   using Tenure = LeaderHistory::Tenure;

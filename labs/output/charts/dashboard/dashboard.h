@@ -24,6 +24,11 @@ std::string plot_title(const timeline::Timeline& line, const PlotSpec& spec,
 // The figure that the stage shows too. Nullopt if the plot has none.
 std::optional<PlotFigure> plot_figure(const timeline::Timeline& line, const PlotSpec& spec,
                                       const std::vector<MetricInfo>& metrics, core::Time at);
+// The value of a line at the present moment, if it is a rate, a percentile or an outcome. It covers the same stretch
+// as the figures on the stage, and not just the line's last piece. Nullopt for other lines, and in a run without requests.
+std::optional<double> recent_value(const timeline::Timeline& line, const PlotSpec& spec,
+                                   const std::vector<MetricInfo>& metrics, const PlotLine& curve,
+                                   core::Time at, ColumnCache& columns);
 // How many elections there were in (from, at], or that a leader is missing.
 std::optional<PlotFigure> leader_figure(const LeaderHistory& leaders, core::Time from,
                                         core::Time at);

@@ -17,6 +17,7 @@ namespace {
 constexpr core::Duration kShortestOutcomePiece = std::chrono::milliseconds(200);
 // More lines than this cannot be told apart.
 constexpr std::size_t kMaxOutcomeLines = 8;
+constexpr const char* kAllEndpoints = "all";
 
 // In the order of guide::kOutcomePlots.
 enum class Measure : std::uint8_t { success, latency, backlog, backlog_age };
@@ -78,6 +79,21 @@ std::vector<outcome::Subscription> plotted_subscriptions(std::vector<outcome::Su
   return all;
 }
 
+std::string name_in_region(const std::string& group, core::Region region) {
+  return group + " in " + std::string(core::title_of(region));
+}
+
+// The topic is named only where it tells two lines apart.
+std::string line_name(const outcome::Subscription& subscription,
+                      const std::vector<outcome::Subscription>& all) {
+  const std::string& name = subscription.subscriber;
+  return std::ranges::count(all, name, &outcome::Subscription::subscriber) > 1
+             ? name + ", " + subscription.topic
+             : name;
+}
+
+bool has_line_for_each_group(const PlotSpec& spec) { return spec.by_group || !spec.group.empty(); }
+
 class OutcomeLines {
  public:
   OutcomeLines(PlotData& plot, const PlotSpec& spec, const timeline::Timeline& line,
@@ -88,7 +104,7 @@ class OutcomeLines {
     std::vector<std::string> names = line_.account().endpoint_names();
     if (names.size() > kMaxOutcomeLines) names = {""};
     for (const std::string& name : names)
-      add(name.empty() ? "all" : name, "endpoint", [&](core::Time from, std::size_t count) {
+      add(name.empty() ? kAllEndpoints : name, "endpoint", [&](core::Time from, std::size_t count) {
         return pieces_of(line_.account().series(name, from, grid_.step, count));
       });
   }
@@ -102,24 +118,21 @@ class OutcomeLines {
       if (regions.size() < 2) add_users(group, {.group = group});
       else
         for (const core::Region region : regions)
-          add_users(group + " in " + std::string(core::title_of(region)),
-                    {.group = group, .region = region});
+          add_users(name_in_region(group, region), {.group = group, .region = region});
     }
   }
 
   void add_subscriptions() {
     const auto all = plotted_subscriptions(line_.account().subscriptions(), spec_);
     for (const outcome::Subscription& subscription : all) {
-      std::string name = subscription.subscriber;
-      if (std::ranges::count(all, name, &outcome::Subscription::subscriber) > 1)
-        name += ", " + subscription.topic;
-      add(name, subscription.broker, [&](core::Time from, std::size_t count) {
-        std::vector<OutcomePiece> pieces;
-        for (const outcome::Backlog& backlog :
-             line_.account().backlog_series(subscription, from, grid_.step, count))
-          pieces.push_back({.value = measured(measure_of(spec_), backlog)});
-        return pieces;
-      });
+      add(line_name(subscription, all), subscription.broker,
+          [&](core::Time from, std::size_t count) {
+            std::vector<OutcomePiece> pieces;
+            for (const outcome::Backlog& backlog :
+                 line_.account().backlog_series(subscription, from, grid_.step, count))
+              pieces.push_back({.value = measured(measure_of(spec_), backlog)});
+            return pieces;
+          });
     }
   }
 
@@ -206,8 +219,28 @@ void add_outcome_lines(PlotData& plot, const PlotSpec& spec, const timeline::Tim
                        const BucketGrid& grid, ColumnCache& columns) {
   OutcomeLines lines(plot, spec, line, grid, columns);
   if (!is_about_requests(spec)) lines.add_subscriptions();
-  else if (spec.by_group || !spec.group.empty()) lines.add_user_groups();
+  else if (has_line_for_each_group(spec)) lines.add_user_groups();
   else lines.add_endpoints();
+}
+
+double recent_outcome_value(const timeline::Timeline& line, const PlotSpec& spec,
+                            const std::string& name, core::Time at) {
+  const outcome::Outcome& recent = line.recent_outcome(at);
+  const Measure measure = measure_of(spec);
+  if (!is_about_requests(spec)) {
+    const auto all = plotted_subscriptions(recent.subscriptions, spec);
+    for (const outcome::Subscription& each : all)
+      if (line_name(each, all) == name)
+        return measured(measure, outcome::Backlog{each.waiting, each.oldest_age});
+    return kNoCell.last;
+  }
+  if (!has_line_for_each_group(spec))
+    return measured(measure, name == kAllEndpoints ? recent.all : recent.endpoint(name));
+  for (const outcome::Locality& locality : recent.localities)
+    if (name_in_region(locality.group, locality.region) == name)
+      return measured(measure, locality.requests);
+  const outcome::Requests* const requests = recent.requests_of(name);
+  return requests == nullptr ? kNoCell.last : measured(measure, *requests);
 }
 
 std::optional<PlotFigure> outcome_figure(const timeline::Timeline& line, const PlotSpec& spec,

@@ -24,6 +24,9 @@ std::string outcome_title(const PlotSpec& spec);
 PlotData empty_outcome_plot(const PlotSpec& spec, core::Duration piece);
 void add_outcome_lines(PlotData& plot, const PlotSpec& spec, const timeline::Timeline& line,
                        const BucketGrid& grid, ColumnCache& columns);
+// The value of the line with that name over `line.recent_outcome(at)`; NaN if it has none.
+double recent_outcome_value(const timeline::Timeline& line, const PlotSpec& spec,
+                            const std::string& name, core::Time at);
 // From `line.recent_outcome(at)`. Nullopt if nothing has ended in that stretch.
 std::optional<PlotFigure> outcome_figure(const timeline::Timeline& line, const PlotSpec& spec,
                                          core::Time at);

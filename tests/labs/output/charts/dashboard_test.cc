@@ -203,6 +203,28 @@ TEST_F(Dashboard, RequestsThatStillWaitDoNotLookLikeARecovery) {
       }
 }
 
+TEST_F(Dashboard, TheValuesOfPlotsCoverTheStretchOfTheOutcome) {
+  pass(0s, "set api to.orders.breakers=off");
+  pass(3130ms, "loss api <-> orders 40%");
+  const outcome::Outcome& recent = line.recent_outcome(line.end());
+  const auto sum_of = [&](const std::string& spec, const std::string& only = "") {
+    double sum = 0;
+    for (const PlotLine& curve : data(spec).lines)
+      if (only.empty() || curve.name == only)
+        sum +=
+            recent_value(line, *parse_plot_spec(spec), metrics, curve, line.end(), columns).value();
+    return sum;
+  };
+  const outcome::Connection& calls = *recent.find_connection("api", "orders");
+  ASSERT_GT(calls.failed, 3u);
+  const std::string failed = "metric upstream_failed_total group=api to=orders";
+  EXPECT_DOUBLE_EQ(sum_of(failed), recent.per_second(calls.failed));
+  EXPECT_DOUBLE_EQ(sum_of(failed + " nodes=sum"), recent.per_second(calls.failed));
+  EXPECT_DOUBLE_EQ(sum_of("outcome success", "order"),
+                   100 * (1 - recent.endpoint("order").failed_share()));
+  EXPECT_DOUBLE_EQ(sum_of("outcome success groups"), 100 * (1 - recent.all.failed_share()));
+}
+
 TEST_F(Dashboard, ABacklogGrowsAndAgesWhileItsSubscriberIsDown) {
   pass(4s, "crash mail");
   const PlotData backlog = data("outcome backlog");
