@@ -5,6 +5,7 @@
 
 #include "app/window/panels/topology/node_health.h"
 #include "app/window/panels/topology/regions/region_state.h"
+#include "app/window/panels/topology/tools/link_faults.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
 #include "labs/engine/catalog/kinds.h"
@@ -136,47 +137,17 @@ void add_cut_problems(const RunView& view, const ClusterLayout& places,
   }
 }
 
-// A slow network card is one problem, however many links it affects.
 void add_link_problems(const RunView& view, const ClusterLayout& places,
                        std::vector<StatusItem>& items) {
-  struct Faulty {
-    std::map<core::NodeId, std::size_t> ends{};
-    std::map<std::string, std::size_t> groups{};  // How many of the links each one touches.
-    std::size_t links = 0;
-    Time since = Time::max();
-  };
-  std::map<std::string, Faulty> faulty;
-  for (const auto& link : view.moment.links) {
-    const std::string description = describe_link_faults(link.faults);
-    if (description.empty()) continue;
-    Faulty& entry = faulty[description];
-    ++entry.ends[link.from];
-    ++entry.ends[link.to];
-    ++entry.links;
-    const auto* const from = view.run.node(link.from);
-    const auto* const to = view.run.node(link.to);
-    if (from != nullptr) ++entry.groups[from->group];
-    if (to != nullptr && (from == nullptr || to->group != from->group)) ++entry.groups[to->group];
-    entry.since = std::min(entry.since, link.since);
-  }
-  for (const auto& [description, entry] : faulty) {
-    const auto most =
-        std::max_element(entry.ends.begin(), entry.ends.end(),
-                         [](const auto& a, const auto& b) { return a.second < b.second; });
-    const bool one_node = entry.links > 2 && most->second == entry.links;
-    const auto* const info = view.run.node(most->first);
-    std::string who =
-        one_node && info != nullptr ? info->name : strings::format_count(entry.links, "link");
-    std::vector<std::string> on_all_links;
-    for (const auto& [group, links] : entry.groups)
-      if (links == entry.links) on_all_links.push_back(group);
-    if (places.is_system() && !one_node && !on_all_links.empty())
-      who = strings::join(on_all_links, " \u2194 ");
-    if (entry.ends.size() == 2)
-      who = node_name(view.run, entry.ends.begin()->first) +
-            (places.is_system() ? " \u2194 " : "\u2013") +
-            node_name(view.run, entry.ends.rbegin()->first);
-    add_status_item(items, {who, description, entry.since, false});
+  for (const LinkFault& fault : find_link_faults(view.moment, places)) {
+    std::string who = name_of_side(view, places, fault.near);
+    if (fault.near == fault.far)
+      who = fault.near.size() == places.site_of.size()
+                ? "all links"
+                : "links of " + strings::format_count(fault.near.size(), "node");
+    else if (!fault.is_of_nodes)
+      who += (places.is_system() ? " \u2194 " : "\u2013") + name_of_side(view, places, fault.far);
+    add_status_item(items, {who, fault.text, fault.since, false});
   }
 }
 

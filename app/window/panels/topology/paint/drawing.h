@@ -159,7 +159,7 @@ struct DrawnConnection : diagram::Line {
   bool is_breaker_open = false;
   bool has_link_fault = false;  // Then its callee is not to blame for failures.
   std::string label{};
-  // Between regions: the connections that share it, the busiest first, and their rates.
+  // What it carries, with rates: a gateway's routes or, between regions, the connections, the busiest first.
   std::vector<std::pair<std::string, double>> carried{};
   // To the single nodes of the callee, where they differ.
   std::vector<diagram::Line> branches{};

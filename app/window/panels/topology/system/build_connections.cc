@@ -2,6 +2,7 @@
 #include <map>
 
 #include "app/window/panels/topology/build_drawing.h"
+#include "app/window/panels/topology/tools/link_faults.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
@@ -9,11 +10,14 @@
 namespace window {
 namespace {
 
-struct MessageCounts {
-  double sent = 0, failed = 0, again = 0;  // Of requests; a lost reply is a failure too.
-  double sent_back = 0, lost = 0;
+// What travels on one line.
+struct Traffic {
+  // Its share of the outcome's calls.
+  double calls = 0, failed_calls = 0, retries = 0;
+  std::map<std::pair<std::size_t, std::size_t>, double> calls_by_groups;  // From caller to callee.
+  // Messages from the line's start. Those that were lost on the way back have failed too.
+  double sent = 0, failed = 0, again = 0, sent_back = 0;
   std::map<core::NodeId, double> sent_to;
-  std::map<std::pair<std::size_t, std::size_t>, double> by_connection;  // From group to group.
 };
 
 class ConnectionBuilder {
@@ -26,8 +30,8 @@ class ConnectionBuilder {
         counts_(places.lines.size()) {
     for (const timeline::LinkTraffic& item : view.line.traffic_between(recent_.from, recent_.until))
       count(item);
-    for (const timeline::LinkState& link : view.moment.links)
-      if (!link.faults.cut && link.faults != world::LinkFaults{}) ++faulty_links_[link.from];
+    for (const outcome::Connection& connection : recent_.connections)
+      for (const outcome::Leg& leg : connection.legs) add_leg(leg);
   }
 
   bool is_busy(const DrawnLink& link) const { return busy_links_.contains({link.from, link.to}); }
@@ -45,13 +49,9 @@ class ConnectionBuilder {
     if (drawn.label.empty() && drawn.rate >= 0.5)
       drawn.label = strings::format_count(std::round(drawn.rate)) + "/s";
     const Ids cut_off = cut_callees(line);
-    drawn.has_link_fault =
-        std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
-          return is_node(link.from) && is_node(link.to) && link.faults != world::LinkFaults{} &&
-                 !has_faulty_network(is_at(link.to, line.to) ? link.to : link.from) &&
-                 places_.line_between(places_.site_for(link.from).frame,
-                                      places_.site_for(link.to).frame) == &line;
-        });
+    drawn.has_link_fault = std::ranges::any_of(link_faults_, [&](const LinkFault& fault) {
+      return !fault.is_of_nodes && fault.lies_on(places_, line);
+    });
     drawn.is_broken = is_wholly_cut(line);
     if (drawn.is_broken && drawn.has_arrow) drawn.label.clear();  // The cut is there.
     if (drawn.is_broken) drawn.health = Health::failing;
@@ -71,15 +71,6 @@ class ConnectionBuilder {
            places_.is_divided(places_.group_frames[line.to]);
   }
   bool is_node(core::NodeId id) const { return id - 1 < places_.site_of.size(); }
-  // All its links have a fault, and not everyone's: the node is to blame, and not a line.
-  bool has_faulty_network(core::NodeId id) const {
-    const auto has_all = [&](const auto& node) {
-      return node.second + 1 == places_.site_of.size();
-    };
-    const auto node = faulty_links_.find(id);
-    return node != faulty_links_.end() && has_all(*node) &&
-           !std::ranges::all_of(faulty_links_, has_all);
-  }
   // Then a cut inside its frame shows which nodes are out of reach.
   bool is_split(const Ids& nodes) const {
     return std::ranges::any_of(view_.moment.links, [&](const timeline::LinkState& link) {
@@ -92,26 +83,64 @@ class ConnectionBuilder {
     return frame == end || places_.group_frames[frame].parent == end;
   }
 
+  // Null within one frame.
+  Traffic* traffic_between(core::NodeId from, core::NodeId to) {
+    const FrameLine* const line =
+        places_.line_between(places_.site_for(from).frame, places_.site_for(to).frame);
+    return line == nullptr ? nullptr
+                           : &counts_[static_cast<std::size_t>(line - places_.lines.data())];
+  }
+
   void count(const timeline::LinkTraffic& item) {
-    if (item.from - 1 >= places_.site_of.size() || item.to - 1 >= places_.site_of.size()) return;
-    const std::size_t from = places_.site_for(item.from).frame,
-                      to = places_.site_for(item.to).frame;
-    if (from == to) busy_links_.insert(std::minmax(item.from, item.to));
-    const FrameLine* const line = places_.line_between(from, to);
-    if (line == nullptr) return;
-    MessageCounts& counts = counts_[static_cast<std::size_t>(line - places_.lines.data())];
-    counts.failed += static_cast<double>(item.failed + item.lost);
-    counts.lost += static_cast<double>(item.lost);
+    if (!is_node(item.from) || !is_node(item.to)) return;
+    if (places_.site_for(item.from).frame == places_.site_for(item.to).frame)
+      busy_links_.insert(std::minmax(item.from, item.to));
     if (places_.calls(item.from, item.to))
-      counts.by_connection[{places_.site_for(item.from).group, places_.site_for(item.to).group}] +=
-          static_cast<double>(item.sent);
-    if (!is_at(item.from, line->from)) {
-      counts.sent_back += static_cast<double>(item.sent);
+      requests_[item.from][item.to] += static_cast<double>(item.sent);
+    Traffic* const counts = traffic_between(item.from, item.to);
+    if (counts == nullptr) return;
+    counts->failed += static_cast<double>(item.failed + item.lost);
+    if (!is_at(item.from, places_.lines[static_cast<std::size_t>(counts - counts_.data())].from)) {
+      counts->sent_back += static_cast<double>(item.sent);
       return;
     }
-    counts.sent += static_cast<double>(item.sent);
-    counts.again += static_cast<double>(item.again);
-    counts.sent_to[item.to] += static_cast<double>(item.sent);
+    counts->sent += static_cast<double>(item.sent);
+    counts->again += static_cast<double>(item.again);
+    counts->sent_to[item.to] += static_cast<double>(item.sent);
+  }
+
+  // The nodes that a leg's calls have gone to, each with a weight. Where a client library or a registry has
+  // chosen them, the outcome tells how the calls have ended, and only the messages tell which way they went.
+  std::map<core::NodeId, double> targets_of(const outcome::Leg& leg) {
+    const std::size_t group = places_.site_for(leg.callee).group;
+    const GroupLayout& callee = places_.groups[group];
+    const bool is_registry = std::ranges::count(places_.group_of(leg.caller).asks, group) > 0;
+    if (!is_registry && !recent_.nodes[leg.callee - 1].has_library) return {{leg.callee, 1}};
+    std::map<core::NodeId, double> targets = requests_[leg.caller];
+    std::erase_if(targets, [&](const auto& target) {
+      const std::size_t other = places_.site_for(target.first).group;
+      if (is_registry) return std::ranges::count(callee.to, other) == 0;
+      return other != group || callee.shard_of(target.first) != callee.shard_of(leg.callee);
+    });
+    if (targets.empty() && !is_registry) targets[leg.callee] = 1;
+    return targets;
+  }
+
+  void add_leg(const outcome::Leg& leg) {
+    if (!is_node(leg.caller) || !is_node(leg.callee)) return;
+    const std::map<core::NodeId, double> targets = targets_of(leg);
+    double total = 0;
+    for (const auto& [target, weight] : targets) total += weight;
+    for (const auto& [target, weight] : targets) {
+      Traffic* const line = traffic_between(leg.caller, target);
+      if (line == nullptr || weight == 0) continue;
+      const double share = weight / total, calls = share * static_cast<double>(leg.calls);
+      line->calls += calls;
+      line->failed_calls += share * static_cast<double>(leg.failed);
+      line->retries += share * static_cast<double>(leg.retries);
+      line->calls_by_groups[{places_.site_for(leg.caller).group, places_.site_for(target).group}] +=
+          calls;
+    }
   }
 
   bool add_subscriptions(DrawnConnection& drawn) const {
@@ -143,7 +172,7 @@ class ConnectionBuilder {
   }
 
   // A caller that reports no calls, such as a monitor, is judged by its messages.
-  void add_calls(const MessageCounts& counts, DrawnConnection& drawn) const {
+  void add_calls(const Traffic& counts, DrawnConnection& drawn) const {
     if (const outcome::Connection* const calls =
             find_calls(places_.group_frames[drawn.caller].owner().group,
                        places_.group_frames[drawn.callee].owner().group)) {
@@ -152,61 +181,44 @@ class ConnectionBuilder {
       drawn.failed_share = calls->failed_share();
       drawn.is_breaker_open = calls->is_breaker_open;
     } else {
-      add_messages(counts, counts.failed, drawn);
+      add_messages(counts, drawn);
     }
     judge_calls(drawn);
   }
 
-  // The worst among the connections that have nearly all their calls on this line. Messages alone would
-  // not tell that a reply has come too late.
-  double failed_share_of_own_connections(const MessageCounts& counts) const {
-    constexpr double kNearlyAll = 0.8;
-    double worst = 0;
-    for (const auto& [ends, sent] : counts.by_connection)
-      if (const outcome::Connection* const calls = find_calls(ends.first, ends.second);
-          calls != nullptr &&
-          sent >= kNearlyAll * static_cast<double>(calls->calls + calls->retries))
-        worst = std::max(worst, calls->failed_share());
-    return worst;
-  }
-
-  // The outcome has the calls of whole groups, so the messages tell which part of them is here. Where
-  // those calls fail, a request without a reply is one of the failures.
-  void add_share_of_calls(const MessageCounts& counts, DrawnConnection& drawn) const {
-    constexpr double kInFlight = 3;
-    const bool has_failures =
-        std::ranges::any_of(places_.group_frames[drawn.caller].parts, [&](const GroupPart& part) {
-          return std::ranges::any_of(recent_.connections, [&](const outcome::Connection& calls) {
-            return calls.caller == places_.groups[part.group].name && calls.failed > 0;
-          });
-        });
-    const double unanswered = counts.sent - counts.sent_back - counts.lost - kInFlight;
-    add_messages(counts, counts.failed + (has_failures ? std::max(0.0, unanswered) : 0), drawn);
-    drawn.failed_share = std::max(drawn.failed_share, failed_share_of_own_connections(counts));
+  void add_share_of_calls(const Traffic& counts, DrawnConnection& drawn) const {
+    if (counts.calls + counts.retries > 0) {
+      drawn.rate = counts.calls * recent_.per_second(1);
+      drawn.retries = counts.retries * recent_.per_second(1);
+      drawn.failed_share = counts.calls > 0 ? counts.failed_calls / counts.calls : 0;
+    } else {
+      add_messages(counts, drawn);
+    }
     judge_calls(drawn);
   }
 
-  void add_wide_area_traffic(const MessageCounts& counts, DrawnConnection& drawn) const {
+  // It also carries what peers send each other, which are no calls.
+  void add_wide_area_traffic(const Traffic& counts, DrawnConnection& drawn) const {
     const double messages = counts.sent + counts.sent_back;
     drawn.has_arrow = false;
     drawn.label = round_trip_text({.region = places_.group_frames[drawn.caller].region},
                                   {.region = places_.group_frames[drawn.callee].region});
     drawn.rate = messages * recent_.per_second(1) / 2;
-    drawn.failed_share = std::max(failed_share_of_own_connections(counts),
+    drawn.failed_share = std::max(counts.calls > 0 ? counts.failed_calls / counts.calls : 0,
                                   std::min(1.0, counts.failed / std::max(1.0, messages)));
     drawn.health = outcome::health_of(drawn.failed_share);
-    for (const auto& [ends, sent] : counts.by_connection)
+    for (const auto& [ends, calls] : counts.calls_by_groups)
       drawn.carried.emplace_back(
           places_.groups[ends.first].name + " \u2192 " + places_.groups[ends.second].name,
-          sent * recent_.per_second(1));
+          calls * recent_.per_second(1));
     std::ranges::stable_sort(drawn.carried, std::greater{},
                              [](const auto& connection) { return connection.second; });
   }
 
-  void add_messages(const MessageCounts& counts, double failed, DrawnConnection& drawn) const {
+  void add_messages(const Traffic& counts, DrawnConnection& drawn) const {
     drawn.rate = counts.sent * recent_.per_second(1);
     drawn.retries = counts.again * recent_.per_second(1);
-    drawn.failed_share = counts.sent > 0 ? std::min(1.0, failed / counts.sent) : 0;
+    drawn.failed_share = counts.sent > 0 ? std::min(1.0, counts.failed / counts.sent) : 0;
   }
 
   // Where a proxy's routes part, each line says which of them it carries.
@@ -215,6 +227,14 @@ class ConnectionBuilder {
     if (lens_.settings == nullptr || owner_of(drawn.caller).to.size() < 2) return;
     const world::Group& callee =
         view_.lab.system.groups[places_.group_frames[drawn.callee].owner().group];
+    // A route without a target leads to the first group that has the endpoint.
+    const auto group_with = [&](const std::string& endpoint) {
+      for (const std::size_t group : owner_of(drawn.caller).to)
+        if (std::ranges::count(view_.lab.system.groups[group].contract.offer.endpoints, endpoint) >
+            0)
+          return places_.groups[group].name;
+      return std::string();
+    };
     std::vector<std::string> names;
     for (const auto& [setting, text] :
          (*lens_.settings)[owner_of(drawn.caller).nodes.front() - 1]) {
@@ -222,9 +242,7 @@ class ConnectionBuilder {
       const std::string name = setting.substr(routes::kSettingPrefix.size());
       routes::Route route;
       if (!text.empty() && !routes::parse_route(text, route).empty()) continue;
-      // A route without a target leads to the group that has the endpoint.
-      if (route.group.empty() ? std::ranges::count(callee.contract.offer.endpoints, name) > 0
-                              : route.group == callee.name)
+      if ((route.group.empty() ? group_with(name) : route.group) == callee.name)
         names.push_back(name);
     }
     if (!names.empty() && names.size() <= kMostNamed && names.front() != callee.name)
@@ -243,6 +261,8 @@ class ConnectionBuilder {
 
   static void judge_calls(DrawnConnection& drawn) {
     drawn.health = outcome::health_of(drawn.failed_share);
+    // A breaker is a state of this very moment, and its failures enter the stretch only with the next tick.
+    if (drawn.is_breaker_open) drawn.health = std::max(drawn.health, Health::degraded);
     if (drawn.retries >= 1 && drawn.retries > drawn.rate / 20)
       drawn.label = strings::format_count(std::round(drawn.retries)) + " retries/s";
   }
@@ -279,7 +299,7 @@ class ConnectionBuilder {
   }
 
   // Among peers, a leader gets more than its share as a matter of course.
-  bool has_hot_node(const FrameLine& line, const MessageCounts& counts) const {
+  bool has_hot_node(const FrameLine& line, const Traffic& counts) const {
     constexpr double kEnough = 40, kTimesItsShare = 1.7;
     const Ids& nodes = places_.group_frames[line.to].owner().nodes;
     if (places_.site_for(nodes.front()).shape != SiteShape::row || counts.sent < kEnough)
@@ -290,7 +310,7 @@ class ConnectionBuilder {
   }
 
   // From a little before the frame to each row, or from the line's end to each circle.
-  void add_branches(const FrameLine& line, const MessageCounts& counts, const Ids& cut_off,
+  void add_branches(const FrameLine& line, const Traffic& counts, const Ids& cut_off,
                     DrawnConnection& drawn) const {
     const GroupFrame& callee = places_.group_frames[line.to];
     if (!callee.is_open || (callee.shows_links && is_split(callee.owner().nodes))) return;
@@ -318,8 +338,10 @@ class ConnectionBuilder {
   const ClusterLayout& places_;
   const Viewport& lens_;
   const outcome::Outcome& recent_;
-  std::vector<MessageCounts> counts_;                           // By line.
-  std::map<core::NodeId, std::size_t> faulty_links_;            // By the node that they leave.
+  std::vector<Traffic> counts_;  // By line.
+  std::map<core::NodeId, std::map<core::NodeId, double>>
+      requests_;  // Messages, by caller and callee.
+  const std::vector<LinkFault> link_faults_ = find_link_faults(view_.moment, places_);
   std::set<std::pair<core::NodeId, core::NodeId>> busy_links_;  // Within frames; lower ID first.
 };
 

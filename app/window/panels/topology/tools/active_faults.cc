@@ -1,10 +1,10 @@
 #include "app/window/panels/topology/tools/active_faults.h"
 
 #include <map>
-#include <numeric>
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/cuts.h"
+#include "app/window/panels/topology/tools/link_faults.h"
 #include "labs/engine/timeline/overloads.h"
 #include "labs/text/format.h"
 
@@ -91,85 +91,21 @@ std::vector<std::string> link_fault_verbs(const world::LinkFaults& faults) {
   return verbs;
 }
 
-using Neighbors = std::map<core::NodeId, std::set<core::NodeId>>;
-
-// Covers the links with as few "these nodes to those" as it finds, as one command would give them.
-// Returns the near ends by the far ends.
-std::map<Ids, Ids> bundle_links(Neighbors neighbors) {
-  std::map<Ids, Ids> bundles;
-  while (true) {
-    const auto most = std::ranges::max_element(neighbors, {},
-                                               [](const auto& node) { return node.second.size(); });
-    if (most->second.empty()) return bundles;
-    const std::set<core::NodeId> far = std::exchange(most->second, {});
-    for (const core::NodeId other : far) neighbors[other].erase(most->first);
-    bundles[Ids(far.begin(), far.end())].push_back(most->first);
-  }
-}
-
-// The same fault at each node of a group, on its links to all others, is one fault of that group.
-void take_group_bundles(const ClusterLayout& places, Neighbors& neighbors,
-                        std::map<Ids, Ids>& bundles) {
-  Ids everyone(places.site_of.size()), near;
-  std::iota(everyone.begin(), everyone.end(), 1);
-  for (const GroupLayout& group : places.groups)
-    if (near.empty() && group.nodes.size() > 1 &&
-        std::ranges::all_of(group.nodes, [&](core::NodeId id) {
-          return neighbors[id].size() + 1 == everyone.size();
-        }))
-      near = group.nodes;
-  for (const core::NodeId id : near)
-    for (const core::NodeId other : std::exchange(neighbors[id], {})) neighbors[other].erase(id);
-  if (!near.empty()) bundles[everyone] = near;
-}
-
 void add_link_faults(const RunView& view, const ClusterLayout& places,
                      std::vector<ActiveFault>& all) {
-  constexpr std::size_t kMaxBundles = 4;
   const Nodes& nodes = view.run.header().nodes;
-  struct Alike {
-    const world::LinkFaults* faults = nullptr;
-    Neighbors neighbors{};
-    std::set<std::pair<core::NodeId, core::NodeId>> directions{};
-  };
-  std::map<std::string, Alike> by_text;
-  for (const timeline::LinkState& link : view.moment.links) {
-    const std::string text = describe_link_faults(link.faults);
-    if (text.empty() || std::max(link.from, link.to) > places.site_of.size() ||
-        std::min(link.from, link.to) == 0 || link.from == link.to)
-      continue;
-    Alike& alike = by_text[text];
-    alike.faults = &link.faults;
-    alike.neighbors[link.from].insert(link.to);
-    alike.neighbors[link.to].insert(link.from);
-    alike.directions.insert({link.from, link.to});
-  }
-  for (const auto& [text, alike] : by_text) {
-    std::map<Ids, Ids> bundles;
-    Neighbors rest = alike.neighbors;
-    const bool is_everywhere = alike.directions.size() == nodes.size() * (nodes.size() - 1);
-    if (places.is_system() && !is_everywhere) take_group_bundles(places, rest, bundles);
-    bundles.merge(bundle_links(std::move(rest)));
-    if (bundles.size() > kMaxBundles) {
-      Ids involved;
-      for (const auto& [node, others] : alike.neighbors) involved.push_back(node);
-      bundles = {{involved, involved}};
-    }
-    for (const auto& [far, near] : bundles) {
-      const std::string links =
-          " " + format_node_list(nodes, near) + " <-> " + format_node_list(nodes, far);
-      const bool is_one_way = alike.directions.contains({near[0], far[0]}) !=
-                              alike.directions.contains({far[0], near[0]});
-      ActiveFault& fault =
-          all.emplace_back(ActiveFault{text + (is_one_way ? " one way" : ""), near, {}, far});
-      if (near.size() == 1 && places.site_for(near[0]).node != near[0])
-        fault.text = nodes[near[0] - 1].name + " " + fault.text;
-      for (const std::string& verb : link_fault_verbs(*alike.faults))
-        fault.removal.push_back(verb + links + " off");
-      if (is_one_way || fault.removal.size() > 1 || alike.faults->delay == Duration{}) continue;
-      fault.slider = SliderSpec{"Delay", "delay" + links, 1, 5000, Unit::ms};
-      fault.amount = core::to_ms(alike.faults->delay);
-    }
+  for (const LinkFault& link : find_link_faults(view.moment, places)) {
+    const std::string links =
+        " " + format_node_list(nodes, link.near) + " <-> " + format_node_list(nodes, link.far);
+    ActiveFault& fault = all.emplace_back(
+        ActiveFault{link.text + (link.is_one_way ? " one way" : ""), link.near, {}, link.far});
+    if (link.near.size() == 1 && places.site_for(link.near[0]).node != link.near[0])
+      fault.text = nodes[link.near[0] - 1].name + " " + fault.text;
+    for (const std::string& verb : link_fault_verbs(link.faults))
+      fault.removal.push_back(verb + links + " off");
+    if (link.is_one_way || fault.removal.size() > 1 || link.faults.delay == Duration{}) continue;
+    fault.slider = SliderSpec{"Delay", "delay" + links, 1, 5000, Unit::ms};
+    fault.amount = core::to_ms(link.faults.delay);
   }
 }
 
