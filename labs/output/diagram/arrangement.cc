@@ -8,7 +8,7 @@ namespace diagram {
 namespace {
 
 constexpr float kMinGap = 14, kMaxGap = 30;  // Between the boxes of a layer.
-constexpr float kLaneWidth = 4, kAlikeWidths = 1.5f;
+constexpr float kLaneWidth = 4, kAlikeWidths = 1.8f;
 constexpr float kMaxLineLength = 190, kMaxDownwardLineLength = 72;
 
 // Gives coordinates to a layering whose layers are columns, from left to right.
@@ -22,10 +22,12 @@ class ColumnPlacer {
     for (const auto& layer : layering.layers) {
       float& width = widths_.emplace_back();
       for (const std::size_t vertex : layer) width = std::max(width, sizes_[vertex].x);
-      // A column looks calmer if boxes of about the same width have exactly the same.
-      for (const std::size_t vertex : layer)
-        if (direction == Direction::rightward && sizes_[vertex].x * kAlikeWidths >= width)
-          sizes_[vertex].x = width;
+      // A column looks calmer if boxes of about the same width have exactly the same, and no other is tiny.
+      for (const std::size_t vertex : layer) {
+        if (direction != Direction::rightward || vertex >= boxes_) continue;
+        float& own = sizes_[vertex].x;
+        own = own * kAlikeWidths >= width ? width : std::max(own, std::floor(width / kAlikeWidths));
+      }
     }
   }
 

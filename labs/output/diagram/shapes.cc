@@ -8,6 +8,8 @@ namespace {
 
 using charts::Font;
 
+constexpr float kNarrowestCard = 108;
+
 charts::Area area_of(const Box& box) {
   return {box.least.x, box.least.y, box.greatest.x, box.greatest.y};
 }
@@ -19,8 +21,11 @@ class FramePainter {
       : painter_(painter),
         theme_(painter.theme),
         frame_(frame),
-        left_(frame.box.least.x + painter.px(kFramePadding)),
-        right_(frame.box.greatest.x - painter.px(kFramePadding)) {}
+        is_narrow_(frame.box.width() + 1 <
+                   std::max(painter.px(kNarrowestCard),
+                            width_of(frame.name, Font::strong) + painter.px(2 * kFramePadding))),
+        left_(frame.box.least.x + painter.px(is_narrow_ ? kTagPadding : kFramePadding)),
+        right_(frame.box.greatest.x - (left_ - frame.box.least.x)) {}
 
   void paint() const {
     constexpr float kLowestCard = 70, kLowestWithSubtitle = 60, kLowestStrip = 40;
@@ -77,6 +82,8 @@ class FramePainter {
 
   // The name has the first claim to the room, then the icon, then the note.
   void paint_header(float offset) const {
+    if (is_narrow_)
+      return write(offset + 1, frame_.name, color_of(frame_.health, theme_.text, theme_));
     const std::string name = fit_text(painter_, frame_.name, right_ - left_ + 1, Font::strong);
     float x = left_;
     if (x + painter_.px(kIconWidth) + width_of(name, Font::strong) <= right_ + 1 &&
@@ -98,7 +105,7 @@ class FramePainter {
       if (x + width > right_ + painter_.px(4)) return;
       painter_.text({x, top(32)}, figure.value, color_of(figure.health, theme_.text, theme_), font);
       painter_.text({x, top(is_large ? 58 : 49)}, figure.caption, theme_.muted);
-      x += std::max(width + painter_.px(12), (right_ - left_) / 2);
+      x += std::max(width + painter_.px(12), std::min(painter_.px(100), (right_ - left_) / 2));
     }
   }
 
@@ -113,12 +120,14 @@ class FramePainter {
           line + (line.empty() ? "" : " \u00b7 ") + figure.value + " " + figure.caption;
       if (line.empty() || width_of(longer, Font::small) <= right_ - left_) line = longer;
     }
+    if (width_of(line, Font::small) > right_ - left_) line = frame_.figures.front().value;
     write(offset, line, color_of(frame_.figures.front().health, theme_.text, theme_));
   }
 
   charts::Painter& painter_;
   const charts::Theme& theme_;
   const Frame& frame_;
+  const bool is_narrow_;  // Its name is in the small font.
   const float left_, right_;
 };
 

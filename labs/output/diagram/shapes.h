@@ -16,7 +16,7 @@ using outcome::Health;
 // At scale 1. A frame shows as much as its height allows.
 inline constexpr float kHeaderHeight = 32, kCardHeight = 90, kStripHeight = 48, kTagHeight = 28;
 inline constexpr float kTallCardHeight = 106;  // From here on, its figures are large.
-inline constexpr float kFramePadding = 12, kIconWidth = 22;
+inline constexpr float kFramePadding = 12, kTagPadding = 8, kIconWidth = 22;
 
 struct Figure {
   std::string value, caption;  // "92 %", "succeed"

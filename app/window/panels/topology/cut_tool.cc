@@ -26,9 +26,10 @@ std::string age_text(core::Duration age) {
 // The best place for a label: near its curve, but clear of it and of what is `taken`, and away from
 // the `ring`'s center, where the links are.
 Box place_label(const std::vector<Point>& curve, Point half, Point ring,
-                const std::vector<Box>& taken, const Viewport& lens, bool is_system) {
+                const std::vector<Box>& taken, const Viewport& lens,
+                const std::vector<DrawnFrame>& frames) {
   // The text in frames cannot give way, as captions beside a ring do.
-  const float per_covered_area = (is_system ? 20 : 1) / px(2);
+  const float per_covered_area = (frames.empty() ? 1 : 20) / px(2);
   Box best;
   float least = 1e30f;
   for (const Point end : {curve.front(), curve[curve.size() / 2], curve.back()})
@@ -42,6 +43,7 @@ Box place_label(const std::vector<Point>& curve, Point half, Point ring,
         float cost = distance(end, nearest) - 0.25f * std::min(distance(at, ring), px(300));
         for (const Box& other : taken) cost += shared_area(box, other) * per_covered_area;
         for (const Point p : curve) cost += box.contains(p) ? px(20) : 0;
+        for (const DrawnFrame& frame : frames) cost += straddles(box, frame.box) ? px(40) : 0;
         if (cost < least - 1) {
           least = cost;
           best = box;
@@ -130,7 +132,7 @@ std::vector<Box> CutTool::place_labels(const Drawing& drawing) {
     const std::vector<Point> node{lens_->camera.to_screen(places_->site_for(cuts_[i].a[0]).at)};
     const Point ring = lens_->camera.to_screen(places_->group_of(cuts_[i].b[0]).center);
     drawn.label = place_label(drawn.curve.empty() ? node : drawn.curve, half, ring, taken, *lens_,
-                              places_->is_system());
+                              drawing.frames);
     drawn.heal = {{drawn.label.greatest.x - px(kHealWide), drawn.label.least.y},
                   drawn.label.greatest};
     labels.push_back(drawn.label);

@@ -26,4 +26,10 @@ using diagram::segments_cross;
 using diagram::shared_area;
 using diagram::unit_vector;
 
+// Whether a label would lie partly inside the frame and partly outside.
+inline bool straddles(const Box& label, const Box& frame) {
+  const float inside = shared_area(label, frame);
+  return inside > 0 && inside < label.width() * label.height() - 1;
+}
+
 }  // namespace window

@@ -205,6 +205,42 @@ TEST(Regions, ShowHowTheirOwnUsersFare) {
       << scene.probe("headline:");
 }
 
+TEST(Cells, TheirLinesAddUpToTheOutcome) {
+  StageScene scene("one-cell-falls");
+  scene.run_for(2s);
+  scene.give("delay app-5 app-6 2s");
+  scene.run_for(4s);
+  const RunView view = scene.playing.view();
+  const outcome::Outcome& recent = view.line.recent_outcome(view.at);
+  double rate = 0, failed = 0;
+  for (const std::string cell : {"Cell 1", "Cell 2", "Cell 3", "Cell 4"}) {
+    const DrawnConnection& line = scene.line("router", cell);
+    rate += line.rate;
+    failed += line.rate * line.failed_share;
+    EXPECT_EQ(line.failed_share, cell == "Cell 3" ? 1 : 0) << cell;
+  }
+  EXPECT_NEAR(rate, recent.per_second(recent.find_connection("router", "app")->calls), 0.01);
+  EXPECT_NEAR(failed, recent.per_second(recent.find_connection("router", "app")->failed), 0.01);
+}
+
+TEST(SystemStage, TheStatusLineNamesOnlyTheNodesWhoseLinksAreFaulty) {
+  StageScene scene("shop");
+  scene.run_for(1s);
+  scene.give("delay orders-1 orders-2 <-> payment 20ms");
+  scene.run_for(100ms);
+  EXPECT_NE(scene.probe("wrong:").find("orders-2"), std::string::npos) << scene.probe("wrong:");
+  EXPECT_TRUE(scene.line("orders", "payment").has_link_fault);
+}
+
+TEST(SystemStage, BesideItsDetailsEachFrameOfTheShopKeepsAFigure) {
+  StageScene scene(lab_session("shop"), 940, 520);
+  scene.run_for(3s);
+  EXPECT_NE(scene.probe("text:100 %"), "") << scene.tester.all();
+  for (const DrawnFrame& frame : scene.panel.drawing().frames)
+    EXPECT_GE(frame.box.height(), diagram::kStripHeight);
+  EXPECT_EQ(stage_flaws(scene.panel, scene.stage.probes()), "");
+}
+
 TEST(Cells, OnlyTheOneThatFailsTurnsRed) {
   StageScene scene("one-cell-falls");
   scene.run_for(2s);

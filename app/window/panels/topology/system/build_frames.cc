@@ -29,14 +29,30 @@ std::string busy_text(double utilization) {
 
 std::string rate_label(double rate) { return strings::format_count(std::round(rate)) + "/s"; }
 
-// "10,000 entries", but "ttl 5s".
-std::string setting_phrase(std::string_view name, const std::string& value) {
-  const std::string words =
-      strings::replace_all(strings::replace_all(std::string(name), "_", " "), ".", " ");
-  std::uint64_t count = 0;
-  if (!core::parse(value, count) || count < 2 || !name.ends_with('s') || words != name)
-    return words + " " + value;
-  return strings::format_count(static_cast<double>(count)) + " " + words;
+// "10,000 entries" if it counts what it is named after, but "ttl 5s".
+std::string setting_phrase(const core::SettingInfo& setting, const std::string& value) {
+  if (std::uint64_t count = 0;
+      setting.unit == setting.name && core::parse(value, count) && count > 1)
+    return strings::format_count(static_cast<double>(count)) + " " + setting.unit;
+  return strings::replace_all(strings::replace_all(setting.name, "_", " "), ".", " ") + " " + value;
+}
+
+// "90 % browse, 10 % buy": the most frequent requests, as many as fit.
+std::string request_mix(const outcome::Outcome& recent, float width) {
+  std::vector<const outcome::Endpoint*> endpoints;
+  for (const outcome::Endpoint& endpoint : recent.endpoints) endpoints.push_back(&endpoint);
+  std::ranges::stable_sort(endpoints, std::greater{},
+                           [](const auto* each) { return each->requests.offered(); });
+  std::string mix;
+  for (const outcome::Endpoint* const endpoint : endpoints) {
+    const double share = static_cast<double>(endpoint->requests.offered()) /
+                         static_cast<double>(recent.all.offered());
+    const std::string longer = mix + (mix.empty() ? "" : ", ") +
+                               charts::figure_text(100 * share, "percent") + " " + endpoint->name;
+    if (text_size(longer, ui().fonts.small).x > width) break;
+    mix = longer;
+  }
+  return mix;
 }
 
 Health health_of_problem(const DrawnNode& node) {
@@ -168,10 +184,17 @@ class FrameBuilder {
     return all;
   }
 
+  // Then the endpoints of the outcome are its own, and a mix of them is worth telling.
+  bool has_all_users() const {
+    return recent_.endpoints.size() > 1 && recent_.user_groups.size() == 1 &&
+           recent_.user_groups[0].name == group_.name && nodes_ == group_.nodes;
+  }
+
   // "10,000 entries · ttl 5s": as many of the main settings as fit.
   std::string settings_summary(float width) const {
     constexpr std::size_t kMostSettings = 2;
-    if (lens_.settings == nullptr || group_.clients) return "";
+    if (group_.clients) return has_all_users() ? request_mix(recent_, width) : "";
+    if (lens_.settings == nullptr) return "";
     const NodeSettings& values = (*lens_.settings)[nodes_.front() - 1];
     std::string summary;
     for (const std::string_view name :
@@ -179,8 +202,11 @@ class FrameBuilder {
       const auto value = values.find(name);
       // A zero often stands for "automatic" or "no limit".
       if (value == values.end() || value->second.empty() || value->second == "0") continue;
+      const auto setting =
+          std::ranges::find(declared_.kind->settings, name, &core::SettingInfo::name);
+      if (setting == declared_.kind->settings.end()) continue;
       const std::string longer =
-          summary + (summary.empty() ? "" : " \u00b7 ") + setting_phrase(name, value->second);
+          summary + (summary.empty() ? "" : " \u00b7 ") + setting_phrase(*setting, value->second);
       if (text_size(longer, ui().fonts.small).x <= width) summary = longer;
     }
     return summary;
@@ -329,6 +355,8 @@ class FrameBuilder {
     }
     if (const DrawnNode& leader = drawn_node(shard.leader); !leader.trouble.empty())
       tile.health = std::max(tile.health, health_of_problem(leader));
+    if (const std::uint64_t shed = recent_.nodes[shard.leader - 1].shed; shed > 0)
+      tile.state = "full, sheds " + rate_label(std::max(1.0, recent_.per_second(shed)));
     if (const std::uint32_t backlog = backlog_of(shard.leader)) {
       tile.state = strings::format_count(backlog) + " waiting";
       tile.health = Health::failing;

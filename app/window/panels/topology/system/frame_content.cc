@@ -101,13 +101,24 @@ Point FrameContent::size(bool is_open, FrameStyle style) const {
       inside = {inside.x + kShardsWidth + kFramePadding, std::max(inside.y, kLeastShardsHeight)};
     return {std::max(inside.x, header + pills_width() + 4), kHeaderHeight + inside.y};
   }
-  if (style == FrameStyle::tags) return {small_name_width_ + 16, diagram::kTagHeight};
+  if (style == FrameStyle::tags)
+    return {small_name_width_ + 2 * diagram::kTagPadding, diagram::kTagHeight};
   if (style == FrameStyle::strips)
     return {std::max(108.0f, header - diagram::kIconWidth + note_width_), diagram::kStripHeight};
   Point card{144, diagram::kCardHeight};
   if (style == FrameStyle::roomy) card = {196, diagram::kTallCardHeight};
   if (style == FrameStyle::spacious) card = {230, diagram::kTallCardHeight + 22};
   return {std::max(card.x, header + note_width_ + pills_width()), card.y};
+}
+
+void FrameContent::Body::widen_to(float width) {
+  constexpr float kMostStretch = 1.9f;
+  const float stretch = std::clamp(width / size.x, 1.0f, kMostStretch);
+  for (Slot& slot : slots) {
+    const Point shift{std::round(slot.at.x * (stretch - 1)), 0};
+    slot = {slot.at + shift, diagram::moved(slot.label, shift)};
+  }
+  size.x *= stretch;
 }
 
 FrameContent::Body FrameContent::body(FrameStyle style) const {
@@ -226,14 +237,16 @@ void FrameContent::place_zones(ClusterLayout& places, const Box& box) const {
 }
 
 void FrameContent::place_nodes(ClusterLayout& places, GroupFrame& frame, FrameStyle style) const {
-  const Body inside = body(style);
+  Body inside = body(style);
+  const float spare = frame.box.width() - size(true, style).x;
   Box room{frame.box.least + Point{0, kHeaderHeight}, frame.box.greatest};
   if (shows_shards(style)) {
-    room.greatest.x -= kShardsWidth + kFramePadding;
+    room.greatest.x -= kShardsWidth + kFramePadding + std::floor(std::min(spare / 2, kShardsWidth));
     frame.shards = {{room.greatest.x, room.least.y + 2},
                     frame.box.greatest - Point{kFramePadding, 8}};
   }
   frame.shows_links = has_rings();
+  if (has_rings()) inside.widen_to(room.width());
   const Point corner = room.center() - inside.size * 0.5f;
   places.groups[frame.owner().group].center = room.center();
   for (std::size_t i = 0; i < nodes_.size(); ++i) {

@@ -24,6 +24,7 @@ class FrameContent {
   // The only node that a cluster has in a region still shows its role.
   bool can_open() const { return nodes_.size() > 1 || (has_circles_ && is_divided_); }
   bool opens_by_itself() const;  // It has few enough nodes.
+  bool has_rings() const;        // When it is open.
   // For a container: the least that its header needs.
   Point size(bool is_open, FrameStyle style) const;
   // Adds the frame and its sites.
@@ -38,13 +39,15 @@ class FrameContent {
   struct Body {
     Point size;
     std::vector<Slot> slots{};  // By node.
+
+    // Moves the slots apart, as far as still looks like one cluster.
+    void widen_to(float width);
   };
 
   Body body(FrameStyle style) const;
   Body rows(FrameStyle style) const;
   Body grid(FrameStyle style) const;
   static Body ring(std::size_t count, FrameStyle style);
-  bool has_rings() const;
   bool shows_shards(FrameStyle style) const { return has_shards_ && style <= FrameStyle::tight; }
   static bool shows_pills(bool is_open, FrameStyle style) {
     return is_open || style <= FrameStyle::plain;

@@ -111,15 +111,42 @@ class FrameFitter {
     return all;
   }
 
-  // Strips take the room that is left, to say more.
+  bool fits(const std::vector<Point>& sizes, float share_of_width = 1) const {
+    const Point extent = nesting_.extent(sizes, plan_.orientation);
+    return extent.x <= share_of_width * room_.x && extent.y <= room_.y;
+  }
+
+  // Small frames take the room that is left, to say more.
   std::vector<Point> grown_sizes() const {
     std::vector<Point> best = sizes(plan_);
-    if (plan_.style != FrameStyle::strips) return best;
-    for (const Point wanted : {Point{128, 0}, {0, 63}, {144, 0}, {160, 0}, {176, 0}}) {
+    if (plan_.style < FrameStyle::strips) return with_wider_clusters(std::move(best));
+    for (const Point wanted : {Point{76, 0},
+                               {0, diagram::kStripHeight},
+                               {92, 0},
+                               {108, 0},
+                               {128, 0},
+                               {0, 63},
+                               {144, 0},
+                               {160, 0},
+                               {176, 0}}) {
       std::vector<Point> larger = best;
       for (Point& size : larger) size = box_around(size, wanted).greatest;
-      const Point extent = nesting_.extent(larger, plan_.orientation);
-      if (extent.x <= room_.x && extent.y <= room_.y) best = larger;
+      if (fits(larger)) best = larger;
+    }
+    return best;
+  }
+
+  // Long links are easy to cut, and leave room for the labels of faults. The lines between frames keep their share.
+  std::vector<Point> with_wider_clusters(std::vector<Point> best) const {
+    constexpr float kShareOfFrames = 0.78f, kStep = 1.12f;
+    constexpr int kSteps = 4;
+    if (graph_.frames.front().is_container || plan_.style == FrameStyle::spacious) return best;
+    for (int step = 0; step < kSteps; ++step) {
+      std::vector<Point> wider = best;
+      for (std::size_t i = 0; i < frames_.size(); ++i)
+        if (is_open(frames_[i], plan_) && frames_[i].has_rings())
+          wider[i].x = std::floor(wider[i].x * kStep);
+      if (fits(wider, kShareOfFrames)) best = wider;
     }
     return best;
   }

@@ -58,14 +58,15 @@ void add_setting_chips(const RunView& view, const ClusterLayout& places, const D
     if (change.at != last.event.at || change.type != last.event.type) break;
     if (change.node - 1 < places.site_of.size()) sites.insert(places.site_of[change.node - 1]);
   }
-  const std::string text =
-      view.run.name(last.event.type) + " = " + std::string(last.body.begin(), last.body.end());
+  const std::string value(last.body.begin(), last.body.end()),
+      text = view.run.name(last.event.type) + " = " + value;
   if (sites.empty() || text.size() > kMaxLength) return;
   const GroupLayout& group = places.groups[places.sites[*sites.begin()].group];
+  bool is_on = false;
   // `load` switches the users on too, which is not what it is about.
   if (const world::Kind* const kind = catalog::find_kind(group.kind);
       kind != nullptr && view.run.name(last.event.type) == kind->descriptor.load.active &&
-      text.ends_with(" on"))
+      core::parse(value, is_on) && is_on)
     return;
   std::set<std::size_t> of_group;
   for (const core::NodeId id : group.nodes) of_group.insert(places.site_of[id - 1]);
@@ -169,15 +170,18 @@ class ChipPlacer {
     const Point reach = (anchor.greatest - anchor.least) * 0.5f + half + Point{px(4), px(3)};
     std::optional<Box> best;
     float least = 0;
-    for (const float down : {0.0f, -0.6f, 0.6f, -1.0f, 1.0f, -1.5f, 1.5f, -2.0f, 2.0f, -3.0f, 3.0f,
-                             -4.5f, 4.5f, -6.5f, 6.5f})
-      for (const float across : {0.0f, 0.5f, -0.5f, 1.0f, -1.0f, 1.5f, -1.5f, 2.2f, -2.2f}) {
+    for (const float down : {0.0f, -0.6f, 0.6f, -1.0f, 1.0f, -1.2f, 1.2f, -1.5f, 1.5f, -2.0f, 2.0f,
+                             -3.0f, 3.0f, -4.5f, 4.5f, -6.5f, 6.5f})
+      for (const float across :
+           {0.0f, 0.5f, -0.5f, 1.0f, -1.0f, 1.2f, -1.2f, 1.5f, -1.5f, 2.2f, -2.2f}) {
         const Point center = anchor.center() + Point{across * reach.x, down * reach.y};
         const Box box{center - half, center + half};
         const Point near = nearest_in(box, anchor.center());
         float cost =
             distance(near, nearest_in(anchor, near)) + distance(center, anchor.center()) / 8;
         for (const Box& caption : captions_) cost += shared_area(box, caption) / px(20);
+        for (const DrawnFrame& frame : drawing_.frames)
+          cost += straddles(grown(box, px(2)), frame.box) ? px(36) : 0;
         if ((best && cost >= least) || !is_free(box)) continue;
         best = box;
         least = cost;
