@@ -25,8 +25,8 @@ void draw_breaker(const RunView& view, const core::BreakerView& breaker_view,
   if (breaker_view.state == State::half_open)
     for (const float x : {0.0f, 11.0f, 22.0f})
       list.AddLine(point(20 + x, 16 - x / 4), point(27 + x, 14 - x / 4), ink, px(2.4f));
-  const std::string name = whose + "breaker for " + node_name(view.run, breaker_view.to) +
-                           (breaker_view.all ? " and the others" : "");
+  const std::string name =
+      whose + "breaker for " + guarded_name(view, breaker_view.to, breaker_view.all);
   const std::string state = breaker_view.state == State::closed ? ": closed"
                             : breaker_view.state == State::open ? ": open"
                                                                 : ": half open";
@@ -38,6 +38,11 @@ void draw_breaker(const RunView& view, const core::BreakerView& breaker_view,
 }
 
 }  // namespace
+
+std::string guarded_name(const RunView& view, core::NodeId to, bool is_for_all) {
+  const record::NodeInfo* const node = view.run.node(to);
+  return is_for_all && node != nullptr ? node->group : node_name(view.run, to);
+}
 
 void draw_breakers(const RunView& view, const core::Picture& picture, const std::string& whose) {
   for (const core::BreakerView& breaker_view : picture.switches)

@@ -59,10 +59,9 @@ void draw_workers(const core::WorkerStats& work, const std::string& whose) {
 // A breaker's window, with the failure rate at which it opens.
 void draw_breaker_window(const RunView& view, const core::BreakerCallStats& recent,
                          const std::string& whose) {
-  const std::string to =
-      whose + (recent.to == core::kNobody
-                   ? "so far"
-                   : "calls to " + node_name(view.run, recent.to) + (recent.all ? " .." : ""));
+  const std::string to = whose + (recent.to == core::kNobody
+                                      ? "so far"
+                                      : "calls to " + guarded_name(view, recent.to, recent.all));
   const auto percent = recent.calls == 0 ? 0 : recent.failed * 100 / recent.calls;
   draw_bar(to, recent.failed, recent.calls,
            std::to_string(percent) + " % of " + std::to_string(recent.calls) + " failed",

@@ -36,6 +36,8 @@ bool logs_diverge(const core::LogTail& a, const core::LogTail& b);
 std::string draw_keys(const RunView& view, const std::vector<NodeInsides>& nodes);
 void draw_hash_ring(const RunView& view, const NodeInsides& node);
 // breakers.cc
+// The group for a breaker that guards all its nodes, and otherwise the node.
+std::string guarded_name(const RunView& view, core::NodeId to, bool is_for_all);
 void draw_breakers(const RunView& view, const core::Picture& picture, const std::string& whose);
 // graphs.cc
 void draw_search_tree(const core::Tree& tree);

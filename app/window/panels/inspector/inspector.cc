@@ -8,10 +8,10 @@
 #include "app/window/panels/insides/insides.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/event_text.h"
-#include "app/window/widgets/guarantee_list.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/text.h"
 
@@ -132,9 +132,6 @@ void Inspector::draw_node(const RunView& view, Selection& selection, ActionQueue
   gap(14);
   draw_state_fields(view, now, selection, actions);
   if (now.spell.up) draw_part_fields(view, selection, actions);
-  if (const world::Group* group = view.lab.system.find(info.group);
-      group != nullptr && group->kind->calls_interfaces())
-    draw_guarantee_list(group->contract.offer);
 }
 
 void Inspector::draw_node_insides(const RunView& view, const record::NodeInfo& info,
@@ -173,8 +170,10 @@ void Inspector::draw_node_faults(const RunView& view, const timeline::NodeSnapsh
     const float left = ImGui::GetCursorPosX(), width = ImGui::GetContentRegionAvail().x;
     const core::Duration rest = std::max(core::Duration{}, ring.due - view.at),
                          total = std::max(core::Duration(1), ring.due - ring.set);
+    // A large key is an internal ID, and means nothing to a reader.
     const std::string name =
-        view.run.name(ring.timer) + (ring.key != 0 ? " " + std::to_string(ring.key) : "");
+        strings::replace_all(view.run.name(ring.timer), "_", " ") +
+        (ring.key != 0 && ring.key < 10'000 ? " " + std::to_string(ring.key) : "");
     fitted_text(name, px(110), theme().muted);
     ImGui::SameLine(left + px(118), 0);
     const float y = ImGui::GetCursorPosY();

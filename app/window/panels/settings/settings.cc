@@ -5,6 +5,7 @@
 
 #include "app/window/panels/settings/steps.h"
 #include "app/window/widgets/card.h"
+#include "app/window/widgets/guarantee_list.h"
 #include "app/window/widgets/markdown.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/strings.h"
@@ -119,7 +120,11 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
     if (!view.status.attempt) draw_node_count(view, group, actions);
     draw_list(view, *node, sort_settings(*group.kind), actions);
     draw_connection_links(view, *node, selection);
-    return draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
+    draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
+    if (const world::Group* const declared = view.lab.system.find(node->group);
+        declared != nullptr && declared->kind->calls_interfaces())
+      draw_guarantee_list(declared->contract.offer);
+    return;
   }
   const record::NodeInfo *caller = view.run.node(selection.link_from),
                          *callee = view.run.node(selection.link_to);

@@ -1,34 +1,63 @@
 #include "app/window/panels/settings/steps.h"
 
-#include <cmath>
-
 #include "app/window/pages/canvas/handler_edits.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/output/charts/key_figure.h"
 #include "labs/output/diagram/shapes.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
 
-// The outcome counts calls by group, so all steps that call one group share its figure.
-void draw_running_action(const outcome::Connection* calls, const handlers::Action& action,
+// "timeout 300 ms · 2 attempts · breaker"
+std::string describe_connection(const NodeSettings& settings, const std::string& callee) {
+  const auto value_of = [&](const char* name) {
+    const auto found = settings.find(world::connection_prefix(callee) + name);
+    return found == settings.end() ? "" : found->second;
+  };
+  std::vector<std::string> parts;
+  if (core::Duration timeout{}; core::parse(value_of("timeout"), timeout))
+    parts.push_back("timeout " + charts::figure_text(core::to_ms(timeout), "ms"));
+  if (std::uint64_t attempts = 0; core::parse(value_of("retry.attempts"), attempts) && attempts > 1)
+    parts.push_back(strings::format_integer(attempts, "attempt"));
+  if (const std::string breakers = value_of("breakers"); !breakers.empty() && breakers != "off")
+    parts.emplace_back("breaker");
+  return strings::join(parts, " \u00b7 ");
+}
+
+// The outcome counts calls by group, so all steps that call one group share its figures.
+void draw_running_action(const outcome::Outcome& recent, const std::string& group,
+                         const NodeSettings& settings, const handlers::Action& action,
                          std::size_t step, std::size_t place) {
-  const double failed = calls == nullptr ? 0 : calls->failed_share();
+  const outcome::Connection* const calls = recent.find_connection(group, action.group);
+  const outcome::Connection* worst = recent.find_connection(group, action.via);
+  if (worst == nullptr || (calls != nullptr && calls->failed_share() >= worst->failed_share()))
+    worst = calls;
+  const double failed = worst == nullptr ? 0 : worst->failed_share();
   const Color color = diagram::color_of(outcome::health_of(failed), 0, theme());
   const Card card({.edge = color, .padding = 8});
-  draw_action_text(action, step, place);
+  const auto ms = calls == nullptr ? std::nullopt : calls->mean_answer_ms();
+  draw_action_text(action, step, place,
+                   {.time = ms ? charts::figure_text(*ms, "ms") : "",
+                    .connection = describe_connection(settings, action.group)});
   if (color == 0) return;
-  paragraph(std::to_string(std::lround(100 * failed)) + " % of calls to " + action.group + " fail",
-            color, ui().fonts.small);
+  paragraph(
+      charts::figure_text(100 * failed, "percent") + " of calls to " + worst->callee + " fail",
+      color, ui().fonts.small);
 }
 
 }  // namespace
 
-void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place) {
+void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place,
+                      const RunningAction& running) {
   const std::string number = place == 0 ? std::to_string(step + 1) + "  " : "and, in parallel: ";
   paragraph(number + describe_action(action), theme().text);
-  if (const std::string options = describe_options(action); !options.empty())
-    paragraph(options, theme().muted, ui().fonts.small);
+  std::vector<std::string> notes{running.time.empty() ? "" : "takes " + running.time,
+                                 running.connection, describe_options(action)};
+  std::erase(notes, "");
+  if (!notes.empty()) paragraph(strings::join(notes, " \u00b7 "), theme().muted, ui().fonts.small);
 }
 
 void draw_running_handlers(const RunView& view, const std::string& group,
@@ -43,10 +72,8 @@ void draw_running_handlers(const RunView& view, const std::string& group,
     gap(8);
     section_heading("On " + setting.substr(handlers::kSettingPrefix.size()));
     for (std::size_t step = 0; step < steps.size(); ++step)
-      for (std::size_t place = 0; place < steps[step].size(); ++place) {
-        const handlers::Action& action = steps[step][place];
-        draw_running_action(recent.find_connection(group, action.group), action, step, place);
-      }
+      for (std::size_t place = 0; place < steps[step].size(); ++place)
+        draw_running_action(recent, group, settings, steps[step][place], step, place);
   }
 }
 

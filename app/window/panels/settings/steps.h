@@ -5,8 +5,15 @@
 
 namespace window {
 
+// What only a run knows of an action.
+struct RunningAction {
+  std::string time{};        // How long its answers take on average.
+  std::string connection{};  // The policies of its calls.
+};
+
 // `step` and `place`, among the actions that run in parallel, count from 0.
-void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place);
+void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place,
+                      const RunningAction& running = {});
 
 // What the nodes of this group do now. A step whose calls fail stands out.
 void draw_running_handlers(const RunView& view, const std::string& group,

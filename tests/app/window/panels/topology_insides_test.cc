@@ -374,19 +374,16 @@ TEST(TopologyInsides, ABreakerIsDrawnAsASwitchAndItsResultsAreOnTheCard) {
   at.play({{500ms, "set services.to.backends.breakers=all"}}, 1s);
   EXPECT_EQ(at.frame_of("services-1").status.find("fail"), std::string::npos);
   at.double_click("services-1");
-  EXPECT_TRUE(at.sees("picture:switch:breaker for backends-1 and the others: closed"))
-      << at.tester.all();
+  EXPECT_TRUE(at.sees("picture:switch:breaker for backends: closed")) << at.tester.all();
   at.play({{1s, "crash backends-1"}}, 1200ms);
   bool failures = false;
-  for (auto time = 1300ms;
-       time < 5s && !at.sees("picture:switch:breaker for backends-1 and the others: open");
+  for (auto time = 1300ms; time < 5s && !at.sees("picture:switch:breaker for backends: open");
        time += 100ms) {
     at.play({}, time);
     failures = failures || at.frame_of("services-1").status.find("fail") != std::string::npos;
   }
   EXPECT_TRUE(failures);
-  EXPECT_TRUE(at.sees("picture:switch:breaker for backends-1 and the others: open"))
-      << at.tester.all();
+  EXPECT_TRUE(at.sees("picture:switch:breaker for backends: open")) << at.tester.all();
   save_picture(at.stage, "insides-switch");
 }
 
