@@ -114,10 +114,22 @@ void paint_areas_below(Painter& p, const PlotChart& chart, const ValueAxis& valu
   }
 }
 
-void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& values) {
+// A compact plot has no markers, so a line at 100 % would hide its equals. Each look gets a lane of its own.
+ValueAxis lane_of(const Painter& p, const PlotChart& chart, const PlotLine& line,
+                  ValueAxis values) {
+  constexpr std::size_t kMostLanes = 4;
+  if (!chart.is_compact || chart.data.looks > kMostLanes) return values;
+  const float inset = p.px(2) * static_cast<float>(line.look);
+  values.top += inset;
+  values.bottom -= inset;
+  return values;
+}
+
+void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& axis) {
   Ribbon ribbon;
   Polyline polyline;
   for (const PlotLine& line : chart.data.lines) {
+    const ValueAxis values = lane_of(p, chart, line, axis);
     if (is_hidden(line, chart.sources, chart.hidden)) continue;
     if (std::all_of(line.cells.begin(), line.cells.end(),
                     [](const Bucket& cell) { return std::isnan(cell.last); }))
