@@ -75,7 +75,7 @@ RecordingIndicator recording_indicator(const session::Status& status) {
             .size = "",
             .detail = "in memory only",
             .tip = "Export this run to keep it."};
-  return {.label = "REC",
+  return {.label = "Recording",
           .size = strings::format_bytes(static_cast<double>(file.bytes)),
           .detail = growth_text(file),
           .tip = file_tooltip(file),
@@ -83,7 +83,7 @@ RecordingIndicator recording_indicator(const session::Status& status) {
 }
 
 float recording_indicator_width(bool brief) {
-  return brief ? px(20) : px(30) + text_size("00.0 MB/s \u00b7 000 min left", ui().fonts.small).x;
+  return brief ? px(20) : px(28) + text_size("Recording 00.0 MB").x;
 }
 
 void draw_recording_indicator(const RecordingIndicator& sign, bool brief) {
@@ -94,19 +94,12 @@ void draw_recording_indicator(const RecordingIndicator& sign, bool brief) {
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const Color ink = sign.trouble ? theme().warn : sign.saved ? theme().bad : theme().faint;
   add_test_probe("recording:" + sign.label, at, end);
-  tooltip(sign.tip);
-  if (brief) return list.AddCircleFilled({at.x + px(10), (at.y + end.y) / 2}, px(4), ink);
-  if (sign.trouble)
-    list.AddRectFilled({at.x, at.y - px(3)}, {end.x, end.y + px(3)}, faded(ink, 0.16f), px(5));
-  // Two lines that fill the height of a button.
-  ImFont& strong = *ui().fonts.strong;
-  const float x = at.x + px(20), first = at.y - px(3),
-              second = end.y - ui().fonts.small->FontSize + px(2);
-  list.AddCircleFilled({at.x + px(10), first + strong.FontSize / 2 + px(1)}, px(4), ink);
-  draw_text(list, {x, first}, sign.label, ink, &strong);
-  draw_text(list, {x + text_size(sign.label, &strong).x + px(8), first}, sign.size, theme().text,
-            ui().fonts.mono);
-  draw_text(list, {x, second}, sign.detail, sign.trouble ? ink : theme().muted, ui().fonts.small);
+  tooltip(strings::capitalize(sign.detail) + ". " + sign.tip);
+  if (sign.trouble && !brief) list.AddRectFilled(at, end, faded(ink, 0.16f), px(5));
+  list.AddCircleFilled({at.x + px(10), (at.y + end.y) / 2}, px(4), ink);
+  if (!brief)
+    draw_text(list, {at.x + px(20), at.y + ImGui::GetStyle().FramePadding.y},
+              sign.label + " " + sign.size, sign.trouble ? ink : theme().muted);
 }
 
 }  // namespace window

@@ -7,8 +7,8 @@
 namespace window {
 
 struct RecordingIndicator {
-  std::string label, size;  // "REC", "34.2 MB". An empty label hides the indicator.
-  std::string detail;       // The line below: "0.6 MB/s · 46 h left".
+  std::string label, size;  // "Recording", "34.2 MB". An empty label hides the indicator.
+  std::string detail;       // For its tooltip: "0.6 MB/s · 46 h left".
   std::string tip;
   bool saved = false;    // The run so far is saved to a file.
   bool trouble = false;  // It should be saved but is not.

@@ -17,7 +17,7 @@ namespace {
 using session::Session;
 
 constexpr float kTop = 8;         // The top offset of the bar's content.
-constexpr float kRoomy = 1560;    // From this width, everything has text labels.
+constexpr float kRoomy = 1400;    // From this width, the recording has a text label.
 constexpr float kTiny = 820;      // Below this width, the name is hidden.
 constexpr double kFastest = 128;  // The slider's end; above 100 means as fast as possible.
 
@@ -26,13 +26,17 @@ std::string speed_text(double speed) {
   return strings::format_general(speed, speed < 1 ? 2 : 3) + "\u00d7";
 }
 
-void draw_step_buttons(const RunView& view, ActionQueue& actions) {
+// They appear with the first command, in room that is kept for them.
+void draw_undo_buttons(const RunView& view, ActionQueue& actions) {
+  if (!view.can_undo && !view.can_redo) return;
   if (icon_button(Icon::undo, "Undo", {.enabled = view.can_undo}, "Undo your last command  Ctrl+Z"))
     actions.enqueue(Undo{});
   ImGui::SameLine(0, px(2));
-  if (icon_button(Icon::redo, "Redo", {.enabled = view.can_redo}, "Redo  Ctrl+Shift+Z"))
+  if (view.can_redo && icon_button(Icon::redo, "Redo", {}, "Redo  Ctrl+Shift+Z"))
     actions.enqueue(Redo{});
-  ImGui::SameLine(0, px(14));
+}
+
+void draw_step_buttons(const RunView& view, ActionQueue& actions) {
   if (icon_button(Icon::step_back, "Step back", {}, "Previous event  ,"))
     actions.enqueue(StepBack{Session::StepUnit::event});
   ImGui::SameLine(0, px(4));
@@ -217,18 +221,15 @@ void draw_sliders_icon(ImDrawList& list, ImVec2 c, Color color) {
   }
 }
 
-// The widths of help and preferences at the right end, and of the search field next to them.
+// Of help and preferences, at the right end.
 float corner_buttons_width() {
   return ImGui::GetWindowWidth() < px(kTiny) ? px(16)
                                              : 2 * ImGui::GetFrameHeight() + px(2 + 6 + 12);
 }
-float search_field_width() {
-  return ImGui::GetWindowWidth() < px(kRoomy) ? ImGui::GetFrameHeight() : px(132);
-}
 
 }  // namespace
 
-float search_and_buttons_width() { return corner_buttons_width() + search_field_width(); }
+float search_and_buttons_width() { return corner_buttons_width() + ImGui::GetFrameHeight(); }
 
 void draw_help_and_preferences_buttons(ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
@@ -254,33 +255,22 @@ void draw_program_name() {
   ImGui::SetCursorPos(px(tiny ? 12 : 96, kTop));
 }
 
-void draw_search_field(ActionQueue& actions) {
-  const std::string tip = "Find labs, commands, nodes, metrics and settings  Ctrl+K";
-  const float width = search_field_width();
-  ImGui::SetCursorPos({ImGui::GetWindowWidth() - corner_buttons_width() - width, px(kTop)});
-  if (ImGui::GetWindowWidth() < px(kRoomy)) {
-    if (icon_button(Icon::search, "Find", {}, tip)) actions.enqueue(OpenDialog{"palette"});
-    return;
-  }
-  const ImVec2 at = ImGui::GetCursorScreenPos();
-  if (invisible_button("find", {width, ImGui::GetFrameHeight()}))
+void draw_search_button(ActionQueue& actions) {
+  ImGui::SetCursorPos({ImGui::GetWindowWidth() - search_and_buttons_width(), px(kTop)});
+  if (icon_button(Icon::search, "Find", {},
+                  "Find labs, commands, nodes, metrics and settings  Ctrl+K"))
     actions.enqueue(OpenDialog{"palette"});
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  const bool hovered = ImGui::IsItemHovered();
-  list.AddRect(at, {at.x + width, at.y + ImGui::GetFrameHeight()},
-               hovered ? theme().strong_line : theme().raised, px(5));
-  const float y = at.y + ImGui::GetStyle().FramePadding.y;
-  draw_text(list, {at.x + px(12), y}, "Find\u2026", theme().faint);
-  draw_text(list, {at.x + width - px(12), y + px(1)}, "Ctrl K", theme().faint, ui().fonts.small, 1);
-  add_test_probe("button:Find", at, {at.x + width, at.y + ImGui::GetFrameHeight()});
-  tooltip(tip);
 }
 
 void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& actions) {
   const float width = ImGui::GetWindowWidth();
   const bool roomy = width >= px(kRoomy), narrow = width < px(1080);
   ImGui::SameLine(0, px(8));  // Right after the place tabs.
-  ImGui::SetCursorPosY(px(kTop));
+  // In a wide window, the controls of time stand in the middle.
+  const float undo_at = std::max(ImGui::GetCursorPosX(), roomy ? width / 2 - px(310) : 0);
+  ImGui::SetCursorPos({undo_at, px(kTop)});
+  draw_undo_buttons(view, actions);
+  ImGui::SetCursorPos({undo_at + 2 * ImGui::GetFrameHeight() + px(16), px(kTop)});
   draw_step_buttons(view, actions);
   if (!narrow) {
     ImGui::SameLine(0, px(8));
@@ -306,12 +296,12 @@ void draw_playback_controls(const RunView& view, const Selection&, ActionQueue& 
   if (!view.live && icon_button(Icon::live, "Back to now", {}, "Back to now  End"))
     actions.enqueue(GoLive{});
   // From the right: search, recording status, fork, and the other buttons.
-  float right = width - corner_buttons_width() - search_field_width() - px(roomy ? 18 : 4);
+  float right = width - search_and_buttons_width() - px(4);
   if (const RecordingIndicator sign = recording_indicator(view.status); !sign.label.empty()) {
     right -= recording_indicator_width(!roomy);
     ImGui::SetCursorPos({right, px(kTop)});
     draw_recording_indicator(sign, !roomy);
-    right -= px(roomy ? 18 : 8);
+    right -= px(8);
   }
   right -= ImGui::GetFrameHeight();
   ImGui::SetCursorPos({right, px(kTop)});

@@ -10,8 +10,8 @@ inline constexpr float kTopBarHeight = 44;
 void draw_program_name();
 // Drawn right after the place tabs.
 void draw_playback_controls(const RunView& view, const Selection& selection, ActionQueue& actions);
-// The search field on the right, or just its icon, that opens the palette.
-void draw_search_field(ActionQueue& actions);
+// It opens the palette.
+void draw_search_button(ActionQueue& actions);
 // Help and preferences, at the right end.
 void draw_help_and_preferences_buttons(ActionQueue& actions);
 float search_and_buttons_width();  // Of both.

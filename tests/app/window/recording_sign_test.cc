@@ -28,7 +28,7 @@ TEST_F(SignOfFullDisk, AppearsImmediatelyAndClearsIfNothingIsLost) {
   const auto sign = [&] { return recording_indicator(playing.view().status); };
   playing.want(Play{true});
   ASSERT_TRUE(playing.until([&] { return sign().saved; }));
-  EXPECT_EQ(sign().label, "REC");
+  EXPECT_EQ(sign().label, "Recording");
   disk.free = 0;
   ASSERT_TRUE(playing.until([&] { return sign().trouble; }));
   EXPECT_FALSE(sign().saved);
@@ -50,7 +50,7 @@ TEST_F(SignOfFullDisk, SaysHowMuchIsLostAndTheTimelineShowsWhereItWas) {
   whole.shell().open(std::make_unique<session::Session>(std::move(origin)));
   whole.want(SetSpeed{8});
   whole.want(Play{true});
-  ASSERT_TRUE(whole.until([&] { return whole.sees("recording:REC"); })) << whole.all();
+  ASSERT_TRUE(whole.until([&] { return whole.sees("recording:Recording"); })) << whole.all();
   const float fork = whole.window().stage().find("button:Fork here")->least.x;
   disk.free = 0;
   ASSERT_TRUE(whole.until([&] { return whole.sees("recording:Losing events"); }));
@@ -58,7 +58,7 @@ TEST_F(SignOfFullDisk, SaysHowMuchIsLostAndTheTimelineShowsWhereItWas) {
             std::string::npos);
   EXPECT_EQ(whole.window().stage().find("button:Fork here")->least.x, fork) << "nothing moves";
   disk.free = std::uint64_t{100} << 30;
-  ASSERT_TRUE(whole.until([&] { return whole.sees("recording:REC"); }));
+  ASSERT_TRUE(whole.until([&] { return whole.sees("recording:Recording"); }));
   ASSERT_TRUE(whole.until([&] { return whole.sees("gap"); })) << whole.all();
 }
 

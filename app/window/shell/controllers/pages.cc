@@ -180,7 +180,7 @@ void Pages::draw_top_bar() {
   else if (page_ == Page::workbench && run_.player())
     draw_playback_controls(run_.player()->view(), run_.selection, context_.actions);
   else if (page_ == Page::design) design->draw_header();
-  draw_search_field(context_.actions);
+  draw_search_button(context_.actions);
   draw_help_and_preferences_buttons(context_.actions);
 }
 
