@@ -120,7 +120,10 @@ class FramePainter {
           line + (line.empty() ? "" : " \u00b7 ") + figure.value + " " + figure.caption;
       if (line.empty() || width_of(longer, Font::small) <= right_ - left_) line = longer;
     }
-    if (width_of(line, Font::small) > right_ - left_) line = frame_.figures.front().value;
+    // A value with a unit says enough by itself.
+    if (const std::string& value = frame_.figures.front().value;
+        width_of(line, Font::small) > right_ - left_ && value.find(' ') != value.npos)
+      line = value;
     write(offset, line, color_of(frame_.figures.front().health, theme_.text, theme_));
   }
 
