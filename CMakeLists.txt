@@ -155,8 +155,15 @@ add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/lab_files.cc
   COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_SOURCE_DIR}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc
           -P ${CMAKE_SOURCE_DIR}/labs/engine/catalog/embed.cmake
   DEPENDS ${LAB_FILES} labs/engine/catalog/embed.cmake)
+# The name of the build is in the engine, so that a new one links nothing else again.
+file(GLOB_RECURSE ALL_SOURCES CONFIGURE_DEPENDS app/*.cc app/*.h labs/*.cc labs/*.h mechanisms/*.cc mechanisms/*.h)
+file(GLOB COMMITS .git/logs/HEAD)
+add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/build_name.cc
+  COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR} -DOUT=${CMAKE_BINARY_DIR}/build_name.cc
+          -P ${CMAKE_SOURCE_DIR}/labs/engine/catalog/build_name.cmake
+  DEPENDS ${ALL_SOURCES} ${LAB_FILES} ${COMMITS} CMakeLists.txt labs/engine/catalog/build_name.cmake)
 add_library(engine SHARED ${ENGINE_SOURCES} ${CMAKE_SOURCE_DIR}/labs/gateways/gateways.cc $<TARGET_OBJECTS:hot>
-            ${CMAKE_BINARY_DIR}/lab_files.cc)
+            ${CMAKE_BINARY_DIR}/lab_files.cc ${CMAKE_BINARY_DIR}/build_name.cc)
 set_target_properties(engine PROPERTIES OUTPUT_NAME faultline)
 target_compile_options(engine PRIVATE ${COLD} ${SHARED_CODE})
 target_link_options(engine PRIVATE ${SHARED_LINK})

@@ -1,4 +1,4 @@
-// The program's name and version, as run headers, failures and exports print it.
+// The program's name, version and exact build, as run headers, failures and exports print it.
 #pragma once
 #include <string>
 

@@ -51,7 +51,8 @@ TEST(Record, ShowReportsARunsOriginAndTheSameNumbers) {
   EXPECT_EQ(show.code, 0) << show.err;
   EXPECT_TRUE(std::regex_search(
       show.out,
-      std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 9  raft.pre_vote=off\n")))
+      std::regex(
+          "^faultline [0-9.]+ \\S+  lab raft-elections  simulated  seed 9  raft.pre_vote=off\n")))
       << show.out;
   EXPECT_TRUE(has(show.out, "servers  raft   5  S1 S2 S3 S4 S5\n")) << show.out;
   EXPECT_TRUE(has(show.out, " s  crash leader\n")) << show.out;

@@ -38,7 +38,7 @@ TEST(Run, PassesWhenEveryConditionWasMet) {
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_EQ(ran.err, "");
   EXPECT_TRUE(std::regex_search(
-      ran.out, std::regex("^faultline [0-9.]+  lab raft-elections  simulated  seed 3\n")))
+      ran.out, std::regex("^faultline [0-9.]+ \\S+  lab raft-elections  simulated  seed 3\n")))
       << ran.out;
   EXPECT_EQ(program::lines_of(ran.out).back(), "passed");
   EXPECT_FALSE(has(ran.out, "not "));
@@ -81,7 +81,7 @@ TEST(Run, ABrokenInvariantIsReportedWithSeedLabAndVersion) {
   const Ran ran = faultline({"run", source_path("tests/app/broken-promise.md")});
   EXPECT_EQ(ran.code, 1) << ran.out;
   EXPECT_TRUE(std::regex_search(
-      ran.out, std::regex("^faultline [0-9.]+  lab broken-promise  simulated  seed [0-9]+\n")))
+      ran.out, std::regex("^faultline [0-9.]+ \\S+  lab broken-promise  simulated  seed [0-9]+\n")))
       << ran.out;
   EXPECT_TRUE(has(ran.out, "\nviolation: ")) << ran.out;
   EXPECT_TRUE(has(ran.out, "\nnot passed: an invariant was violated: ")) << ran.out;

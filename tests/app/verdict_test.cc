@@ -270,7 +270,7 @@ TEST(Fuzz, FindsNothingWithoutAFlawAndExitsWith0) {
   const Ran ran = faultline({"fuzz", "raft", "--seeds", "19..21"});
   EXPECT_EQ(ran.code, 0) << ran.out;
   EXPECT_TRUE(
-      std::regex_search(ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds 19..21\n")))
+      std::regex_search(ran.out, std::regex("^faultline [0-9.]+ \\S+  fuzz raft  seeds 19..21\n")))
       << ran.out;
   EXPECT_EQ(program::lines_of(ran.out).back(), "no seed failed");
 }
@@ -290,8 +290,8 @@ TEST(Fuzz, AFlawIsFoundAndTheSavedLabReproducesIt) {
   words.push_back(folder / "found");
   const Ran ran = faultline(words);
   EXPECT_EQ(ran.code, 1) << ran.out << ran.err;
-  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+  fuzz raft  seeds " + seed +
-                                                    ".." + seed + "  flaw no_sessions\n")))
+  EXPECT_TRUE(std::regex_search(ran.out, std::regex("^faultline [0-9.]+ \\S+  fuzz raft  seeds " +
+                                                    seed + ".." + seed + "  flaw no_sessions\n")))
       << ran.out;
   EXPECT_TRUE(
       has(ran.out, "\nseed " + seed + ": an invariant is violated: No write is applied twice: "))

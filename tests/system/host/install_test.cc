@@ -45,7 +45,9 @@ TEST_F(Install, ShowsOneVersionEverywhere) {
   const std::string version = first_match(program::text_of(source_path("CMakeLists.txt")),
                                           R"(project\([^)]*VERSION ([0-9.]+))");
   ASSERT_NE(version, "");
-  EXPECT_EQ(run({"faultline", "--version"}).out, "faultline " + version + "\n");
+  EXPECT_EQ(
+      first_match(run({"faultline", "--version"}).out, R"(^faultline (\S+) \([0-9a-f+]{8,}\)\n$)"),
+      version);
   EXPECT_TRUE(
       has(run({"zcat", prefix / "share/man/man1/faultline.1.gz"}).out, "faultline " + version));
   ASSERT_EQ(run({"faultline", "run", "raft-elections", "--record", "a.run"}).code, 0);
