@@ -21,6 +21,7 @@ struct Metric {
     utilization,    // Of the node's workers, in percent.
     response_time,  // Of one request that the node has answered.
     shed_request,   // Each sample is one request for which the node had no room or no time.
+    lost_writes,    // A counter of writes that were acknowledged, and are gone.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
     answered_call,
     failed_call,

@@ -29,14 +29,15 @@ inline constexpr core::Metric kInSync{"log_in_sync_replicas", Kind::gauge, "repl
 inline constexpr core::Metric kTruncated{
     "log_truncated_total", Kind::counter, "records",
     "Records that this replica discarded because its leader did not have them."};
-inline constexpr core::Metric kLost{
-    "log_lost_records_total",
-    Kind::counter,
-    "records",
-    "Discarded records that had been on all in-sync replicas: the cost of an unclean election.",
-    core::BetterDirection::lower,
-    {},
-    "threw away % acknowledged records"};
+inline constexpr core::Metric kLost = core::with_meaning(
+    core::Metric::Meaning::lost_writes,
+    {"log_lost_records_total",
+     Kind::counter,
+     "records",
+     "Discarded records that had been on all in-sync replicas: the cost of an unclean election.",
+     core::BetterDirection::lower,
+     {},
+     "threw away % acknowledged records"});
 inline constexpr core::Metric kDamaged{"log_damaged_segments_total", Kind::counter, "segments",
                                        "Segments with a checksum mismatch.",
                                        core::BetterDirection::lower};

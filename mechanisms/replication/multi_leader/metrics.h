@@ -18,9 +18,10 @@ inline constexpr core::Metric kHeldBack{"updates_held_back", Kind::gauge, "updat
 inline constexpr core::Metric kConflicts{"update_conflicts_total", Kind::counter, "writes",
                                          "Writes that met a concurrent write of their key here.",
                                          BetterDirection::lower};
-inline constexpr core::Metric kLost{"updates_lost_total", Kind::counter, "writes",
-                                    "Acknowledged writes that lost to a concurrent write here.",
-                                    BetterDirection::lower};
+inline constexpr core::Metric kLost = core::with_meaning(
+    core::Metric::Meaning::lost_writes,
+    {"updates_lost_total", Kind::counter, "writes",
+     "Acknowledged writes that lost to a concurrent write here.", BetterDirection::lower});
 inline constexpr core::Metric kSiblingReads{"sibling_reads_total", Kind::counter, "reads",
                                             "Reads that returned several values."};
 inline constexpr core::Metric kShipped{"update_bytes_total", Kind::counter, "bytes",

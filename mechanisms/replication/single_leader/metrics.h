@@ -71,10 +71,11 @@ inline constexpr core::Metric kTruncated{
     "replication_truncated_entries_total", Kind::counter, "entries",
     "Entries that this node discarded because the new primary did not have them.",
     core::BetterDirection::lower};
-inline constexpr core::Metric kLost{
-    "replication_lost_writes_total", Kind::counter, "writes",
-    "Discarded writes that this node had acknowledged to a client as primary.",
-    core::BetterDirection::lower};
+inline constexpr core::Metric kLost =
+    core::with_meaning(core::Metric::Meaning::lost_writes,
+                       {"replication_lost_writes_total", Kind::counter, "writes",
+                        "Discarded writes that this node had acknowledged to a client as primary.",
+                        core::BetterDirection::lower});
 inline constexpr core::Metric kSnapshotsSent{
     "replication_snapshots_sent_total", Kind::counter, "",
     "Snapshots sent because a replica needed entries that are no longer in the log."};
