@@ -34,6 +34,7 @@ check::History load_history(const std::string& path) {
   if (::access(path.c_str(), R_OK) != 0) throw check::BadHistory("it cannot be read");
   if (!record::is_run_file(path)) return check::read_history_file(path);
   const auto run = catalog::open_run(path);
+  if (run->is_restored()) throw check::BadHistory(record::kOnlyTables);
   // A missing write would make a correct read look wrong.
   for (const record::Gap& gap : run->gaps())
     if (run->size() > 0 && gap.last < run->at(run->size() - 1).event.id)

@@ -68,7 +68,7 @@ int execute_what_if(const WhatIfArguments& a) {
     std::cout << json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << "\n";
     return kValid;
   }
-  std::cout << comparison_text(compared, a.all);
+  std::cout << comparison_text(compared, overview::make_overview(compared.runs), a.all);
   for (const auto& refused : made.refused) std::cout << "\nin B " << escape_line(refused) << "\n";
   if (!a.record.empty()) std::cout << "\nrecorded in " << escape_line(a.record) << "\n";
   return kValid;

@@ -127,6 +127,7 @@ void LabState::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::child:
     case EventKind::capture:
     case EventKind::topic:
+    case EventKind::tally:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:

@@ -71,6 +71,8 @@ std::string describe_event(const timeline::Timeline& line, const Event& e) {
       return node + " updates its copy of a key";
     case Kind::topic:
       return node + " uses the topic " + type;
+    case Kind::tally:
+      return "one second of " + type + " at " + node;
     case Kind::capture:
       return "the attacker gets something from " + node;
     case Kind::note:

@@ -35,6 +35,8 @@ Divergence find_divergence(const record::Recording& a, const record::Recording& 
                            const Progress& progress) {
   Divergence parting;
   parting.why_not = why_incomparable(a.header(), b.header());
+  if (a.is_restored() || b.is_restored())
+    parting.why_not = "another version of Faultline recorded one of them";
   if (!parting.why_not.empty()) return parting;
   const std::size_t both = std::min(a.size(), b.size());
   std::size_t row = 0;

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/fingerprint.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/record/run_store.h"
@@ -62,8 +63,9 @@ class RunRecorder {
   RunRecorder(record::RunHeader header, const std::string& path, world::World& world)
       : recording_(std::move(header), kMemory) {
     recording_.wall_start(std::chrono::system_clock::now());
-    store_ = std::make_unique<record::RunStore>(recording_, path,
-                                                record::RunStore::Options{.write_only = true});
+    store_ = std::make_unique<record::RunStore>(
+        recording_, path,
+        record::RunStore::Options{.write_only = true, .tables = outcome::make_table_builder});
     world.add_listener(&recording_);
   }
   void finish() {

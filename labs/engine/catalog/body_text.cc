@@ -1,6 +1,7 @@
 #include "labs/engine/catalog/body_text.h"
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/record/tally.h"
 #include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/connected_node.h"
 #include "labs/engine/world/disk.h"
@@ -72,6 +73,10 @@ std::string body_text(const record::Recording& recording, const record::Event& e
     if (e.kind == Kind::complete) return core::text(core::decode<core::Completion>(body));
     if (e.kind == Kind::fact) return core::text(core::decode<core::KeyFact>(body));
     if (e.kind == Kind::topic) return core::text(core::decode<core::TopicFact>(body));
+    if (e.kind == Kind::tally)
+      return e.peer == core::kNobody ? core::text(core::decode<record::RequestTally>(body))
+                                     : core::text(core::decode<record::MessageTally>(body));
+    if (e.kind == Kind::metric) return "";
     if (e.kind == Kind::child) return "for " + core::text(core::decode<std::uint64_t>(body));
     if (e.kind == Kind::capture) return core::text(core::decode<world::Capture>(body));
     if (e.kind == Kind::arm) return core::text(core::decode<record::TimerSetting>(body));
@@ -84,7 +89,9 @@ std::string body_text(const record::Recording& recording, const record::Event& e
                      e.kind == Kind::part;
   if (!coded) return {body.begin(), body.end()};
   // A recording of a lower level keeps no bodies of messages and writes.
-  if (body.empty() && recording.header().level != record::DetailLevel::bodies) return "";
+  if (body.empty() &&
+      (recording.is_restored() || recording.header().level != record::DetailLevel::bodies))
+    return "";
   return decoded_body_text(recording, e, body)
       .value_or(core::text(core::Bytes(body.begin(), body.end())));
 }

@@ -47,8 +47,11 @@ struct Account::Impl {
   void save_totals(core::Time tick);
   void on_node_event(const record::Event& event, core::BytesView body);
   void on_command(core::BytesView body);
+  void on_violation(core::BytesView body);
   void on_invocation(core::NodeId node, core::BytesView body);
-  void on_metric(const record::Event& event);
+  void on_metric(const record::Event& event, core::BytesView body);
+  void on_tally(const record::Event& event, core::BytesView body);
+  SubscriptionLog* find_subscription(const record::Event& event);
   void on_topic_fact(const record::Event& event, const core::TopicFact& fact);
 
   RequestQuery query(bool finds_overdue) const {
@@ -73,6 +76,10 @@ struct Account::Impl {
   Totals totals;
   NodeUsage nodes;
   ConnectionTotals connections;
+  std::vector<Violation> violations;
+  std::size_t lost_writes_column = totals.add_columns(1);
+  std::map<std::pair<core::NodeId, record::NameId>, double>
+      lost_writes;  // The last total of each counter.
   // By broker, topic and subscriber.
   std::map<std::tuple<GroupId, record::NameId, GroupId>, SubscriptionLog> subscriptions;
 
@@ -113,12 +120,16 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
         nodes.on_send(event, body.size(), members, totals);
       return;
     case EventKind::metric:
-      return on_metric(event);
+      return on_metric(event, body);
+    case EventKind::tally:
+      return on_tally(event, body);
     case EventKind::show:
       if (measures_nodes) nodes.on_state_shown(event.node, body, now, totals);
       return;
     case EventKind::crash:
       nodes.on_crash(event.node, now, totals);
+      lost_writes.erase(lost_writes.lower_bound({event.node, 0}),
+                        lost_writes.lower_bound({event.node + 1, 0}));
       connections.on_crash(event.node, now, totals);
       return requests.on_crash(now, event.node);
     case EventKind::invoke:
@@ -150,6 +161,14 @@ void Account::Impl::on_command(core::BytesView body) {
   commands.push_back({.at = now, .text = strings::truncate(text, kMaxNameBytes)});
 }
 
+void Account::Impl::on_violation(core::BytesView body) {
+  constexpr std::size_t kMaxViolations = 100;
+  if (violations.size() < kMaxViolations)
+    violations.push_back(
+        {now, strings::truncate({reinterpret_cast<const char*>(body.data()), body.size()},
+                                kMaxNameBytes)});
+}
+
 void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
   const Members::Node& member = members.nodes[node];
   if (!member.is_user) return;
@@ -163,32 +182,51 @@ void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
   requests.begin(now, node, member, invocation.id, endpoint);
 }
 
-void Account::Impl::on_metric(const record::Event& event) {
+void Account::Impl::on_metric(const record::Event& event, core::BytesView body) {
   const Meaning meaning = event.type < meanings.size() ? meanings[event.type] : Meaning::none;
   if (meaning == Meaning::none) return;
+  const double samples = body.empty() ? 1 : bounded_count(core::decode<double>(body));
   if (meaning == Meaning::utilization) {
     nodes.set_utilization(event.node, event.value / 100, now, totals);
   } else if (meaning == Meaning::response_time) {
-    nodes.on_answer(event.node, event.value, totals);
+    nodes.on_answer(event.node, event.value, samples, totals);
+  } else if (meaning == Meaning::lost_writes) {
+    const double before = std::exchange(lost_writes[{event.node, event.type}], event.value);
+    totals[lost_writes_column] += bounded_count(event.value - (event.value < before ? 0 : before));
   } else if (meaning == Meaning::shed_request) {
-    nodes.on_shed(event.node, totals);
+    nodes.on_shed(event.node, samples, totals);
   } else if (members.has(event.peer)) {
-    connections.on_sample(event, meaning, members, now, totals);
+    connections.on_sample(event, meaning, samples, members, now, totals);
   }
 }
 
 void Account::Impl::on_topic_fact(const record::Event& event, const core::TopicFact& fact) {
   if (event.type >= names.size()) return;
-  const GroupId broker = members.nodes[event.peer].group, group = members.nodes[event.node].group;
+  const GroupId broker = members.nodes[event.peer].group;
   if (fact.stage == core::TopicFact::Stage::published) {
     const auto end = subscriptions.lower_bound({broker, event.type + 1, 0});
     for (auto it = subscriptions.lower_bound({broker, event.type, 0}); it != end; ++it)
       it->second.on_fact(fact, now, totals);
     return;
   }
+  if (SubscriptionLog* const log = find_subscription(event)) log->on_fact(fact, now, totals);
+}
+
+void Account::Impl::on_tally(const record::Event& event, core::BytesView body) {
+  if (event.type >= names.size()) return;
+  if (!members.has(event.peer))
+    return requests.add(now, event.node, members.nodes[event.node], names[event.type],
+                        core::decode<record::RequestTally>(body));
+  if (SubscriptionLog* const log = find_subscription(event))
+    log->on_tally(core::decode<record::MessageTally>(body), totals);
+}
+
+// That of the event's node to the topic of its peer. Null if there are too many.
+SubscriptionLog* Account::Impl::find_subscription(const record::Event& event) {
+  const GroupId broker = members.nodes[event.peer].group, group = members.nodes[event.node].group;
   const std::tuple key(broker, event.type, group);
   if (!subscriptions.contains(key)) {
-    if (subscriptions.size() == kMaxSubscriptions) return;
+    if (subscriptions.size() == kMaxSubscriptions) return nullptr;
     const Subscription named{.broker = members.group_name(broker),
                              .topic = names[event.type],
                              .subscriber = members.group_name(group)};
@@ -196,7 +234,7 @@ void Account::Impl::on_topic_fact(const record::Event& event, const core::TopicF
     for (auto& [other, log] : subscriptions)
       log.set_capacity(kMaxWaitingMessages / subscriptions.size());
   }
-  subscriptions.at(key).on_fact(fact, now, totals);
+  return &subscriptions.at(key);
 }
 
 Account::Account(const std::vector<record::NodeInfo>& nodes, const AccountOptions& options)
@@ -221,15 +259,16 @@ void Account::on_name(record::NameId id, std::string_view name) {
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr) return;
   // What a part reports of its node is also in the node's own metric.
-  const bool is_about_node = metric->meaning == Meaning::utilization ||
-                             metric->meaning == Meaning::response_time ||
-                             metric->meaning == Meaning::shed_request;
+  const bool is_about_node =
+      metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time ||
+      metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes;
   if (!is_about_node || !core::is_part_name(name)) impl_->meanings[id] = metric->meaning;
 }
 
 void Account::on_event(const record::Event& event, core::BytesView body) try {
   impl_->advance_time(event.at);
   if (event.kind == EventKind::command && event.type == 0) impl_->on_command(body);
+  else if (event.kind == EventKind::violation) impl_->on_violation(body);
   else if (impl_->members.has(event.node)) impl_->on_node_event(event, body);
 } catch (const core::Malformed&) {
   // A damaged event counts for nothing.
@@ -248,6 +287,10 @@ Outcome Account::Impl::describe(RequestQuery& query, core::Time from, core::Time
       connections.between(totals.read(from, now), totals.read(until, now), members);
   connections.add_legs(from, until, now, members, outcome.connections);
   outcome.nodes = nodes.loads(from, until, now, members, totals);
+  outcome.lost_writes =
+      totals.read(until, now).count_since(totals.read(from, now), lost_writes_column);
+  for (const Violation& violation : violations)
+    if (violation.at >= from && violation.at < until) outcome.violations.push_back(violation);
   outcome.incidents = query.incidents(from, until, commands);
   for (const auto& [key, subscription] : subscriptions) {
     outcome.subscriptions.push_back(subscription.between(from, until, now, totals));
@@ -286,6 +329,10 @@ Outcome Account::whole_run() const { return between(core::kStart, now() + kInsta
 
 Requests Account::requests(core::Time from, core::Time until, const RequestFilter& filter) const {
   return impl_->query(false).sum(clamp_time(from), clamp_time(until), filter);
+}
+
+std::vector<Cohort> Account::cohorts(core::Time from, core::Time until) const {
+  return impl_->query(false).cohorts(clamp_time(from), clamp_time(until));
 }
 
 Usage Account::usage() const { return impl_->nodes.usage(now(), impl_->totals); }
@@ -355,9 +402,10 @@ std::vector<Requests> Account::group_series(std::string_view group, core::Time f
   return impl_->series({.group = std::string(group)}, from, step, count);
 }
 
-std::vector<Subscription> Account::subscriptions() const {
+std::vector<Subscription> Account::subscriptions(core::Time from, core::Time until) const {
   std::vector<Subscription> all;
-  for (const auto& [key, subscription] : impl_->subscriptions) all.push_back(subscription.names());
+  for (const auto& [key, subscription] : impl_->subscriptions)
+    all.push_back(subscription.between(clamp_time(from), clamp_time(until), now(), impl_->totals));
   return all;
 }
 

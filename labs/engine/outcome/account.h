@@ -39,6 +39,13 @@ struct Usage {
   double utilization(core::NodeId node) const;
 };
 
+// The requests that the users of one group, in one region, have made to one endpoint.
+struct Cohort {
+  std::string endpoint, users;
+  core::Region region{};
+  Requests requests{};
+};
+
 struct RequestFilter {
   std::string group{};                   // Of users. Empty: all.
   std::vector<std::string> endpoints{};  // Empty: all.
@@ -76,6 +83,7 @@ class Account : public record::Listener {
   Outcome whole_run() const;
   // Cheaper, if only the requests matter.
   Requests requests(core::Time from, core::Time until, const RequestFilter& filter = {}) const;
+  std::vector<Cohort> cohorts(core::Time from, core::Time until) const;
   Usage usage() const;
   // The operations of the history that have ended in this way. They include polls and audited calls.
   std::uint64_t operation_count(core::Outcome outcome) const;
@@ -100,8 +108,8 @@ class Account : public record::Listener {
   // Of one group of users.
   std::vector<Requests> group_series(std::string_view group, core::Time from, core::Duration step,
                                      std::size_t count) const;
-  // All that are known, with their names only.
-  std::vector<Subscription> subscriptions() const;
+  // All that are known, always in the same order. Without a stretch, only their names matter.
+  std::vector<Subscription> subscriptions(core::Time from = {}, core::Time until = {}) const;
   // At the end of each step.
   std::vector<Backlog> backlog_series(const Subscription& subscription, core::Time from,
                                       core::Duration step, std::size_t count) const;

@@ -6,7 +6,8 @@
 namespace outcome {
 
 void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meaning meaning,
-                                 const Members& members, core::Time now, Totals& totals) {
+                                 double samples, const Members& members, core::Time now,
+                                 Totals& totals) {
   using Meaning = core::Metric::Meaning;
   constexpr std::size_t kMaxConnections = 1024, kMaxOpenBreakers = 65536;
   constexpr double kOpen = 2;
@@ -17,11 +18,11 @@ void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meani
     found = first_columns_.emplace(ends, totals.add_columns(kColumns)).first;
   }
   const std::size_t first = found->second;
-  if (meaning == Meaning::answered_call) count_call(event, kAnswered, first, totals);
-  if (meaning == Meaning::failed_call) count_call(event, kFailed, first, totals);
-  if (meaning == Meaning::retry) count_call(event, kRetried, first, totals);
+  if (meaning == Meaning::answered_call) count_call(event, kAnswered, samples, first, totals);
+  if (meaning == Meaning::failed_call) count_call(event, kFailed, samples, first, totals);
+  if (meaning == Meaning::retry) count_call(event, kRetried, samples, first, totals);
   if (meaning == Meaning::call_time && std::isfinite(event.value))
-    totals[first + kAnswerMs] += event.value;
+    totals[first + kAnswerMs] += samples * event.value;
   if (meaning != Meaning::breaker_state) return;
   if (const auto was_open = open_breakers_.extract({event.node, event.type}))
     count_open_breakers(was_open.mapped(), -1, now, totals);
@@ -30,17 +31,17 @@ void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meani
   count_open_breakers(first + kOpenBreakers, 1, now, totals);
 }
 
-void ConnectionTotals::count_call(const record::Event& event, Column column, std::size_t first,
-                                  Totals& totals) {
+void ConnectionTotals::count_call(const record::Event& event, Column column, double calls,
+                                  std::size_t first, Totals& totals) {
   constexpr std::size_t kMaxLegs = 4096;
-  ++totals[first + column];
+  totals[first + column] += calls;
   const std::pair ends(event.node, event.peer);
   auto leg = first_leg_columns_.find(ends);
   if (leg == first_leg_columns_.end()) {
     if (first_leg_columns_.size() == kMaxLegs) return;
     leg = first_leg_columns_.emplace(ends, leg_totals_.add_columns(kLegColumns)).first;
   }
-  ++leg_totals_[leg->second + column];
+  leg_totals_[leg->second + column] += calls;
 }
 
 void ConnectionTotals::count_open_breakers(std::size_t column, int more, core::Time now,

@@ -13,8 +13,8 @@ namespace outcome {
 class ConnectionTotals {
  public:
   // The event is a metric with a valid node and peer.
-  void on_sample(const record::Event& event, core::Metric::Meaning meaning, const Members& members,
-                 core::Time now, Totals& totals);
+  void on_sample(const record::Event& event, core::Metric::Meaning meaning, double samples,
+                 const Members& members, core::Time now, Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
   void on_tick(core::Time tick) { leg_totals_.save(tick); }
 
@@ -39,7 +39,8 @@ class ConnectionTotals {
     bool is_open = false;  // At any caller.
   };
 
-  void count_call(const record::Event& event, Column column, std::size_t first, Totals& totals);
+  void count_call(const record::Event& event, Column column, double calls, std::size_t first,
+                  Totals& totals);
   void count_open_breakers(std::size_t column, int more, core::Time now, Totals& totals);
 
   std::map<std::pair<GroupId, GroupId>, std::size_t> first_columns_;  // By caller and callee.

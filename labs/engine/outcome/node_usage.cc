@@ -78,10 +78,10 @@ void NodeUsage::on_state_shown(core::NodeId node, core::BytesView state, core::T
     set_utilization(node, static_cast<double>(workers->busy) / workers->count, now, totals);
 }
 
-void NodeUsage::on_answer(core::NodeId node, double ms, Totals& totals) const {
+void NodeUsage::on_answer(core::NodeId node, double ms, double count, Totals& totals) const {
   if (!std::isfinite(ms)) return;
-  ++totals[column(node, kAnswers)];
-  totals[column(node, kAnswerMs)] += ms;
+  totals[column(node, kAnswers)] += count;
+  totals[column(node, kAnswerMs)] += count * ms;
 }
 
 void NodeUsage::set_utilization(core::NodeId node, double share, core::Time now, Totals& totals) {

@@ -16,8 +16,10 @@ class NodeUsage {
   void on_send(const record::Event& event, std::size_t bytes, const Members& members,
                Totals& totals);
   void on_state_shown(core::NodeId node, core::BytesView state, core::Time now, Totals& totals);
-  void on_answer(core::NodeId node, double ms, Totals& totals) const;
-  void on_shed(core::NodeId node, Totals& totals) const { ++totals[column(node, kShed)]; }
+  void on_answer(core::NodeId node, double ms, double count, Totals& totals) const;
+  void on_shed(core::NodeId node, double count, Totals& totals) const {
+    totals[column(node, kShed)] += count;
+  }
   // `share` is that of its workers that are busy from now on.
   void set_utilization(core::NodeId node, double share, core::Time now, Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);

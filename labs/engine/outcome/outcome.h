@@ -126,9 +126,12 @@ struct Incident {
   std::string command{};              // The last one before it began; empty if there was none.
   bool is_backlog = false;            // `affected` is then the subscriber, and not an endpoint.
   std::uint64_t failed = 0;           // Requests.
+};
 
-  // "Checkout requests failed from 5.0 s to 12.3 s, after `crash db`."
-  std::string text() const;
+// An invariant of a mechanism has not held.
+struct Violation {
+  core::Time at{};
+  std::string reason;
 };
 
 struct Headline {
@@ -146,6 +149,10 @@ struct Outcome {
   std::vector<Subscription> subscriptions{};
   std::vector<NodeLoad> nodes{};  // By ID - 1.
   std::vector<Incident> incidents{};
+  std::vector<Violation>
+      violations{};  // The first hundred of the run, as far as they are in the stretch.
+  // As far as nodes have noticed. A write that several have discarded counts for each.
+  std::uint64_t lost_writes = 0;
 
   double per_second(std::uint64_t count) const;
   // The requests of one group of users, or of its part in a region. Null if it has made none.

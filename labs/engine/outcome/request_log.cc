@@ -68,6 +68,32 @@ void RequestLog::begin(core::Time now, core::NodeId node, const Members::Node& u
   open.erase(operation);
 }
 
+void RequestLog::add(core::Time now, core::NodeId node, const Members::Node& user,
+                     std::string_view endpoint, const record::RequestTally& tally) {
+  constexpr core::Duration kLongest = std::chrono::hours(24 * 365);
+  constexpr std::int64_t kMostTicks = 4;
+  const RequestRow row{.began = floor_to(now, kTick),
+                       .latency = std::clamp(tally.latency, core::Duration{}, kLongest),
+                       .count = tally.count,
+                       .ticks = static_cast<std::uint32_t>(
+                           std::clamp<std::int64_t>(tally.spread / kTick, 1, kMostTicks)),
+                       .group = user.group,
+                       .endpoint = endpoints_.intern(endpoint),
+                       .reason = reasons_.intern(tally.reason),
+                       .status = tally.status,
+                       .region = user.location.region};
+  // Open rows cannot be merged, so they must leave room for the others.
+  if (row.status == RequestStatus::open && ++open_count_ > max_rows_ / 2) return;
+  old_width_ = std::max(old_width_, kTick * kMostTicks);
+  if (rows_.size() >= capacity_) make_room(now);
+  const bool is_in_order =
+      rows_.empty() || (rows_.back().began <= row.began &&
+                        rows_.back().began + rows_.back().spread() <= row.began + row.spread());
+  if (!is_in_order) return;
+  rows_.push_back(row);
+  if (row.status >= RequestStatus::failed) failures_[node] += row.count;
+}
+
 void RequestLog::end(core::Time now, core::NodeId node, const core::Completion& completion) {
   const auto request = open_[node].extract(completion.id);
   if (request) close(node, request.mapped(), now, status_of(completion), completion.reason);

@@ -9,6 +9,7 @@
 
 #include "labs/engine/outcome/members.h"
 #include "labs/engine/outcome/totals.h"
+#include "labs/engine/record/tally.h"
 
 namespace outcome {
 
@@ -28,7 +29,7 @@ class WordTable {
   std::map<std::string, Id, std::less<>> ids_{{"", 0}};
 };
 
-enum class RequestStatus : std::uint8_t { open, served, declined, failed, unknown };
+using RequestStatus = record::RequestTally::Status;
 
 // One request, or several that are alike.
 struct RequestRow {
@@ -53,6 +54,9 @@ class RequestLog {
 
   void begin(core::Time now, core::NodeId node, const Members::Node& user, std::uint64_t operation,
              std::string_view endpoint);
+  // For a run that is restored from its plain tables.
+  void add(core::Time now, core::NodeId node, const Members::Node& user, std::string_view endpoint,
+           const record::RequestTally& tally);
   // Ignores an operation that it does not know.
   void end(core::Time now, core::NodeId node, const core::Completion& completion);
   // Its open requests will never be answered.

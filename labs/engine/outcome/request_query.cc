@@ -193,6 +193,19 @@ void RequestQuery::fill(Outcome& outcome) {
     outcome.localities.push_back({members_.group_name(key.first), key.second, finish(tally)});
 }
 
+std::vector<Cohort> RequestQuery::cohorts(core::Time from, core::Time until) {
+  std::map<std::tuple<WordTable::Id, GroupId, core::Region>, Tally> tallies;
+  log_.visit(from, until, [&](const RequestRow& row, std::uint64_t count) {
+    tallies[{row.endpoint, row.group, row.region}].add(row, judge(row), count);
+  });
+  std::vector<Cohort> all;
+  for (auto& [key, tally] : tallies) {
+    const auto [endpoint, group, region] = key;
+    all.push_back({log_.endpoints()[endpoint], members_.group_name(group), region, finish(tally)});
+  }
+  return all;
+}
+
 std::vector<Incident> RequestQuery::incidents(core::Time from, core::Time until,
                                               const std::vector<GivenCommand>& commands) {
   std::map<WordTable::Id, IncidentFinder> finders;

@@ -29,6 +29,7 @@ class RequestQuery {
   Requests sum(core::Time from, core::Time until, const RequestFilter& filter);
   // Fills in the requests of its stretch: all, by endpoint, by group and by region.
   void fill(Outcome& outcome);
+  std::vector<Cohort> cohorts(core::Time from, core::Time until);
   std::vector<Incident> incidents(core::Time from, core::Time until,
                                   const std::vector<GivenCommand>& commands);
   // Where the stretch of Account::recent() begins.

@@ -22,6 +22,18 @@ void SubscriptionLog::on_fact(const core::TopicFact& fact, core::Time now, Total
     on_attempt(waiting_.at(message->second.place).since, now);
 }
 
+void SubscriptionLog::on_tally(const record::MessageTally& tally, Totals& totals) {
+  constexpr core::Duration kOldest = std::chrono::hours(24 * 365);
+  for (const auto& [column, more] : {std::pair{kPublished, tally.published},
+                                     {kProcessed, tally.processed},
+                                     {kFailedAttempts, tally.failed},
+                                     {kDoubled, tally.doubled},
+                                     {kLost, tally.lost}})
+    total(totals, column) = std::max(0.0, total(totals, column) + bounded_count(more));
+  total(totals, kWaiting) = std::max(0.0, bounded_count(tally.waiting));
+  tallied_age_ = std::clamp(tally.oldest_age, core::Duration{}, kOldest);
+}
+
 void SubscriptionLog::add(std::uint64_t identity, core::Time now, Totals& totals) {
   constexpr std::size_t kMaxBatches = 4096;
   ++total(totals, kPublished);
@@ -86,6 +98,7 @@ void SubscriptionLog::give_up_on_old_messages(core::Time now, Totals& totals) {
 }
 
 core::Duration SubscriptionLog::oldest_age(core::Time now) const {
+  if (tallied_age_) return *tallied_age_;
   core::Time oldest = now;
   if (!waiting_.empty()) oldest = std::min(oldest, waiting_.begin()->second.since);
   if (!anonymous_.empty()) oldest = std::min(oldest, anonymous_.front().since);

@@ -11,6 +11,7 @@
 
 #include "labs/engine/outcome/members.h"
 #include "labs/engine/outcome/totals.h"
+#include "labs/engine/record/tally.h"
 #include "mechanisms/core/topic_fact.h"
 
 namespace outcome {
@@ -25,6 +26,8 @@ class SubscriptionLog {
   // Tells apart at most that many waiting messages. Of further ones it knows only the number.
   void set_capacity(std::size_t messages) { capacity_ = messages; }
   void on_fact(const core::TopicFact& fact, core::Time now, Totals& totals);
+  // In place of all facts, for a run that is restored from its plain tables.
+  void on_tally(const record::MessageTally& tally, Totals& totals);
   void on_tick(core::Time tick, Totals& totals) const;
 
   const Subscription& names() const { return names_; }
@@ -75,6 +78,7 @@ class SubscriptionLog {
   std::deque<Batch> anonymous_;         // The waiting messages beyond the capacity.
   std::deque<std::uint64_t> finished_;  // They are forgotten in this order.
   core::Time last_old_attempt_{};       // When the subscriber last worked on its backlog.
+  std::optional<core::Duration> tallied_age_;
 };
 
 }  // namespace outcome

@@ -1,6 +1,7 @@
 // Running totals, and what they were at earlier ticks. The difference between two readings describes
 // the stretch between them. In a long run, the older ticks are thinned out evenly.
 #pragma once
+#include <cmath>
 #include <cstdint>
 #include <vector>
 
@@ -14,6 +15,9 @@ inline constexpr core::Time kEndOfTime{core::Duration(std::int64_t{1} << 60)};
 inline core::Time floor_to(core::Time at, core::Duration unit) {
   return at - at.time_since_epoch() % unit;
 }
+
+// A count from a file, as one that can be added up.
+inline double bounded_count(double count) { return std::abs(count) <= 1e9 ? count : 0; }
 
 class Totals {
  public:

@@ -31,7 +31,7 @@ enum class EventKind : std::uint8_t {
   note,
   refuse,  // node refused something, with a reason. Fields as for note.
   // type: the metric's name. value: total of a counter, value of a gauge, one timing. peer: if it is
-  // about a connection, a node at its other end.
+  // about a connection, a node at its other end. body: in a restored run, the number of samples that it stands for.
   metric,
   show,  // node's displayed state changed. type: its role. value: its epoch. body: its Shown.
   // A client operation began at node. ref: the operation's id. type: its function. body:
@@ -64,13 +64,16 @@ enum class EventKind : std::uint8_t {
   // node subscribed to a topic, or published or handled a message of it. peer: a node of the broker.
   // type: the topic. ref: the event that began the step. body: core::TopicFact.
   topic,
+  // Only in a run that is restored from its plain tables, in place of operations and topic facts. With a peer, which
+  // is a broker: type: the topic. body: MessageTally. Otherwise: type: the endpoint. body: RequestTally.
+  tally,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 26>{
+  return std::array<std::string_view, 27>{
       "command", "send",   "deliver",   "drop",    "timer",    "persist",     "note",
       "refuse",  "metric", "show",      "invoke",  "complete", "crash",       "restart",
       "pause",   "resume", "violation", "arm",     "link",     "environment", "part",
-      "setting", "fact",   "child",     "capture", "topic"};
+      "setting", "fact",   "child",     "capture", "topic",    "tally"};
 }
 
 // A timer as its host sees it, in world time.

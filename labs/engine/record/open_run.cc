@@ -8,10 +8,16 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <set>
+#include <sstream>
 
 #include "labs/engine/record/file_chunks.h"
+#include "labs/engine/record/plain_tables.h"
 #include "labs/engine/record/read_ahead.h"
+#include "labs/engine/record/restore.h"
+#include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/core/text.h"
 
 namespace record {
 namespace {
@@ -30,6 +36,7 @@ int authorize(void*, int action, const char* first, const char*, const char* dat
   if (action == SQLITE_READ && (database == nullptr || std::string_view(database) == "main")) {
     for (const char* table : {"meta", "nodes", "names", "blocks", "sqlite_master", "sqlite_schema"})
       if (std::string_view(first) == table) return SQLITE_OK;
+    if (std::ranges::count(names(PlainTable{}), first) > 0) return SQLITE_OK;
   }
   return SQLITE_DENY;
 }
@@ -66,21 +73,89 @@ void harden_connection(Database& db) {
   db.execute("PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;");
 }
 
-// The schema must match ours exactly, with no extra table, view or trigger.
-void check_schema(Database& db) {
-  std::vector<std::string> expected, found;
-  const std::string ours = kSchema;
-  for (std::size_t at = 0; (at = ours.find("CREATE", at)) != std::string::npos;) {
-    const auto end = ours.find(';', at);
-    expected.emplace_back(ours.substr(at, end - at));
-    at = end;
-  }
+std::set<std::string> statements_in(std::initializer_list<std::string_view> schemas) {
+  std::set<std::string> statements;
+  for (const std::string_view schema : schemas)
+    for (std::size_t at = 0; (at = schema.find("CREATE", at)) != schema.npos;
+         at = schema.find(';', at))
+      statements.emplace(schema.substr(at, schema.find(';', at) - at));
+  return statements;
+}
+
+// In our format, it must match ours exactly, with no extra table, view or trigger. In any other, the tables that
+// we read must be exactly ours, and the rest is never touched.
+void check_schema(Database& db, std::int64_t format) {
+  std::set<std::string> found;
   Statement schema(db, "SELECT type, sql FROM sqlite_master");
   while (schema.step())
-    if (const std::string sql = schema.text(1); !sql.empty()) found.push_back(sql);
-  std::sort(expected.begin(), expected.end());
-  std::sort(found.begin(), found.end());
-  if (expected != found) throw BadRun("its tables do not match the run file schema");
+    if (const std::string sql = schema.text(1); !sql.empty()) found.insert(sql);
+  std::set<std::string> needed = statements_in({kHeaderSchema, kPlainSchema});
+  std::erase_if(needed, [&](const std::string& sql) {
+    return !sql.starts_with(format < kFirstFormatWithTables ? "CREATE TABLE meta("
+                                                            : "CREATE TABLE");
+  });
+  if (format == kFormatVersion ? found != statements_in({kHeaderSchema, kPlainSchema, kBlockSchema})
+                               : !std::ranges::includes(found, needed))
+    throw BadRun("its tables do not match the run file schema");
+}
+
+std::string read_meta(Database& db, const char* key) {
+  Statement select(db, "SELECT value FROM meta WHERE key = ?1");
+  std::string value = select.bind(1, std::string(key)).step() ? select.text(0) : "";
+  if (value.size() > kMaxHeader) throw BadRun("its header is too large");
+  return value;
+}
+
+// What was run, as every format has written it. It has no nodes yet.
+RunHeader read_plain_inputs(Database& db) {
+  RunHeader header{.program = read_meta(db, "program"),
+                   .lab = read_meta(db, "lab"),
+                   .lab_text = read_meta(db, "lab_text"),
+                   .world = read_meta(db, "world"),
+                   .settings = {},
+                   .nodes = {}};
+  core::parse(read_meta(db, "seed"), header.seed);
+  core::parse(read_meta(db, "level"), header.level);
+  std::istringstream settings(read_meta(db, "settings"));
+  for (std::string line; std::getline(settings, line);) header.settings.push_back(line);
+  return header;
+}
+
+RunHeader read_plain_header(Database& db) {
+  RunHeader header = read_plain_inputs(db);
+  std::size_t bytes = 0;
+  for (Statement row(db, "SELECT id, name, kind, family, location FROM nodes ORDER BY id");
+       row.step();) {
+    if (row.integer(0) != std::ssize(header.nodes) + 1)
+      throw BadRun("its nodes are not numbered from 1");
+    NodeInfo& node = header.nodes.emplace_back(
+        NodeInfo{static_cast<core::NodeId>(row.integer(0)), row.text(1), row.text(2), row.text(3)});
+    core::parse_location(row.text(4), node.location);
+    bytes += sizeof node + node.name.size() + node.kind.size() + node.group.size();
+    if (bytes > kMaxHeader) throw BadRun("its header is too large");
+  }
+  return header;
+}
+
+core::Time read_end_of_tables(Database& db) {
+  constexpr std::uint64_t kLatest = std::uint64_t{1} << 59;
+  std::uint64_t nanos = 0;
+  core::parse(read_meta(db, kEndKey), nanos);
+  return core::Time(core::Duration(std::min(nanos, kLatest)));
+}
+
+[[noreturn]] void refuse_run_without_tables(Database& db) {
+  RunHeader header = read_plain_inputs(db);
+  std::string what =
+      "an early version of Faultline recorded it, before run files had plain tables. It ran the "
+      "lab " +
+      core::abbreviate(header.lab) + " with seed " + std::to_string(header.seed);
+  for (const std::string& setting :
+       std::span(header.settings).first(std::min<std::size_t>(header.settings.size(), 20)))
+    what += ", " + core::abbreviate(setting, 100);
+  std::ranges::replace_if(
+      what, [](unsigned char c) { return c < ' '; }, ' ');
+  throw RunWithoutTables(what, std::move(header));
 }
 
 RunHeader read_header(Database& db) {
@@ -177,24 +252,31 @@ std::unique_ptr<Database> open_copy(const std::string& path) {
   throw BadRun("it changes faster than it can be copied");
 }
 
-// Checks that it is a run file of this format.
-void check_format(Database& db) {
+// Checks that it is a run file with plain tables. Returns whether its blocks can be read too.
+bool check_format(Database& db) {
   if (db.query_integer("PRAGMA application_id") != kApplicationId)
     throw BadRun("it is not a run file");
-  const std::int64_t version = db.query_integer("PRAGMA user_version");
-  if (version != kFormatVersion)
-    throw BadRun("another version of Faultline recorded it: it has format " +
-                 std::to_string(version) + ", and this program reads only format " +
-                 std::to_string(kFormatVersion));
   // SQLite's check keeps a bit for each page that the file claims to have.
   if (db.query_integer("PRAGMA page_size") < 4096) throw BadRun("its pages are too small");
-  check_schema(db);
+  const std::int64_t format = db.query_integer("PRAGMA user_version");
+  check_schema(db, format);
+  if (format < kFirstFormatWithTables) refuse_run_without_tables(db);
+  return format == kFormatVersion;
 }
 
-// SQLite's own integrity check, before anything in the file is trusted.
-void check_integrity(Database& db) {
-  Statement check(db, "PRAGMA quick_check(1)");
+// SQLite's own integrity check, before anything in the file is trusted. `what`: a table, or 1 for all.
+void check_integrity(Database& db, std::string_view what = "1") {
+  Statement check(db, ("PRAGMA quick_check(" + std::string(what) + ")").c_str());
   if (!check.step() || check.text(0) != "ok") throw BadRun("it is damaged");
+}
+
+std::shared_ptr<const Recording> open_tables(Database& db) {
+  for (const std::string_view table : {"meta", "nodes"}) check_integrity(db, table);
+  for (const std::string_view table : names(PlainTable{})) check_integrity(db, table);
+  sqlite3_set_authorizer(db.get(), authorize, nullptr);
+  const auto recording = restore_from_tables(db, read_plain_header(db), read_end_of_tables(db));
+  if (const auto began = read_start_time(db)) recording->wall_start(*began);
+  return recording;
 }
 
 Gaps load_gaps(Database& db) {
@@ -236,7 +318,7 @@ std::shared_ptr<const Recording> open_checked(const std::string& given,
                                               const std::atomic<bool>* cancelled) {
   UntrustedFile found(given, cancelled);
   Database& db = *found.db;
-  check_format(db);
+  if (!check_format(db)) return open_tables(db);
   check_integrity(db);
   if (cancelled != nullptr && *cancelled) throw BadRun("it was cancelled");
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
@@ -263,8 +345,11 @@ std::shared_ptr<const Recording> open_checked(const std::string& given,
 RunSummary read_summary_checked(const std::string& given) {
   UntrustedFile found(given, nullptr);
   Database& db = *found.db;
-  check_format(db);
+  const bool has_blocks = check_format(db);
   sqlite3_set_authorizer(db.get(), authorize, nullptr);
+  if (!has_blocks)
+    return {read_plain_header(db), 0, read_end_of_tables(db), read_start_time(db),
+            is_unfinished(db)};
   RunSummary brief{read_header(db), 0, {}, read_start_time(db), is_unfinished(db)};
   const Position last = BlockTable(db).last_position();
   brief.events = static_cast<std::size_t>(last.row + 1);
@@ -277,6 +362,8 @@ template <class Read>
 auto with_error_context(const std::string& path, const Read& read) {
   try {
     return read();
+  } catch (const RunWithoutTables& old) {
+    throw RunWithoutTables(path + " cannot be opened: " + old.what(), old.header);
   } catch (const BadRun& bad) {
     throw BadRun(path + " cannot be opened: " + bad.what());
   } catch (const core::Malformed& bad) {
@@ -310,7 +397,7 @@ void save_bookmarks(const std::string& path, const Bookmarks& bookmarks) {
     if (error) throw BadRun(error.message());
     Database db(real, Database::Mode::write);
     harden_connection(db);
-    check_format(db);
+    if (!check_format(db)) throw BadRun(kOnlyTables);
     // Use a log during the change, so that a reader can recover the file whatever happens to the
     // writer.
     db.execute("PRAGMA journal_mode = WAL");

@@ -57,6 +57,9 @@ class Recording : public Listener {
   void on_event(const Event& event, core::BytesView body) override;
 
   const RunHeader& header() const { return header_; }
+  // It was made from the plain tables of a file in another format (restore.h), and is not the run's own events.
+  bool is_restored() const { return is_restored_; }
+  void mark_as_restored() { is_restored_ = true; }
   // Whether its level keeps such events, and whether it keeps their bodies.
   bool records_kind(EventKind kind) const;
   bool records_body(EventKind kind) const;
@@ -131,6 +134,7 @@ class Recording : public Listener {
   core::NodeNames node_names_;
   std::optional<WallTime> began_;
   std::size_t budget_;
+  bool is_restored_ = false;
   std::atomic<std::size_t> rows_{0};
   std::atomic<std::uint64_t> lost_{0};
   std::shared_ptr<Chunk> writing_;  // Used only by the writer. Null: the last chunk is full.
@@ -155,6 +159,10 @@ class Recording : public Listener {
   std::size_t in_memory_ = 0;
   std::size_t oldest_ = 0;  // The first chunk that was never dropped.
 };
+
+// Why a restored recording cannot serve where the events themselves are needed.
+inline constexpr const char* kOnlyTables =
+    "another version of Faultline recorded it, so only its plain tables can be read";
 
 // One line of text, without the body: for logs and golden scripts.
 std::string format_event_line(const Recording& recording, const Event& event);

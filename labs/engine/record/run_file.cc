@@ -57,9 +57,11 @@ std::string describe_sqlite_error(sqlite3& db) {
 
 }  // namespace
 
-const char* const kSchema = R"sql(
+const char* const kHeaderSchema = R"sql(
 CREATE TABLE meta(key TEXT PRIMARY KEY, value) WITHOUT ROWID;
-CREATE TABLE nodes(id INTEGER PRIMARY KEY, name TEXT, kind TEXT, family TEXT);
+CREATE TABLE nodes(id INTEGER PRIMARY KEY, name TEXT, kind TEXT, family TEXT, location TEXT);
+)sql";
+const char* const kBlockSchema = R"sql(
 CREATE TABLE names(id INTEGER PRIMARY KEY, name TEXT);
 CREATE TABLE blocks(first_row INTEGER PRIMARY KEY, first_id INTEGER, first_ns INTEGER, last_row INTEGER, last_id INTEGER, last_ns INTEGER, events INTEGER, data BLOB);
 )sql";
@@ -76,11 +78,13 @@ void remove_run_file(const std::string& path) {
 Database::Database(const std::string& path, Mode mode) {
   int flags = SQLITE_OPEN_READONLY;
   if (mode == Mode::write) flags = SQLITE_OPEN_READWRITE;
-  if (mode == Mode::create) flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  if (mode == Mode::create || mode == Mode::scratch)
+    flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
   // Debian's SQLite treats any name that begins with `file:` as a URI with options, and `:memory:`
   // as no file at all. An absolute path avoids both.
   std::error_code error_code;
-  std::string name = std::filesystem::absolute(path, error_code).string();
+  std::string name =
+      mode == Mode::scratch ? "" : std::filesystem::absolute(path, error_code).string();
   if (error_code) throw StoreError(error_code.message());
   if (mode == Mode::foreign) {
     name = uri_of(name);
@@ -118,6 +122,10 @@ Statement::Statement(Database& db, const char* sql) : db_(db) {
 
 Statement::~Statement() { sqlite3_finalize(statement_); }
 
+Statement& Statement::bind(int at, std::monostate) {
+  sqlite3_bind_null(statement_, at);
+  return *this;
+}
 Statement& Statement::bind(int at, std::int64_t v) {
   sqlite3_bind_int64(statement_, at, v);
   return *this;

@@ -1,11 +1,12 @@
-// A run file: SQLite, with the events in compressed blocks (block_table.h). run_store.h writes one,
-// and open_run.h opens untrusted ones.
+// A run file: SQLite, with plain tables for people (plain_tables.h), and every event in compressed blocks
+// (block_table.h). run_store.h writes one, and open_run.h opens untrusted ones.
 #pragma once
 #include <atomic>
 #include <functional>
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "labs/engine/record/recording.h"
@@ -19,18 +20,27 @@ namespace record {
 struct BadRun : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
+// A file from before there were plain tables. All that can be read of it is what was run; there are no nodes.
+struct RunWithoutTables : BadRun {
+  RunWithoutTables(const std::string& what, RunHeader of) : BadRun(what), header(std::move(of)) {}
+  RunHeader header;
+};
 // Writing failed: the disk is full, the file is gone.
 struct StoreError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
-inline constexpr std::int32_t kFormatVersion = 11;  // A file of any other format is refused.
+// Raise it when the blocks or the schema change. Of a file in any other format, only the plain tables are read.
+inline constexpr std::int32_t kFormatVersion = 12;
+inline constexpr std::int32_t kFirstFormatWithTables = 12;
 // Keys in `meta`.
 inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970, UTC.
 // Present until the writer has stored the last event.
 inline constexpr const char* kUnfinishedKey = "unfinished";
-extern const char* const kSchema;  // Every CREATE statement.
+// The CREATE statements besides those of kPlainSchema: what was run, which no format may change either, and the events.
+extern const char* const kHeaderSchema;
+extern const char* const kBlockSchema;
 
 // A run file and the files that SQLite keeps beside it. An empty path has none.
 std::vector<std::string> run_file_paths(const std::string& path);
@@ -39,8 +49,8 @@ void remove_run_file(const std::string& path);  // Deletes all of those files.
 // A connection. Closes itself.
 class Database {
  public:
-  // `foreign`: read-only and treated as immutable; side files are ignored.
-  enum class Mode { create, write, read, foreign };
+  // `foreign`: read-only and treated as immutable; side files are ignored. `scratch`: it has no path, and is gone with the connection.
+  enum class Mode { create, write, read, foreign, scratch };
   Database(const std::string& path, Mode mode);
   ~Database();
   Database(const Database&) = delete;
@@ -63,6 +73,7 @@ class Statement {
   Statement(const Statement&) = delete;
   Statement& operator=(const Statement&) = delete;
 
+  Statement& bind(int at, std::monostate);
   Statement& bind(int at, std::int64_t v);
   Statement& bind(int at, double v);
   Statement& bind(int at, const std::string& v);

@@ -19,6 +19,8 @@ namespace {
 
 // The commit interval. Together with the commit time, it stays well below the promised 200 ms.
 constexpr auto kBeat = std::chrono::milliseconds(40);
+// How often the rows of an interval that is not over yet are written again. A beat later, it is still within the 200 ms.
+constexpr auto kTableBeat = std::chrono::milliseconds(110);
 // How often to check for a full chunk while events arrive.
 constexpr auto kPoll = std::chrono::milliseconds(4);
 // The most rows that may be pending before the world waits. Pending rows are lost with the process,
@@ -86,6 +88,7 @@ RunStore::RunStore(Recording& recording, std::string path, Options options)
   if (options_.temporary) remove_run_file(path_);
   else guard_ = std::make_unique<FileGuard>(path_);
   status_.path = options_.temporary ? "" : path_;
+  if (options_.tables) tables_ = options_.tables(recording_);
   recording_.attach_chunk_source(source_);
   recording_.limit_backlog(kBacklog);
   thread_ = std::thread([this] { writer_loop(); });
@@ -177,17 +180,9 @@ void RunStore::store_new_rows() {
   const std::size_t end = full > stored_ && !stop_ && !paused_ ? full : recording_.size();
   while (stored_ < end && !(is_unlinked() && stop_)) {
     check_space();
-    const std::size_t until = std::min(end, (stored_ / kChunkRows + 1) * kChunkRows);
-    const std::size_t names = recording_.names();
-    // Names first, so that no event ever refers to a name that the file lacks.
-    writer_->run_in_transaction([&] {
-      writer_->put_names(recording_, stored_names_, names);
-      writer_->put_rows(recording_, stored_, until);
-    });
-    stored_names_ = names;
-    stored_ = until;
-    stored_until_ = recording_.at(until - 1).event.at;
-    recording_.set_stored_rows(until);
+    const bool is_due = Clock::now() >= tables_completed_ + kTableBeat;
+    store_rows_until(std::min(end, (stored_ / kChunkRows + 1) * kChunkRows),
+                     is_due ? TableSource::Extent::recent : TableSource::Extent::settled);
     // After a pause the backlog is large. The world is slowed down until it is written, but never
     // stopped.
     if (backlog_ > kBacklog)
@@ -196,7 +191,34 @@ void RunStore::store_new_rows() {
     enforce_size_limit();
     publish_status();
   }
-  if (!is_unlinked()) store_meta();
+  if (is_unlinked()) return;
+  if (are_tables_behind_ && Clock::now() >= tables_completed_ + kTableBeat)
+    complete_tables(TableSource::Extent::recent);
+  store_meta();
+}
+
+// Events and tables are in one transaction, so the tables never know more than the blocks.
+void RunStore::store_rows_until(std::size_t until, TableSource::Extent extent) {
+  const std::size_t names = recording_.names();
+  const core::Time end = recording_.at(until - 1).event.at;
+  if (tables_) tables_->add_rows(until, extent, table_rows_);
+  // Names first, so that no event ever refers to a name that the file lacks.
+  writer_->run_in_transaction([&] {
+    writer_->put_names(recording_, stored_names_, names);
+    writer_->put_rows(recording_, stored_, until);
+    if (tables_) writer_->put_tables(table_rows_, end);
+  });
+  table_rows_.clear();
+  are_tables_behind_ = extent == TableSource::Extent::settled;
+  if (!are_tables_behind_) tables_completed_ = Clock::now();
+  stored_names_ = names;
+  stored_ = until;
+  stored_until_ = end;
+  recording_.set_stored_rows(until);
+}
+
+void RunStore::complete_tables(TableSource::Extent extent) {
+  if (tables_ && stored_ > 0) store_rows_until(stored_, extent);
 }
 
 void RunStore::store_meta() {
@@ -302,6 +324,8 @@ void RunStore::reopen_file(const std::string& path, bool log_is_whole) {
   stored_ = writer_->row_count();
   stored_bookmarks_ = nullptr;
   stored_gaps_.clear();
+  if (tables_ && !log_is_whole)
+    tables_ = options_.tables(recording_);  // It writes all its rows again.
   std::string notice;
   if (path != before) notice = before + " was moved; recording continues in " + path;
   else if (log_is_whole) notice = path + "-wal was removed; no data was lost";
@@ -331,6 +355,7 @@ void RunStore::enforce_size_limit() {
   const std::uint64_t most = limit - limit / 5;  // The rest is for the log.
   const auto used = [&] { return writer_->file_size() - writer_->reusable_bytes(); };
   if (used() <= most) return;
+  writer_->limit_tables(limit / 4);
   source_->allow_missing_rows();
   while (used() > most - most / 8 && prune_next_chunk()) checkpoint_if_due();
 }
@@ -398,9 +423,13 @@ void RunStore::store_essential_rows() {
     Gaps gaps = recording_.gaps();
     add_gap(gaps,
             {first.id, last.id, first.at, last.at, end - begin - stored_rows, Gap::Cause::disk});
+    if (tables_) tables_->add_rows(end, TableSource::Extent::all, table_rows_);
+    std::erase_if(table_rows_,
+                  [](const PlainRow& row) { return row.table != PlainTable::commands; });
     writer_->run_in_transaction([&] {
       writer_->put_names(recording_, stored_names_, names);
       writer_->put_rows(recording_, begin, end, RunWriter::RowSelection::kept_in_gaps);
+      if (tables_) writer_->put_tables(table_rows_, last.at);
       writer_->put_meta(kGapsKey, serialize_gaps(gaps));
     });
   } catch (const std::exception&) {
@@ -415,6 +444,7 @@ void RunStore::close_file() {
   try {
     if (!paused_) store_new_rows();  // The log may have been truncated since the last check.
     if (is_unlinked()) return;
+    if (!paused_) complete_tables(TableSource::Extent::all);
     if (!paused_) writer_->mark_finished();
     source_->reopen(path_, [&] {
       writer_->checkpoint();

@@ -14,7 +14,7 @@
 #include <string>
 #include <thread>
 
-#include "labs/engine/record/recording.h"
+#include "labs/engine/record/plain_tables.h"
 
 namespace record {
 
@@ -53,6 +53,7 @@ class RunStore {
     std::function<DiskSpace(const std::string&)> space = disk_space;
     // Nobody reads the run while it grows, so what is safe in the file leaves the memory at once.
     bool write_only = false;
+    TableSource::Factory tables{};  // Without it, the plain tables stay empty.
   };
   static constexpr std::uint64_t kMinLimit = 4u << 20;
 
@@ -86,6 +87,8 @@ class RunStore {
   void writer_loop();
   void store_new_rows();
   std::size_t rows_in_full_chunks() const;
+  void store_rows_until(std::size_t until, TableSource::Extent extent);
+  void complete_tables(TableSource::Extent extent);
   void store_meta();
   void run_injected_sql();
   void handle_file_changes();
@@ -110,6 +113,10 @@ class RunStore {
   std::unique_ptr<RunWriter> writer_;
   std::unique_ptr<FileGuard> guard_;  // Null: the file has no name.
   std::shared_ptr<LiveFileChunks> source_;
+  std::unique_ptr<TableSource> tables_;
+  std::vector<PlainRow> table_rows_;      // Until they are committed.
+  bool are_tables_behind_ = false;        // They lack a part of the last interval,
+  Clock::time_point tables_completed_{};  // and did not at this time.
   std::atomic<std::size_t> stored_{0};
   std::size_t stored_names_ = 1;
   // The recording's bookmarks as stored in the file,

@@ -23,7 +23,7 @@ RunWriter::RunWriter(const std::string& path, const RunHeader& header,
   db_.execute(("PRAGMA synchronous = OFF; PRAGMA page_size = " + std::to_string(kPage) +
                "; PRAGMA journal_mode = WAL; BEGIN")
                   .c_str());
-  db_.execute(kSchema);
+  for (const char* const schema : {kHeaderSchema, kPlainSchema, kBlockSchema}) db_.execute(schema);
   db_.execute(("PRAGMA application_id = " + std::to_string(kApplicationId) +
                "; PRAGMA user_version = " + std::to_string(kFormatVersion))
                   .c_str());
@@ -43,12 +43,14 @@ RunWriter::RunWriter(const std::string& path, const RunHeader& header,
         .bind(1, std::string(kBeganKey))
         .bind(2, std::int64_t{began->time_since_epoch().count()})
         .step();
-  Statement node(db_, "INSERT INTO nodes VALUES(?1, ?2, ?3, ?4)");
+  Statement node(db_, "INSERT INTO nodes VALUES(?1, ?2, ?3, ?4, ?5)");
   for (const auto& info : header.nodes)
     node.bind(1, std::int64_t{info.id})
         .bind(2, info.name)
         .bind(3, info.kind)
         .bind(4, info.group)
+        .bind(5,
+              info.location.region == core::Region::none ? "" : core::location_text(info.location))
         .step();
   db_.execute("COMMIT");
   checkpoint();  // From now on it is a valid run file, whatever happens to the log.
@@ -113,6 +115,14 @@ void RunWriter::put_rows(const Recording& recording, std::size_t begin, std::siz
         events_.push_back({static_cast<std::int64_t>(begin), chunk->event(i), chunk->body_of(i)});
     blocks_.insert(events_);
   }
+}
+
+void RunWriter::put_tables(const std::vector<PlainRow>& rows, core::Time end) {
+  put_plain_rows(db_, rows);
+  Statement(db_, "INSERT OR REPLACE INTO meta VALUES(?1, ?2)")
+      .bind(1, std::string(kEndKey))
+      .bind(2, std::int64_t{end.time_since_epoch().count()})
+      .step();
 }
 
 void RunWriter::put_meta(const char* key, const core::Bytes& value) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "labs/engine/record/block_table.h"
+#include "labs/engine/record/plain_tables.h"
 
 namespace record {
 
@@ -26,6 +27,8 @@ class RunWriter {
   enum class RowSelection { all, kept_in_gaps };
   void put_rows(const Recording& recording, std::size_t begin, std::size_t end,
                 RowSelection which = RowSelection::all);
+  void put_tables(const std::vector<PlainRow>& rows, core::Time end);
+  void limit_tables(std::uint64_t bytes) { limit_plain_tables(db_, bytes); }
   void put_meta(const char* key, const core::Bytes& value);
   void put_meta(const char* key, const std::string& value);
   void mark_finished();

@@ -1,5 +1,6 @@
 #include "labs/engine/replay/record_recipe.h"
 
+#include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/open_run.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/record/spill.h"
@@ -49,7 +50,7 @@ RecordedRun record_recipe(const Recipe& recipe, const std::string& path,
   }
   record::Recording recording(recipe.header);
   recording.wall_start(std::chrono::system_clock::now());
-  record::RunStore store(recording, path);
+  record::RunStore store(recording, path, {.tables = outcome::make_table_builder});
   try {
     making.world().add_listener(&recording);
     run_to_end(recipe, making, progress);

@@ -151,6 +151,7 @@ class Replayer {
 }  // namespace
 
 Result replay(const Recording& recording, const Progress& progress) {
+  if (recording.is_restored()) throw NotReproducible(record::kOnlyTables);
   return Replayer(recording, progress).run();
 }
 

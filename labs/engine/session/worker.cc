@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/world/loopback/loopback.h"
 
@@ -82,7 +83,9 @@ Session::Worker::Worker(const SessionConfig& origin, std::optional<ForkHistory> 
   if (origin.path.empty()) spill_ = std::make_unique<record::Spill>(*live_);
   else
     store_ = std::make_unique<record::RunStore>(
-        *live_, origin.path, record::RunStore::Options{.space = origin.disk_space});
+        *live_, origin.path,
+        record::RunStore::Options{.space = origin.disk_space,
+                                  .tables = outcome::make_table_builder});
   world_->add_listener(facts_.get());
   world_->add_listener(live_.get());
   world_->add_listener(&witness_);

@@ -286,6 +286,7 @@ class PerfettoWriter {
       case Kind::child:
       case Kind::capture:
       case Kind::topic:
+      case Kind::tally:
       case Kind::setting:
       case Kind::part:
         break;

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <limits>
 
+#include "labs/engine/outcome/summary.h"
 #include "labs/engine/timeline/timeline.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/rng.h"
@@ -203,7 +204,7 @@ TEST(Account, SurvivesHostileEvents) {
     for (const core::Time until : times) {
       const Outcome stretch = account.between(from, until);
       stretch.headline();
-      for (const Incident& incident : stretch.incidents) EXPECT_NE(incident.text(), "");
+      EXPECT_NE(summarize(account, stretch.from, stretch.until).verdict, "");
       for (const NodeLoad& node : stretch.nodes) EXPECT_LE(node.utilization.value_or(0), 1);
     }
   }

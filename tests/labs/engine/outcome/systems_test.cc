@@ -1,4 +1,5 @@
 // What the account says about real systems in trouble.
+#include "labs/engine/outcome/summary.h"
 #include "tests/labs/systems/system_run.h"
 
 namespace outcome::system_tests {
@@ -38,10 +39,10 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
   EXPECT_GT(account.recent(core::Time(4s)).all.failed, 70u) << "scrubbed back";
   EXPECT_EQ(said(run), "");
 
-  const std::vector<Incident> incidents = account.whole_run().incidents;
-  ASSERT_EQ(incidents.size(), 1u);
-  EXPECT_EQ(incidents[0].text(),
-            "View requests failed from 3.0 s to 4.0 s, after `crash api; skew users +1ms`.");
+  EXPECT_EQ(account.whole_run().incidents.size(), 1u);
+  EXPECT_EQ(summarize(account).verdict,
+            "100 % of view requests failed for 1.0 s, from 3.0 s to 4.0 s, after `crash api; skew "
+            "users +1ms`.");
 }
 
 TEST(Outcome, AnIncidentIsNotOverBecauseItsLatestTimeoutsAreStillToCome) {
@@ -51,7 +52,7 @@ TEST(Outcome, AnIncidentIsNotOverBecauseItsLatestTimeoutsAreStillToCome) {
   run.run_for(4s);
   const std::vector<Incident> incidents = run.stats.account().whole_run().incidents;
   ASSERT_EQ(incidents.size(), 1u);
-  EXPECT_FALSE(incidents[0].until) << incidents[0].text();
+  EXPECT_FALSE(incidents[0].until);
 }
 
 TEST(Outcome, ARareEndpointThatAlwaysFailsIsNamedAtEveryMoment) {
