@@ -1,4 +1,5 @@
 // `faultline export RUN --format F --out PATH`.
+#include <filesystem>
 #include <iostream>
 
 #include "app/cli/cli.h"
@@ -10,6 +11,7 @@
 #include "app/window/platform/animation_export.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
 #include "labs/output/exports/exports.h"
+#include "labs/output/exports/sqlite_export.h"
 #include "labs/text/format.h"
 #include "mechanisms/core/text.h"
 
@@ -36,9 +38,26 @@ int export_animation(const ExportArguments& a, std::shared_ptr<const record::Rec
   return kValid;
 }
 
+int export_sweep(const ExportArguments& a) try {
+  const sweep::SweepResults results = sweep::read_sweep_results(a.path);
+  if (a.format != "sqlite")
+    return report_error(kUsage, "a sweep can be exported only with --format sqlite");
+  exports::AtomicOutput out(
+      a.out, {.replace = a.force, .inputs = {a.path + "/sweep.json", a.path + "/results.jsonl"}});
+  exports::write_sweep_database(results, out);
+  out.finish();
+  std::cout << strings::format_integer(results.lines.size(), "run") << " written to "
+            << escape_line(a.out) << "\n";
+  return kValid;
+} catch (const sweep::BadSweep& bad) {
+  return report_error(kBadData, bad.what());
+}
+
 }  // namespace
 
 int export_run(const ExportArguments& a) {
+  if (std::error_code ignored; std::filesystem::exists(a.path + "/sweep.json", ignored))
+    return catch_run_file_errors(a.path, [&] { return export_sweep(a); });
   exports::ExportRequest request;
   request.format = exports::find_format(a.format);
   request.path = a.out;
@@ -55,6 +74,10 @@ int export_run(const ExportArguments& a) {
       if (a.format == kPicture) return export_picture(a, recording);
       if (a.format == window::kAnimationFormat.name)
         return export_animation(a, recording, request.range);
+      if (const std::string notice = exports::size_notice(
+              *request.format, exports::count_events(*recording, request.range));
+          !notice.empty())
+        std::cerr << notice << std::endl;
       const auto written = exports::export_recording(*recording, request);
       std::cout << strings::format_integer(written.events, "event") << " written to "
                 << escape_line(a.out) << "\n";

@@ -125,7 +125,9 @@ void add_export_subcommand(CLI::App& app, ExportArguments& a) {
   format_names.emplace_back(window::kAnimationFormat.name);
   auto* out = add_subcommand(app, "export", "Export a run for use in other tools.",
                              "faultline export /tmp/a.run --format json --out /tmp/a.jsonl");
-  out->add_option("run", a.path, "A run file")->type_name("")->required();
+  out->add_option("run", a.path, "A run file or, for sqlite, the folder of a sweep")
+      ->type_name("")
+      ->required();
   out->add_option("--format", a.format, wrap_list(strings::join_list(format_names, "or")))
       ->type_name("FORMAT")
       ->check(choice_validator(format_names));

@@ -140,7 +140,7 @@ TEST(Usage, AWordWithNoCloseMatchListsAllChoices) {
   expect_refused({"check", "x", "--model", "zzzzzzzzzzz"},
                  "register, cas-register, kv, mutex and multi-register");
   expect_refused({"fuzz", "raft", "--flaw", "zzzzzzz"}, "forget_vote");
-  expect_refused({"export", "x", "--format", "toml2", "--out", "y"}, "csv, json, perfetto");
+  expect_refused({"export", "x", "--format", "toml2", "--out", "y"}, "csv, json, sqlite");
 }
 
 TEST(Usage, AWrongValueSaysWhatTheOptionTakes) {

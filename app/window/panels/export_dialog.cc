@@ -7,6 +7,7 @@
 #include "app/window/platform/input_queue.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/engine/record/open_run.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -21,6 +22,13 @@ std::string replace_extension(const std::string& name, const exports::Format& be
 
 std::string format_time_range(const std::pair<core::Time, core::Time>& of) {
   return strings::format_time(of.first) + " to " + strings::format_time(of.second);
+}
+
+// 0 if it cannot be read, which the export itself will report.
+std::size_t events_in_file(const std::string& path) try {
+  return record::read_run_summary(path).events;
+} catch (const record::BadRun&) {
+  return 0;
 }
 
 // Four that most people want, and on request all others.
@@ -38,6 +46,7 @@ void ExportDialog::open(Source source, std::function<void()> wake) {
   task_.reset();
   source_ = std::move(source);
   wake_ = std::move(wake);
+  events_ = source_.run ? source_.run->size() : events_in_file(source_.path);
   open_ = true;
   range_ = Span::whole;
   chooser_.close();
@@ -64,6 +73,13 @@ std::string ExportDialog::target_path() const {
   return library::expand_home(folder_) + "/" + name_;
 }
 
+exports::Range ExportDialog::chosen_range() const {
+  const auto& chosen = range_ == Span::shown    ? source_.shown
+                       : range_ == Span::marked ? source_.marked
+                                                : std::nullopt;
+  return chosen ? exports::Range{chosen->first, chosen->second} : exports::Range{};
+}
+
 void ExportDialog::begin(bool force) {
   library::ExportJobSpec job;
   job.run = source_.run;
@@ -72,10 +88,7 @@ void ExportDialog::begin(bool force) {
   job.force = force;
   job.format = format_;
   if (job.format->name == "plot") job.metric = metrics_;
-  const auto& chosen = range_ == Span::shown    ? source_.shown
-                       : range_ == Span::marked ? source_.marked
-                                                : std::nullopt;
-  if (chosen) job.range = {chosen->first, chosen->second};
+  job.range = chosen_range();
   task_ = std::make_unique<ExportTask>(std::move(job), source_.step, wake_);
 }
 
@@ -141,6 +154,11 @@ void ExportDialog::draw_form() {
   draw_formats();
   gap(6);
   draw_ranges();
+  const std::size_t events = source_.run && range_ != Span::whole
+                                 ? exports::count_events(*source_.run, chosen_range())
+                                 : events_;
+  if (const std::string notice = exports::size_notice(*format_, events); !notice.empty())
+    paragraph(notice, theme().warn);
   gap(6);
   const bool bad_name =
       name_.empty() || name_.find('/') != std::string::npos || name_ == "." || name_ == "..";

@@ -34,6 +34,7 @@ struct ExportDialog {
   void choose_format(const exports::Format& format);
   void draw_formats();
   void draw_ranges();
+  exports::Range chosen_range() const;
   void draw_form();
   void draw_result(ActionQueue& actions);
   void begin(bool force);
@@ -41,6 +42,7 @@ struct ExportDialog {
 
   bool open_ = false;
   Source source_;
+  std::size_t events_ = 0;  // Of the whole run.
   std::function<void()> wake_;
   const exports::Format* format_ = &exports::formats().front();
   bool all_formats_ = false;

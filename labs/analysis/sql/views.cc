@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "labs/analysis/sql/plain_views.h"
 #include "labs/engine/catalog/body_text.h"
 #include "labs/engine/record/run_file.h"
 #include "mechanisms/core/codec.h"
@@ -314,6 +315,7 @@ Cell metric_cell(EventReader& reader, std::size_t row, int column) {
 Cell command_cell(EventReader& reader, std::size_t row, int column) {
   const Event e = reader.event(row);
   if (column == 2) return text_cell(reader.body(row));
+  if (column == 4) return static_cast<double>(to_nanos(e.at)) / 1e9;
   return e.type == 0 ? Cell() : reader.name_cell(e.type);
 }
 Cell note_cell(EventReader& reader, std::size_t row, int column) {
@@ -340,7 +342,7 @@ class NodeRows : public RowSource {
 }  // namespace
 
 const std::vector<View>& views() {
-  static const std::vector<View> table{
+  static const std::vector<View> table = with_plain_views({
       {"events",
        "everything that happened",
        {{"row", "INTEGER", "numbered from 0, without gaps"},
@@ -395,8 +397,8 @@ const std::vector<View>& views() {
        {{"row", "INTEGER", "row in events"},
         {"t_ns", "INTEGER", "when"},
         {"command", "TEXT", "as it was given"},
-        {"because", "TEXT",
-         "the command that triggered it: flap, stop, ..; NULL: given directly"}}},
+        {"because", "TEXT", "the command that triggered it: flap, stop, ..; NULL: given directly"},
+        {"t", "REAL", "when, in seconds"}}},
       {"notes",
        "log messages, crashes, broken guarantees",
        {{"row", "INTEGER", "row in events"},
@@ -410,7 +412,7 @@ const std::vector<View>& views() {
         {"name", "TEXT", "S1"},
         {"kind", "TEXT", "raft"},
         {"family", "TEXT", "its group in the lab file"}}},
-  };
+  });
   return table;
 }
 
@@ -426,6 +428,7 @@ std::vector<std::unique_ptr<RowSource>> make_row_sources(const Recording& record
       std::make_unique<EventKindRows>(recording, lists, &RowIndex::commands, command_cell));
   sources.push_back(std::make_unique<EventKindRows>(recording, lists, &RowIndex::notes, note_cell));
   sources.push_back(std::make_unique<NodeRows>(recording));
+  add_plain_row_sources(recording, sources);
   return sources;
 }
 

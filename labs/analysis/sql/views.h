@@ -21,9 +21,10 @@ struct View {
   const char* name;
   const char* says;
   std::vector<Column> columns;
+  bool is_plain_table = false;  // A run file has it under the same name, with the same columns.
 };
 
-// All views: events, messages, operations, metrics, commands, notes, nodes.
+// All views: those of the events, and then those that a run file has as plain tables.
 const std::vector<View>& views();
 
 // NULL, a number, text, bytes.

@@ -1,6 +1,9 @@
 #include "labs/output/exports/exports.h"
 
+#include <cmath>
+
 #include "labs/output/exports/writers.h"
+#include "labs/text/format.h"
 
 namespace exports {
 
@@ -9,13 +12,18 @@ const std::vector<Format>& formats() {
       {"csv", "CSV tables", "",
        "A folder of tables: events, messages, metrics, operations, commands. For spreadsheets, "
        "pandas, R.",
-       write_csv},
+       write_csv, 200},
       {"json", "JSON lines", ".jsonl",
-       "One line per event; the first line describes the run. For jq and scripts.", write_json},
+       "One line per event; the first line describes the run. For jq and scripts.", write_json,
+       210},
+      {"sqlite", "SQLite database", ".sqlite",
+       "Everything that `faultline sql` shows, as ordinary tables with indexes. For sqlite3, "
+       "Python and DuckDB.",
+       write_sqlite, 280},
       {"perfetto", "Perfetto trace", ".perfetto.json",
        "Nodes as tracks, steps as slices, messages as flows, metrics as counters. For "
        "ui.perfetto.dev.",
-       write_perfetto},
+       write_perfetto, 180},
       {"otlp", "OpenTelemetry traces", ".otlp.json",
        "One trace per client request, showing its path through the nodes. For Jaeger, Tempo and "
        "Grafana.",
@@ -52,7 +60,8 @@ const std::vector<Format>& formats() {
        "informative ones.",
        write_plot},
       {"html", "Report", ".html",
-       "A page with the run's setup, commands and check results, with pictures. Works offline in "
+       "A page that tells who was affected and why, with the diagram at each moment, plots and "
+       "checks. Works offline in "
        "any browser.",
        write_html},
   };
@@ -65,11 +74,28 @@ const Format* find_format(std::string_view name) {
   return nullptr;
 }
 
+std::string size_notice(const Format& format, std::size_t events) {
+  constexpr double kWorthSaying = 200e6;
+  const auto bytes = static_cast<double>(events * format.bytes_per_event);
+  if (bytes < kWorthSaying) return "";
+  return "This export will take about " + strings::format_bytes(std::round(bytes / 1e7) * 1e7) +
+         ". A shorter range takes less.";
+}
+
+std::size_t count_events(const record::Recording& recording, const Range& range) {
+  const std::size_t end = range.to == core::Time::max()
+                              ? recording.size()
+                              : recording.first_at_or_after(range.to + core::Duration(1));
+  return end - std::min(end, recording.first_at_or_after(range.from));
+}
+
 ExportResult export_recording(const record::Recording& recording, const ExportRequest& request) {
   AtomicOutput out(request.path, {.replace = request.force,
                                   .inputs = request.inputs,
                                   .is_folder = request.format->ending.empty()});
   ExportContext e(recording, request, out);
+  if (recording.is_restored())
+    e.warning = std::string("This holds no single events: ") + record::kOnlyTables + ".";
   request.format->write(e);
   out.finish();
   return {e.end - e.begin, std::move(e.warning)};
@@ -81,11 +107,7 @@ ExportContext::ExportContext(const record::Recording& recording,
       request(export_request),
       out(to),
       begin(run.first_at_or_after(export_request.range.from)),
-      end(export_request.range.to == core::Time::max()
-              ? run.size()
-              : run.first_at_or_after(export_request.range.to + core::Duration(1))) {
-  if (end < begin) end = begin;
-}
+      end(begin + count_events(run, export_request.range)) {}
 
 void ExportContext::report_progress(std::size_t row) const {
   if (!request.progress) return;

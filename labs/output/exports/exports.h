@@ -21,6 +21,7 @@ struct Format {
   std::string_view ending;  // The file extension; empty: the output is a folder.
   std::string_view help;    // Who reads it.
   void (*write)(ExportContext&);
+  std::size_t bytes_per_event = 0;  // Roughly, if its size grows with the events.
 };
 // In the order in which they are offered.
 const std::vector<Format>& formats();
@@ -31,6 +32,10 @@ struct Range {
   core::Time from{};
   core::Time to = core::Time::max();
 };
+
+// "This export will take about 640 MB." Empty unless it takes hundreds of megabytes.
+std::string size_notice(const Format& format, std::size_t events);
+std::size_t count_events(const record::Recording& recording, const Range& range);
 
 // Human-readable text for an event's body.
 using BodyFormatter =

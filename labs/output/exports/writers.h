@@ -134,6 +134,7 @@ class InFlightMessages {
 
 void write_csv(ExportContext& e);
 void write_json(ExportContext& e);
+void write_sqlite(ExportContext& e);
 void write_perfetto(ExportContext& e);
 void write_otlp(ExportContext& e);
 void write_shiviz(ExportContext& e);

@@ -90,7 +90,13 @@ TEST(Question, EveryViewHasTheRowsThatTheRecordingHas) {
                                count_of(run, EventKind::crash) +
                                count_of(run, EventKind::violation));
   EXPECT_EQ(rows("nodes"), run.header().nodes.size());
-  for (const View& view : views()) EXPECT_GT(rows(view.name), 0u) << view.name;
+  const auto sharded = exports::lab_run("everything-at-once", 1),
+             messaging = exports::lab_run("slow-subscriber", 1);
+  for (const View& view : views()) {
+    const std::string count = std::string("select count(*) from ") + view.name;
+    EXPECT_GT(number(run, count) + number(*sharded, count) + number(*messaging, count), 0)
+        << view.name;
+  }
 }
 
 TEST(Question, EveryEventMatchesTheRecording) {
