@@ -18,6 +18,7 @@
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/run_file.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/world/loopback/loopback.h"
@@ -161,7 +162,12 @@ void print_steps(const guide::LabResult& result) {
 void print_verdict(const RunArguments& a, const guide::LabResult& result,
                    const record::RunHeader& header) {
   if (result.passed()) {
-    std::cout << "\npassed\n";
+    const auto goals = std::ranges::count_if(
+        result.steps, [](const guide::StepResult& step) { return !step.lines.empty(); });
+    if (goals == 0) std::cout << "\nfinished; it has no goals to pass\n";
+    else
+      std::cout << "\npassed the goals of "
+                << strings::format_integer(static_cast<std::uint64_t>(goals), "step") << "\n";
     return;
   }
   std::string line = rerun_command(a.lab, header);
@@ -343,7 +349,7 @@ int execute_lab(const RunArguments& given) {
   recording.wall_start(std::chrono::system_clock::now());
   std::unique_ptr<record::RunStore> store;
   if (!a.record.empty()) {
-    record::RunStore::Options how{.write_only = true};
+    record::RunStore::Options how{.write_only = true, .tables = outcome::make_table_builder};
     if (!a.record_limit.empty()) core::parse(a.record_limit, how.limit);
     store = std::make_unique<record::RunStore>(recording, a.record, how);
     world.add_listener(&recording);
@@ -369,11 +375,12 @@ int execute_lab(const RunArguments& given) {
     return store_status != kValid ? store_status : verdict;
   }
   if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
+  std::cout << format_summary(facts) << (result.steps.empty() ? "" : "\n");
   print_steps(result);
   if (!result.violation.empty())
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";
-  std::cout << "\n" << format_summary(facts, world.event_count());
+  std::cout << "\n" << format_counts(facts, world.event_count());
   if (gateways) print_gateway_stats(*gateways);
   print_stalls(world);
   print_verdict(a, result, recording.header());

@@ -13,6 +13,7 @@
 #include "labs/guide/lab_state.h"
 #include "labs/text/format.h"
 #include "labs/text/shell_quote.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
@@ -47,6 +48,13 @@ void print_rerun_command(const record::RunHeader& h, const std::string& path) {
             << escape_line(rerun_command(in_catalog ? h.lab : "lab.md", h)) << "\n";
 }
 
+void print_inputs_of_early_run(const record::RunHeader& h, const std::string& path) {
+  std::cout << format_run_header(h)
+            << "\nAn early version of Faultline recorded this run, before run files had plain "
+               "tables, so only its lab, seed and settings can be read.\n";
+  print_rerun_command(h, path);
+}
+
 void print_run_summary(const record::Recording& recording, const std::string& path) {
   const auto& h = recording.header();
   guide::LabState facts(h.nodes);
@@ -61,14 +69,10 @@ void print_run_summary(const record::Recording& recording, const std::string& pa
       commands.push_back({strings::format_seconds(e.at.time_since_epoch()),
                           escape_line({reinterpret_cast<const char*>(body.data()), body.size()})});
   });
-  std::cout << format_run_header(h) << "digest " << strings::format_hex(recording.digest(), 16)
-            << (h.level == record::DetailLevel::bodies
-                    ? ""
-                    : "  level " + std::string(core::name_of(h.level)))
-            << "\n"
-            << (recording.wall_start()
-                    ? "began " + window::format_wall_time(*recording.wall_start()) + "\n\n"
-                    : "\n");
+  std::cout << format_run_header(h) << "\n";
+  if (recording.is_restored())
+    std::cout << strings::capitalize(record::kOnlyTables)
+              << ". Times are exact to a second, and latencies are estimates.\n\n";
   if (record::read_run_summary(path).unfinished)
     std::cout << "not finished: this run is still being recorded, or its recording was cut short. "
                  "The file ends at "
@@ -76,18 +80,32 @@ void print_run_summary(const record::Recording& recording, const std::string& pa
   for (const record::Gap& gap : recording.gaps())
     std::cout << "gap: " << record::gap_text(gap) << "\n";
   if (!recording.gaps().empty()) std::cout << "\n";
-  if (!facts.violation().empty())
-    std::cout << "violation: " << escape_text(facts.violation()) << "\n\n";
-  std::cout << node_groups_text(h.nodes) << "\n" << format_summary(facts, recording.size()) << "\n";
-  std::vector<std::vector<std::string>> rows{{"event", "count"}};
-  for (const auto& [kind, count] : kinds) rows.push_back({kind, strings::format_integer(count)});
-  std::cout << format_table(rows);
+  std::cout << format_summary(facts);
   if (!commands.empty()) std::cout << "\ncommands\n" << format_headerless_table(commands);
   std::vector<std::vector<std::string>> bookmarks;
   for (const auto& bookmark : *recording.bookmarks())
     bookmarks.push_back({strings::format_seconds(bookmark.at.time_since_epoch()),
                          bookmark.opens ? "opens here" : "", escape_line(bookmark.text)});
   if (!bookmarks.empty()) std::cout << "\nbookmarks\n" << format_headerless_table(bookmarks);
+  std::cout << "\n" << node_groups_text(h.nodes);
+  if (!facts.violation().empty())
+    std::cout << "\nviolation: " << escape_text(facts.violation()) << "\n";
+  if (recording.is_restored()) {
+    std::cout << "\nagain: faultline replay " << escape_line(strings::shell_quote(path))
+              << " --record new.run\n";
+    return;
+  }
+  std::vector<std::vector<std::string>> rows{{"event", "count"}};
+  for (const auto& [kind, count] : kinds) rows.push_back({kind, strings::format_integer(count)});
+  std::cout << "\n"
+            << format_counts(facts, recording.size()) << "\n"
+            << format_table(rows) << "\ndigest " << strings::format_hex(recording.digest(), 16)
+            << (h.level == record::DetailLevel::bodies
+                    ? ""
+                    : "  level " + std::string(core::name_of(h.level)))
+            << "\n";
+  if (recording.wall_start())
+    std::cout << "began " << window::format_wall_time(*recording.wall_start()) << "\n";
   print_rerun_command(h, path);
 }
 
@@ -95,9 +113,14 @@ void print_run_summary(const record::Recording& recording, const std::string& pa
 
 int show_run(const ShowArguments& a) {
   return catch_run_file_errors(a.path, [&] {
-    const auto recording = catalog::open_run(a.path);
-    if (a.lab) std::cout << escape_text(recording->header().lab_text);
-    else print_run_summary(*recording, a.path);
+    try {
+      const auto recording = catalog::open_run(a.path);
+      if (a.lab) std::cout << escape_text(recording->header().lab_text);
+      else print_run_summary(*recording, a.path);
+    } catch (const record::RunWithoutTables& old) {
+      if (a.lab) std::cout << escape_text(old.header.lab_text);
+      else print_inputs_of_early_run(old.header, a.path);
+    }
     return kValid;
   });
 }

@@ -56,9 +56,10 @@ TEST(Record, ShowReportsARunsOriginAndTheSameNumbers) {
       << show.out;
   EXPECT_TRUE(has(show.out, "servers  raft   5  S1 S2 S3 S4 S5\n")) << show.out;
   EXPECT_TRUE(has(show.out, " s  crash leader\n")) << show.out;
-  const char* numbers = R"(\d s  ([\d,]+ .*ms)\n)";
-  EXPECT_NE(found(ran.out, numbers), "");
-  EXPECT_EQ(found(show.out, numbers), found(ran.out, numbers));
+  for (const char* numbers : {R"(crashes\n *[\d.]+ s +(.*)\n)", R"(\nreads +(.*ms)\n)"}) {
+    EXPECT_NE(found(ran.out, numbers), "");
+    EXPECT_EQ(found(show.out, numbers), found(ran.out, numbers));
+  }
 }
 
 TEST(Record, TheSameSeedGivesTheSameDigest) {

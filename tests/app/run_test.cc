@@ -40,7 +40,7 @@ TEST(Run, PassesWhenEveryConditionWasMet) {
   EXPECT_TRUE(std::regex_search(
       ran.out, std::regex("^faultline [0-9.]+ \\S+  lab raft-elections  simulated  seed 3\n")))
       << ran.out;
-  EXPECT_EQ(program::lines_of(ran.out).back(), "passed");
+  EXPECT_TRUE(program::lines_of(ran.out).back().starts_with("passed the goals of ")) << ran.out;
   EXPECT_FALSE(has(ran.out, "not "));
 }
 
@@ -49,7 +49,7 @@ TEST(Run, AlignsTheNumbersWithTheirHeadings) {
   const auto heading = std::find_if(lines.begin(), lines.end(),
                                     [](const auto& line) { return has(line, "declined"); });
   ASSERT_NE(heading, lines.end());
-  EXPECT_EQ(heading->size(), std::next(heading)->size());
+  EXPECT_EQ(heading->find("p99") + 3, std::next(heading)->size());
 }
 
 TEST(Run, SaysWhichConditionFailedAndHowToReproduceIt) {
@@ -173,10 +173,12 @@ TEST(Run, WorksOverRealSocketsAndRoundsTimes) {
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
   EXPECT_TRUE(has(ran.out, "  loopback  seed ")) << ran.out;
   const auto lines = program::lines_of(ran.out);
-  const std::regex numbers(R"(\s*\d+\.\d{3} s( +[\d,]+){7}( +(\d\.\d\d|\d\d\.\d|\d{3}) m?s){2})");
-  EXPECT_TRUE(std::any_of(lines.begin(), lines.end(), [&](const auto& line) {
-    return std::regex_match(line, numbers);
-  })) << ran.out;
+  const std::regex numbers(R"(\s*\d+\.\d{3} s( +[\d,]+){4})"),
+      answers(R"(reads( +[\d,]+){3}( +(\d\.\d\d|\d\d\.\d|\d{3}) m?s){2}(  .*)?)");
+  for (const std::regex& row : {numbers, answers})
+    EXPECT_TRUE(std::any_of(lines.begin(), lines.end(), [&](const auto& line) {
+      return std::regex_match(line, row);
+    })) << ran.out;
 }
 
 TEST(Run, ALabOverRealSocketsPassesAlthoughTheProcessIsStoppedAgainAndAgain) {

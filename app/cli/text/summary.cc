@@ -6,6 +6,7 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/outcome/summary.h"
 #include "labs/text/format.h"
 #include "labs/text/shell_quote.h"
 
@@ -17,19 +18,15 @@ std::string latency_cell(const outcome::Requests& requests, double share) {
   return ms ? strings::format_duration(core::Duration(std::llround(*ms * 1e6))) : "-";
 }
 
-// The totals say enough about the reads and writes of a store.
 std::string format_endpoints(const outcome::Outcome& run) {
   std::vector<std::vector<std::string>> rows{
-      {"endpoint", "served", "declined", "failed", "p99", "why"}};
-  bool has_calls = false;
-  for (const auto& [name, requests] : run.endpoints) {
-    has_calls = has_calls || (name != outcome::kReads && name != outcome::kWrites);
+      {"endpoint", "served", "declined", "failed", "p50", "p99", "why"}};
+  for (const auto& [name, requests] : run.endpoints)
     rows.push_back({escape_line(name), strings::format_integer(requests.served),
                     strings::format_integer(requests.declined),
-                    strings::format_integer(requests.failed), latency_cell(requests, 0.99),
-                    escape_line(requests.reason)});
-  }
-  return has_calls ? "\n" + format_table(rows) : "";
+                    strings::format_integer(requests.failed), latency_cell(requests, 0.5),
+                    latency_cell(requests, 0.99), escape_line(requests.reason)});
+  return rows.size() > 1 ? "\n" + format_table(rows) : "";
 }
 
 std::string format_subscriptions(const outcome::Outcome& run) {
@@ -43,25 +40,6 @@ std::string format_subscriptions(const outcome::Outcome& run) {
   return rows.size() > 1 ? "\n" + format_table(rows) : "";
 }
 
-// Empty if users and subscribers were served as they should be.
-std::string format_harm(const outcome::Outcome& run, const outcome::Outcome& end,
-                        bool is_undisturbed) {
-  constexpr std::size_t kMaxIncidents = 6;
-  std::string text;
-  if (outcome::health_of(run.all.failed_share()) != outcome::Health::normal)
-    text += strings::format_integer(run.all.failed) + " of " +
-            strings::format_integer(run.all.ended(), "request") + " failed.\n";
-  for (std::size_t i = 0; i < std::min(kMaxIncidents, run.incidents.size()); ++i)
-    text += escape_line(run.incidents[i].text()) + "\n";
-  if (run.incidents.size() > kMaxIncidents)
-    text += "And " +
-            strings::format_integer(run.incidents.size() - kMaxIncidents, "more incident") + ".\n";
-  if (const auto headline = end.headline())
-    text += (is_undisturbed ? "At the end, with no fault injected: " : "At the end: ") +
-            escape_line(headline->text) + "\n";
-  return text.empty() ? "" : "\n" + text;
-}
-
 }  // namespace
 
 std::string format_run_header(const record::RunHeader& h) {
@@ -71,20 +49,20 @@ std::string format_run_header(const record::RunHeader& h) {
   return escape_line(out) + "\n";
 }
 
-std::string format_summary(const guide::LabState& facts, std::uint64_t events) {
-  using strings::format_integer;
+std::string format_summary(const guide::LabState& facts) {
+  const outcome::Summary summary = outcome::summarize(facts.account());
+  std::string text = escape_line(summary.verdict) + "\n";
+  for (const std::string& sentence : summary.details) text += escape_line(sentence) + "\n";
   const outcome::Outcome run = facts.account().whole_run();
-  const outcome::Requests& all = run.all;
-  return format_table(
-             {{"time", "events", "messages", "dropped", "crashes", "served", "declined", "failed",
-               "p50", "p99"},
-              {strings::format_seconds(facts.now().time_since_epoch()), format_integer(events),
-               format_integer(facts.all_sent), format_integer(facts.all_dropped),
-               format_integer(facts.crashes), format_integer(all.served),
-               format_integer(all.declined), format_integer(all.failed), latency_cell(all, 0.5),
-               latency_cell(all, 0.99)}}) +
-         format_endpoints(run) + format_subscriptions(run) +
-         format_harm(run, facts.account().recent(facts.now()), facts.commands == 0);
+  return text + format_endpoints(run) + format_subscriptions(run);
+}
+
+std::string format_counts(const guide::LabState& facts, std::uint64_t events) {
+  using strings::format_integer;
+  return format_table({{"time", "events", "messages", "dropped", "crashes"},
+                       {strings::format_seconds(facts.now().time_since_epoch()),
+                        format_integer(events), format_integer(facts.all_sent),
+                        format_integer(facts.all_dropped), format_integer(facts.crashes)}});
 }
 
 std::string rerun_command(const std::string& lab, const record::RunHeader& h) {

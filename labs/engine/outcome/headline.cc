@@ -1,10 +1,10 @@
 // An Outcome in words. Each sentence is a whole template, in which a name is only a label.
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <set>
 
 #include "labs/engine/outcome/outcome.h"
+#include "labs/engine/outcome/summary.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/serving/upstream_metrics.h"
@@ -14,18 +14,6 @@ namespace {
 
 constexpr std::size_t kLineLength = 120;
 constexpr std::uint64_t kFewFailures = 3;
-
-// `reads`, `checkout requests`
-std::string requests_noun(const std::string& endpoint) {
-  if (endpoint == kReads || endpoint == kWrites) return endpoint;
-  return endpoint.empty() ? "requests" : endpoint + " requests";
-}
-
-// Never rounded to 0 or 100 unless it is exactly that.
-std::string whole_percent(double share) {
-  const long rounded = std::lround(100 * share);
-  return std::to_string(share < 1 ? std::clamp(rounded, 1L, 99L) : rounded) + " %";
-}
 
 // One or two failures among many requests are noise.
 bool suffers(const Endpoint& part) {
@@ -284,15 +272,6 @@ std::optional<Headline> Outcome::headline() const {
   for (const std::string& more : {users.harm.empty() ? "" : subscribers.harm, first.spared})
     if (!more.empty() && result.text.size() + more.size() < kLineLength) result.text += " " + more;
   return result;
-}
-
-std::string Incident::text() const {
-  const auto time = [](core::Time at) { return strings::format_seconds(at - core::kStart, 1); };
-  std::string sentence = is_backlog ? "Messages for " + affected + " were late"
-                                    : strings::capitalize(requests_noun(affected)) + " failed";
-  if (until && time(from) == time(*until)) sentence += " at " + time(from);
-  else sentence += " from " + time(from) + (until ? " to " + time(*until) : " on");
-  return sentence + (command.empty() ? "." : ", after `" + command + "`.");
 }
 
 }  // namespace outcome

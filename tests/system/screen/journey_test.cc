@@ -148,7 +148,7 @@ TEST_F(Journey, FromTheGalleryToTheComparison) {
   }));
   for (const auto& check : checks) screen.click(check);
   screen.click("button:Compare 2");
-  ASSERT_TRUE(screen.wait_for("button:Copy table"));
+  ASSERT_TRUE(screen.wait_for("happened:The end"));
   EXPECT_TRUE(screen.quit());
 
   const auto first = record::open_run(first_run), second = record::open_run(second_run);

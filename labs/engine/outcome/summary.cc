@@ -1,0 +1,219 @@
+#include "labs/engine/outcome/summary.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "labs/engine/outcome/totals.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace outcome {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::string seconds_text(core::Duration length) {
+  return strings::format_seconds(length, length < 9950ms ? 1 : 0);
+}
+std::string time_text(core::Time at) { return strings::format_seconds(at - core::kStart, 1); }
+
+// `checkout and edit requests`, `reads and writes`, `requests to 7 endpoints`
+std::string requests_to(const std::vector<std::string>& endpoints) {
+  constexpr std::size_t kMostNamed = 3;
+  if (endpoints.size() > kMostNamed)
+    return "requests to " + std::to_string(endpoints.size()) + " endpoints";
+  const bool are_of_store = std::ranges::all_of(
+      endpoints, [](const std::string& name) { return requests_noun(name) == name; });
+  return are_of_store ? strings::join_list(endpoints)
+                      : requests_noun(strings::join_list(endpoints));
+}
+
+class Narrator {
+ public:
+  Narrator(const Account& account, core::Time from, core::Time until)
+      : account_(account),
+        all_(account.between(from, until)),
+        end_(std::max(from, std::min(until, account.now()))),
+        outages_(outages_of(all_, end_)) {}
+
+  Summary tell() {
+    constexpr std::size_t kMostOutages = 4;
+    summary_.worst = find_worst();
+    std::vector<Outage> told = outages_;
+    std::ranges::stable_sort(told, std::greater{},
+                             [&](const Outage& outage) { return requests_in(outage).failed; });
+    told.resize(std::min(told.size(), kMostOutages));
+    if (!all_.violations.empty()) tell_violations();
+    for (const Outage& outage : told) {
+      say(outage_sentence(outage), health_in(outage));
+      if (&outage == &told.front()) tell_cause();
+    }
+    if (outages_.size() > told.size())
+      say("There were " + strings::format_integer(outages_.size() - told.size(), "smaller outage") +
+          " too.");
+    tell_totals();
+    tell_losses();
+    return summary_;
+  }
+
+ private:
+  // The first sentence is the verdict.
+  void say(std::string sentence, Health health = Health::normal) {
+    summary_.health = std::max(summary_.health, health);
+    if (summary_.verdict.empty()) summary_.verdict = std::move(sentence);
+    else summary_.details.push_back(std::move(sentence));
+  }
+
+  Requests requests_in(const Outage& outage) const {
+    if (outage.is_backlog) return {};
+    return account_.requests(outage.from, outage.until + core::Duration(1),
+                             {.endpoints = outage.affected});
+  }
+  Health health_in(const Outage& outage) const {
+    return std::max(Health::degraded, health_of(requests_in(outage).failed_share()));
+  }
+
+  std::string outage_sentence(const Outage& outage) const {
+    std::string sentence;
+    if (outage.is_backlog) {
+      sentence = "Messages for " + strings::join_list(outage.affected) + " were late";
+    } else {
+      const Requests requests = requests_in(outage);
+      const bool is_everything =
+          outage.affected.size() > 1 && outage.affected.size() == all_.endpoints.size();
+      const std::string subject = is_everything ? "all requests" : requests_to(outage.affected);
+      if (requests.failed < 10)
+        sentence = strings::format_integer(requests.failed) + " of " +
+                   (is_everything ? "the requests" : "the " + subject) + " failed";
+      else sentence = whole_percent(requests.failed_share()) + " of " + subject + " failed";
+    }
+    if (time_text(outage.from) == time_text(outage.until))
+      sentence += " at " + time_text(outage.from);
+    else
+      sentence += " for " + seconds_text(outage.until - outage.from) + ", from " +
+                  time_text(outage.from) + " to " +
+                  (outage.is_over ? time_text(outage.until) : "the end");
+    return sentence + (outage.command.empty() ? ", with no fault injected."
+                                              : ", after `" + outage.command + "`.");
+  }
+
+  void tell_violations() {
+    const Violation& first = all_.violations.front();
+    say("A guarantee was broken at " + time_text(first.at) + ": " + first.reason +
+            (first.reason.ends_with('.') ? "" : "."),
+        Health::failing);
+  }
+
+  void tell_cause() {
+    if (const auto headline = account_.recent(summary_.worst).headline())
+      say("At its worst, at " + time_text(summary_.worst) + ": " + headline->text);
+  }
+
+  void tell_totals() {
+    const Requests& all = all_.all;
+    if (all.offered() == 0) return say("No user made a request.");
+    if (all.ended() == 0) return say("No request was answered before the end.", Health::degraded);
+    const std::string latency =
+        all.answered() == 0 ? ""
+                            : "99 % of the answers took at most " +
+                                  strings::format_duration(
+                                      core::Duration(std::llround(*all.percentile_ms(0.99) * 1e6)));
+    if (all.failed == 0)
+      return say("None of the " + strings::format_integer(all.ended(), "request") +
+                 " failed, and " + latency + ".");
+    say((outages_.empty() ? "" : "In all, ") + strings::format_integer(all.failed) + " of " +
+            strings::format_integer(all.ended(), "request") + " failed" +
+            (latency.empty() ? "." : ", and " + latency + "."),
+        health_of(all.failed_share()));
+  }
+
+  void tell_losses() {
+    const std::size_t before = summary_.details.size();
+    if (all_.lost_writes > 0)
+      say("Nodes discarded " + strings::format_integer(all_.lost_writes, "acknowledged write") +
+              ".",
+          Health::failing);
+    for (const Subscription& each : all_.subscriptions) {
+      if (each.lost > 0)
+        say(strings::format_integer(each.lost, "message") + " never reached " + each.subscriber +
+                ".",
+            Health::failing);
+      if (each.doubled > 0)
+        say(strings::format_integer(each.doubled, "message") + " reached " + each.subscriber +
+            " more than once.");
+    }
+    if (summary_.details.size() == before && all_.violations.empty() && all_.all.offered() > 0)
+      say("No node reported a lost write or a broken guarantee" +
+          std::string(all_.subscriptions.empty() ? "." : ", and no message was lost."));
+    if (all_.all.unknown > 0)
+      say(strings::format_integer(all_.all.unknown) +
+          " of the failed requests got no answer, and may have taken effect.");
+  }
+
+  // The end of the two seconds with the most failures or, without any, the moment with the oldest backlog.
+  core::Time find_worst() const {
+    constexpr std::int64_t kMostLooks = 600;
+    if (outages_.empty()) return all_.violations.empty() ? end_ : all_.violations.front().at;
+    const core::Time from = floor_to(all_.from, kTick);
+    const core::Duration step = kTick * (1 + (end_ - from) / kTick / kMostLooks);
+    const auto count = static_cast<std::size_t>((end_ - from) / step),
+               width = static_cast<std::size_t>(std::max<std::int64_t>(1, 2s / step));
+    if (count == 0) return end_;
+    std::vector<std::pair<std::uint64_t, core::Duration>> harm(count);
+    const std::vector<Requests> requests = account_.series("", from, step, count);
+    for (std::size_t i = 0; i < count; ++i)
+      for (std::size_t later = i; later < std::min(count, i + width); ++later)
+        harm[later].first += requests[i].failed + requests[i].overdue;
+    for (const Subscription& subscription : all_.subscriptions) {
+      const std::vector<Backlog> backlog = account_.backlog_series(subscription, from, step, count);
+      for (std::size_t i = 0; i < count; ++i)
+        harm[i].second = std::max(harm[i].second, backlog[i].oldest_age);
+    }
+    if (std::ranges::all_of(outages_, &Outage::is_backlog))
+      for (auto& [failed, age] : harm) failed = 0;
+    return from + step * (std::ranges::max_element(harm) - harm.begin() + 1);
+  }
+
+  const Account& account_;
+  const Outcome all_;
+  const core::Time end_;
+  const std::vector<Outage> outages_;
+  Summary summary_;
+};
+
+}  // namespace
+
+std::string requests_noun(const std::string& endpoint) {
+  if (endpoint == kReads || endpoint == kWrites) return endpoint;
+  return endpoint.empty() ? "requests" : endpoint + " requests";
+}
+
+std::string whole_percent(double share) {
+  const long rounded = std::lround(100 * share);
+  return std::to_string(share > 0 && share < 1 ? std::clamp(rounded, 1L, 99L) : rounded) + " %";
+}
+
+std::vector<Outage> outages_of(const Outcome& stretch, core::Time now) {
+  std::vector<Outage> outages;
+  for (const Incident& incident : stretch.incidents) {
+    const core::Time until = std::max(incident.from, incident.until.value_or(now));
+    auto same = std::ranges::find_if(outages, [&](const Outage& outage) {
+      return outage.is_backlog == incident.is_backlog && incident.from <= outage.until;
+    });
+    if (same == outages.end())
+      same = outages.insert(
+          same, {{}, incident.is_backlog, incident.from, until, true, incident.command});
+    if (std::ranges::count(same->affected, incident.affected) == 0)
+      same->affected.push_back(incident.affected);
+    same->until = std::max(same->until, until);
+    same->is_over = same->is_over && incident.until;
+  }
+  for (Outage& outage : outages) std::ranges::sort(outage.affected);
+  return outages;
+}
+
+Summary summarize(const Account& account, core::Time from, core::Time until) {
+  return Narrator(account, from, until).tell();
+}
+
+}  // namespace outcome
