@@ -5,12 +5,15 @@
 #include <iostream>
 
 #include "app/cli/cli.h"
+#include "app/cli/rerun_helpers.h"
 #include "app/cli/text/progress.h"
 #include "app/cli/text/summary.h"
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
 #include "labs/engine/catalog/open_run_with_kinds.h"
+#include "labs/engine/replay/record_recipe.h"
+#include "labs/output/exports/atomic_output.h"
 #include "labs/text/format.h"
 
 namespace cli {
@@ -29,9 +32,24 @@ void print_divergence(const record::RunHeader& header, const replay::Result& res
               << ": different versions may produce different runs from the same commands\n";
 }
 
+int record_again(const ReplayArguments& a) {
+  exports::check_outputs(record::run_file_paths(a.record),
+                         {.replace = a.force, .inputs = {a.path}});
+  const replay::Recipe recipe = load_recipe(a.path);
+  if (a.force) record::remove_run_file(a.record);
+  const auto report_progress = make_interruptible_progress_printer();
+  const replay::RecordedRun made = replay::record_recipe(recipe, a.record, report_progress);
+  report_progress(1);
+  std::cout << format_run_header(recipe.header);
+  for (const std::string& refused : made.refused) std::cout << escape_line(refused) << "\n";
+  std::cout << "recorded in " << escape_line(a.record) << "\n";
+  return kValid;
+}
+
 }  // namespace
 
 int replay_run(const ReplayArguments& a) {
+  if (!a.record.empty()) return catch_rerun_errors(a.path, [&] { return record_again(a); });
   try {
     const auto recording = catalog::open_run(a.path);
     const auto& header = recording->header();

@@ -151,6 +151,11 @@ void add_replay_subcommand(CLI::App& app, ReplayArguments& a) {
       "Replay a run from its file. Exit 0: identical events, 1: different, 2: cannot be replayed.",
       "faultline replay /tmp/a.run");
   replay->add_option("run", a.path, "A run file")->type_name("")->required();
+  replay
+      ->add_option("--record", a.record,
+                   "Run it again with this version into a new file, without comparing")
+      ->type_name("FILE");
+  add_force_flag(*replay, a.force);
 }
 
 void add_sql_subcommand(CLI::App& app, SqlArguments& a) {

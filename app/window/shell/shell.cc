@@ -44,7 +44,7 @@ bool would_reveal_cause(const WindowAction& action) {
                  },
                  [](const ExportRun&) { return true; }, [](const CompareRuns&) { return true; },
                  [](const RunWhatIf&) { return true; }, [](const ShrinkRun&) { return true; },
-                 [](const auto&) { return false; }},
+                 [](const RunAgain&) { return true; }, [](const auto&) { return false; }},
       action);
 }
 
@@ -242,6 +242,7 @@ void Shell::handle_action(const WindowAction& action) {
                      launcher_.start_challenge(run_.player()->session().config().lab, w.which);
                  },
                  [&](const RunWhatIf& w) { rerun_.start_what_if(w.what); },
+                 [&](const RunAgain&) { rerun_.start_again(); },
                  [&](const ShrinkRun&) { rerun_.start_shrink(); },
                  [&](const OpenReference& w) {
                    pages_.gallery.show_reference(w.page);

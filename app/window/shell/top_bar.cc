@@ -10,6 +10,7 @@
 #include "app/window/shell/recording_indicator.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -144,9 +145,16 @@ std::vector<RunButton> run_buttons(const RunView& view) {
   if (view.branches.size() > 1)
     buttons.push_back({strings::format_integer(view.branches.size()) + " branches",
                        "You are in: " + view.branches[view.branch].name, "branches"});
-  buttons.push_back({!view.status.live ? "Recorded"
-                     : view.loopback   ? "Loopback"
-                                       : "Simulated",
+  if (view.run.is_restored())
+    buttons.push_back({"Run it again",
+                       strings::capitalize(record::kOnlyTables) +
+                           ": plots and outcomes by the second, but no messages and no "
+                           "states. A new run with the same lab, seed and commands has everything.",
+                       nullptr, RunAgain{}, !view.loopback});
+  buttons.push_back({view.run.is_restored() ? "Tables only"
+                     : !view.status.live    ? "Recorded"
+                     : view.loopback        ? "Loopback"
+                                            : "Simulated",
                      "Seed " + std::to_string(view.seed) + ". Click to switch the world.",
                      "worlds"});
   buttons.push_back({"What if", "Repeat this run with one change, and compare", nullptr,

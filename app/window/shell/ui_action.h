@@ -164,6 +164,7 @@ struct CompareRuns {
 struct RunWhatIf {
   compare::WhatIf what;
 };                    // Re-runs the current run with one change, and compares the two.
+struct RunAgain {};   // Gives the current run's commands to a new one, with this version.
 struct ShrinkRun {};  // Reduces the current run's commands to those that cause its violation.
 struct ImportRuns {
   std::vector<std::string> paths;
@@ -236,10 +237,10 @@ using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, SetRunNote,
 using WindowAction =
     std::variant<RecordAnswer, RecordHint, RecordReview, OpenExternally, OpenLab, StartChallenge,
                  OpenRun, OpenDesign, ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns,
-                 RunWhatIf, ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog, ShowToast,
-                 CopyText, CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot, ZoomTime,
-                 PanTime, FitTime, ClearSelection, SelectNode, AddPlot, SetScale, SetTheme,
-                 ToggleFullScreen, ToggleAllPanels, OpenReference, OpenEvidence, Quit>;
+                 RunWhatIf, RunAgain, ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog,
+                 ShowToast, CopyText, CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot,
+                 ZoomTime, PanTime, FitTime, ClearSelection, SelectNode, AddPlot, SetScale,
+                 SetTheme, ToggleFullScreen, ToggleAllPanels, OpenReference, OpenEvidence, Quit>;
 
 template <class... Groups>
 struct VariantConcat;

@@ -10,6 +10,34 @@
 
 namespace window {
 
+void RerunJob::start_again() {
+  if (!run_.player() || job_) return;
+  const std::string path = context_.library.new_run_path(run_.player()->view().lab.name);
+  const auto work = [this, run = run_.player()->session().shared_recording(), path,
+                     program =
+                         context_.platform.program](library::Task& task) -> std::function<void()> {
+    replay::Recipe recipe = replay::recipe_of(*run);
+    recipe.header.program = program;
+    const replay::RecordedRun made = replay::record_recipe(recipe, path, task.progress_callback());
+    return [this, path, made] {
+      open_new_run(made.recording, path);
+      if (!made.refused.empty())
+        context_.actions.enqueue(ShowToast{"In this run " + made.refused.front(), true});
+    };
+  };
+  job_ = Job{.title = "Running it again",
+             .error_prefix = "Cannot run it again: ",
+             .path = path,
+             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+}
+
+void RerunJob::open_new_run(std::shared_ptr<const record::Recording> made,
+                            const std::string& path) {
+  context_.library.close_run(path);
+  context_.library.rescan_runs();
+  launcher_.open_session(std::make_unique<session::Session>(std::move(made)), path);
+}
+
 // The shrunk run is a new run, and becomes the current one.
 void RerunJob::start_shrink() {
   if (!run_.player() || job_) return;
@@ -28,9 +56,7 @@ void RerunJob::start_shrink() {
                              std::to_string(shrunk.given) + " commands are enough to break " +
                              compare::name_of(shrunk.broken) + ". This run has only those.";
     return [this, path, made, text] {
-      context_.library.close_run(path);
-      context_.library.rescan_runs();
-      launcher_.open_session(std::make_unique<session::Session>(made), path);
+      open_new_run(made, path);
       context_.actions.enqueue(ShowToast{text});
     };
   };

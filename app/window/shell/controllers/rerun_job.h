@@ -1,4 +1,4 @@
-// Makes a run in the background: a shrunk run, a what-if run, or the run behind a figure. One job
+// Makes a run in the background: a repeated or shrunk run, a what-if run, or the run behind a figure. One job
 // runs at a time.
 #pragma once
 #include <functional>
@@ -16,6 +16,7 @@ class RerunJob {
   RerunJob(const ShellContext& context, CurrentRun& run, Pages& pages, RunLauncher& launcher)
       : context_(context), run_(run), pages_(pages), launcher_(launcher) {}
 
+  void start_again();
   void start_shrink();
   void start_what_if(const compare::WhatIf& what_if);
   void start_evidence(const review::Evidence& evidence);
@@ -33,6 +34,8 @@ class RerunJob {
     std::unique_ptr<Task> task;
     double elapsed = 0;  // In seconds.
   };
+
+  void open_new_run(std::shared_ptr<const record::Recording> made, const std::string& path);
 
   const ShellContext context_;
   CurrentRun& run_;
