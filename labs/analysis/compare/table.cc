@@ -230,26 +230,26 @@ std::vector<Row> differing_rows(std::vector<Row> rows) {
   return rows;
 }
 
+// As in exports, text that a spreadsheet would treat as a formula gets a leading apostrophe. Numbers keep their sign.
+std::string csv_cell(std::string text) {
+  char* end = nullptr;
+  std::strtod(text.c_str(), &end);
+  const bool number = !text.empty() && *end == '\0';
+  if (!number && !text.empty() && std::strchr("=+-@\t\r", text[0]) != nullptr)
+    text.insert(text.begin(), '\'');
+  if (text.find_first_of(",\"\n\r") == std::string::npos) return text;
+  std::string quoted = "\"";
+  for (const char c : text) quoted += c == '"' ? std::string("\"\"") : std::string(1, c);
+  return quoted + "\"";
+}
+
 std::string table_csv(const RunComparison& compared, const std::vector<Row>& rows) {
-  // As in exports, text that a spreadsheet would treat as a formula gets a leading apostrophe.
-  // Numbers keep their sign.
-  const auto cell = [](std::string text) {
-    char* end = nullptr;
-    std::strtod(text.c_str(), &end);
-    const bool number = !text.empty() && *end == '\0';
-    if (!number && !text.empty() && std::strchr("=+-@\t\r", text[0]) != nullptr)
-      text.insert(text.begin(), '\'');
-    if (text.find_first_of(",\"\n\r") == std::string::npos) return text;
-    std::string quoted = "\"";
-    for (const char c : text) quoted += c == '"' ? std::string("\"\"") : std::string(1, c);
-    return quoted + "\"";
-  };
   std::string csv = "name";
-  for (const auto& run : compared.runs) csv += "," + cell(run->name);
+  for (const auto& run : compared.runs) csv += "," + csv_cell(run->name);
   csv += "\n";
   for (const auto& row : rows) {
-    csv += cell(row.name);
-    for (const auto& item : row.cells) csv += "," + cell(item.csv);
+    csv += csv_cell(row.name);
+    for (const auto& item : row.cells) csv += "," + csv_cell(item.csv);
     csv += "\n";
   }
   return csv;

@@ -43,6 +43,8 @@ std::string number_text(double value, const std::string& unit);
 // The change from one number to another: "+12 %", "-3", "+20×".
 std::string delta_text(double was, double is);
 
+// Quoted if need be, and never a formula.
+std::string csv_cell(std::string text);
 // RFC 4180, for a spreadsheet: the runs' names, then all rows.
 std::string table_csv(const RunComparison& compared, const std::vector<Row>& rows);
 

@@ -56,18 +56,37 @@ Frame frame_of(const world::Group& group) {
           .subtitle = std::string(group.kind->descriptor.title)};
 }
 
+Sketch sketch_of(const SystemGraph& graph) {
+  Sketch sketch{.frames = {}, .edges = graph.edges, .lines = {}};
+  for (const auto& groups : graph.frames) sketch.frames.push_back(frame_of(*groups.front()));
+  for (const bool is_dotted : graph.carries_messages)
+    sketch.lines.emplace_back().carries_messages = is_dotted;
+  return sketch;
+}
+
+void paint_sketch(charts::Painter& painter, Sketch sketch, const Layout& layout, Point corner,
+                  float zoom) {
+  const Camera camera{.zoom = zoom, .at = corner - layout.bounds().least * zoom};
+  for (std::size_t i = 0; i < sketch.lines.size(); ++i) {
+    static_cast<Route&>(sketch.lines[i]) = camera.on_screen(layout.routes[i]);
+    paint_line(painter, sketch.lines[i]);
+  }
+  for (std::size_t i = 0; i < sketch.frames.size(); ++i) {
+    sketch.frames[i].box = camera.on_screen(layout.boxes[i]);
+    paint_frame(painter, sketch.frames[i]);
+  }
+}
+
 float paint_system(charts::Painter& painter, const world::System& system, Point corner,
                    float width) {
-  const SystemGraph graph = graph_of(system);
-  const Arrangement arrangement(graph.frames.size(), graph.edges);
+  const Sketch sketch = sketch_of(graph_of(system));
+  const Arrangement arrangement(sketch.frames.size(), sketch.edges);
   const float scale = painter.px(1), room = width / scale;
   const auto width_of = [&](const std::string& text, charts::Font font) {
     return std::ceil(painter.measure_text(text, font).x / scale) + 2 * kFramePadding;
   };
-  std::vector<Frame> frames;
   std::vector<Point> strips, tags;
-  for (const auto& groups : graph.frames) {
-    const Frame& frame = frames.emplace_back(frame_of(*groups.front()));
+  for (const Frame& frame : sketch.frames) {
     strips.push_back(
         {std::max(width_of(frame.name + "   " + frame.note, charts::Font::strong) + kIconWidth,
                   width_of(frame.subtitle, charts::Font::small)),
@@ -83,18 +102,9 @@ float paint_system(charts::Painter& painter, const world::System& system, Point 
   const Direction direction = is_upright ? Direction::downward : Direction::rightward;
   const Layout layout = arrangement.lay_out(sizes, direction, {room, 0});
   const Box bounds = layout.bounds();
-  Camera camera{.zoom = scale * std::min(1.0f, room / std::max(1.0f, bounds.width())), .at = {}};
-  camera.at = corner - bounds.least * camera.zoom;
-  for (std::size_t i = 0; i < layout.routes.size(); ++i) {
-    Line line{camera.on_screen(layout.routes[i])};
-    line.carries_messages = graph.carries_messages[i];
-    paint_line(painter, line);
-  }
-  for (std::size_t i = 0; i < frames.size(); ++i) {
-    frames[i].box = camera.on_screen(layout.boxes[i]);
-    paint_frame(painter, frames[i]);
-  }
-  return bounds.height() * camera.zoom;
+  const float zoom = scale * std::min(1.0f, room / std::max(1.0f, bounds.width()));
+  paint_sketch(painter, sketch, layout, corner, zoom);
+  return bounds.height() * zoom;
 }
 
 }  // namespace diagram

@@ -21,6 +21,18 @@ bool carries_messages(const world::Group& from, const world::Group& to);
 
 // With the group's icon, name, size and kind.
 Frame frame_of(const world::Group& group);
+
+// Closed frames and their lines, which have no places yet.
+struct Sketch {
+  std::vector<Frame> frames;
+  std::vector<Edge> edges;
+  std::vector<Line> lines;  // By edge.
+};
+Sketch sketch_of(const SystemGraph& graph);
+// `zoom`: pixels for each unit of the layout. The layout's bounds begin at `corner`.
+void paint_sketch(charts::Painter& painter, Sketch sketch, const Layout& layout, Point corner,
+                  float zoom);
+
 // Paints the system with closed frames, as large as the width allows, and returns its height.
 float paint_system(charts::Painter& painter, const world::System& system, Point corner,
                    float width);

@@ -1,0 +1,122 @@
+#include "labs/analysis/compare/user_figures.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "labs/engine/outcome/summary.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace compare {
+namespace {
+
+constexpr double kAnyCount = 0.5, kNoiseMs = 1, kNoiseOfOutageMs = 250;
+
+// `endpoint` is empty for all requests.
+UserFigure failed_share(const std::string& endpoint, const outcome::Requests& requests) {
+  constexpr double kFewFailures = 3;
+  return {.name = endpoint.empty() ? "Requests that failed"
+                                   : strings::capitalize(endpoint) + ": failed",
+          .unit = "percent",
+          .clause = "@ of " + outcome::requests_noun(endpoint) + " failed",
+          .value = 100 * requests.failed_share(),
+          .noise = 100 * kFewFailures / std::max(100.0, static_cast<double>(requests.ended())),
+          .is_detail = !endpoint.empty()};
+}
+
+void add_latency(const std::string& endpoint, const outcome::Requests& requests, double share,
+                 std::vector<UserFigure>& figures) {
+  const std::string which = share == 0.5 ? "median" : "p99";
+  if (const std::optional<double> ms = requests.percentile_ms(share))
+    figures.push_back(
+        {endpoint.empty() ? "Latency of answers, " + which
+                          : strings::capitalize(endpoint) + ": " + which + " latency",
+         "ms", "the " + which + " latency of " + outcome::requests_noun(endpoint) + " was @", *ms,
+         kNoiseMs, false, !endpoint.empty()});
+}
+
+void add_subscription(const outcome::Account& account, const outcome::Outcome& all,
+                      const outcome::Subscription& subscription, std::vector<UserFigure>& figures) {
+  constexpr std::int64_t kMostLooks = 600;
+  const core::Duration length = std::min(all.until, account.now()) - all.from,
+                       step = outcome::kTick * (1 + length / outcome::kTick / kMostLooks);
+  core::Duration oldest{};
+  for (const outcome::Backlog& backlog :
+       account.backlog_series(subscription, all.from, step,
+                              static_cast<std::size_t>(std::max<std::int64_t>(0, length / step))))
+    oldest = std::max(oldest, backlog.oldest_age);
+  std::string who = subscription.subscriber;
+  if (std::ranges::count(all.subscriptions, who, &outcome::Subscription::subscriber) > 1)
+    who += " (" + subscription.topic + ")";
+  figures.push_back({"Longest wait of a message for " + who, "ms",
+                     "messages for " + who + " waited up to @", core::to_ms(oldest),
+                     kNoiseOfOutageMs, false, true});
+}
+
+}  // namespace
+
+std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time from,
+                                     core::Time until) {
+  const outcome::Outcome all = account.between(from, until);
+  const core::Time end = std::max(from, std::min(until, account.now()));
+  double lost = 0, doubled = 0, outage_ms = 0;
+  for (const outcome::Subscription& subscription : all.subscriptions) {
+    lost += static_cast<double>(subscription.lost);
+    doubled += static_cast<double>(subscription.doubled);
+  }
+  for (const outcome::Outage& outage : outcome::outages_of(all, end))
+    if (!outage.is_backlog) outage_ms += core::to_ms(outage.until - outage.from);
+  std::vector<UserFigure> figures{
+      {"Guarantees broken", "", "guarantees were broken @ times",
+       static_cast<double>(all.violations.size()), kAnyCount},
+      {"Acknowledged writes lost", "", "@ acknowledged writes were lost",
+       static_cast<double>(all.lost_writes), kAnyCount},
+      {"Messages lost", "", "@ messages were lost", lost, kAnyCount}};
+  const bool has_several = all.endpoints.size() > 1;
+  if (all.all.offered() > 0) {
+    figures.push_back(failed_share("", all.all));
+    for (const outcome::Endpoint& endpoint : all.endpoints)
+      if (has_several) figures.push_back(failed_share(endpoint.name, endpoint.requests));
+    figures.push_back(
+        {"Time with failures", "ms", "requests failed for @", outage_ms, kNoiseOfOutageMs});
+  }
+  for (const outcome::Subscription& subscription : all.subscriptions)
+    add_subscription(account, all, subscription, figures);
+  figures.push_back(
+      {"Messages processed twice", "", "@ messages were processed twice", doubled, kAnyCount});
+  if (all.all.offered() == 0) return figures;
+  const double seconds = std::max(0.001, core::to_ms(end - from) / 1000);
+  figures.push_back({"Requests answered", "/s", "requests were answered at @",
+                     static_cast<double>(all.all.answered()) / seconds, 3 / seconds, true});
+  add_latency("", all.all, 0.99, figures);
+  for (const outcome::Endpoint& endpoint : all.endpoints)
+    if (has_several) add_latency(endpoint.name, endpoint.requests, 0.99, figures);
+  add_latency("", all.all, 0.5, figures);
+  return figures;
+}
+
+std::string text_with_unit(double value, std::string_view unit) {
+  const auto number = [](double x) {
+    if (std::abs(x) >= 1e15) return strings::format_general(x, 3);
+    if (std::abs(x) >= 10 || x == std::floor(x))
+      return (x < 0 ? "-" : "") +
+             strings::format_integer(static_cast<std::uint64_t>(std::round(std::abs(x))));
+    return strings::format_general(x, 2);
+  };
+  if (std::isnan(value)) return "\u2013";
+  if (unit == "percent")
+    return (value > 99 && value < 100 ? strings::format_fixed(std::min(value, 99.9), 1)
+                                      : number(value)) +
+           " %";
+  if (unit == "ms")
+    return std::abs(value) >= 999.5 ? number(value / 1000) + " s" : number(value) + " ms";
+  if (unit == "bytes") return strings::format_bytes(value);
+  return number(value) + (unit.empty() || unit.starts_with('/') ? "" : " ") + std::string(unit);
+}
+
+bool differ_noticeably(double a, double b, double noise) {
+  constexpr double kShare = 0.1;
+  return std::abs(a - b) > std::max(noise, kShare * std::max(std::abs(a), std::abs(b)));
+}
+
+}  // namespace compare

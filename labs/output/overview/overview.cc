@@ -1,0 +1,240 @@
+#include "labs/output/overview/overview.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "labs/analysis/compare/table.h"
+#include "labs/engine/catalog/labs.h"
+#include "labs/output/overview/parts.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace overview {
+namespace {
+
+std::optional<guide::Lab> lab_of(const record::RunHeader& header) try {
+  guide::Lab lab = guide::read_lab(header.lab, header.lab_text, catalog::kind_resolver());
+  guide::apply_settings(lab.system, header.settings);
+  return lab;
+} catch (const std::runtime_error&) {
+  return std::nullopt;
+}
+
+// A total would favor the shorter run, so all figures end where that does.
+void set_time(const Runs& runs, core::Time from, core::Time until, Overview& overview) {
+  constexpr std::int64_t kMostSteps = 240;
+  core::Time shortest = until, longest = from;
+  for (const auto& run : runs) {
+    shortest = std::min(shortest, run->line->end() + core::Duration(1));
+    longest = std::max(longest, std::min(until, run->line->end()));
+  }
+  overview.time = {from, std::max(shortest, from + core::Duration(1))};
+  overview.step = outcome::kTick * (1 + overview.time.length() / outcome::kTick / kMostSteps);
+  if (compare::differ_noticeably(core::to_ms(shortest - from), core::to_ms(longest - from), 100))
+    overview.caveats.push_back(
+        "The runs differ in length, so everything here covers only the first " +
+        strings::format_seconds(overview.time.length(), 1) + ".");
+}
+
+RunCard make_card(const compare::Run& run, const charts::TimeRange& time) {
+  const record::RunHeader& header = run.recording->header();
+  RunCard card{.name = run.name,
+               .label = run.name,
+               .origin = "Lab " + header.lab + ", seed " + std::to_string(header.seed) + ", " +
+                         header.world + ", " + header.program,
+               .summary = outcome::summarize(run.line->account(), time.from, time.to)};
+  for (const std::string& setting : header.settings) card.origin += ", " + setting;
+  charts::FaultTracker faults;
+  faults.catch_up(*run.line);
+  card.faults = faults.bands(*run.line, {time, 0, 1000}, time.to);
+  return card;
+}
+
+std::size_t worst_in(const FigureRow& row) {
+  std::size_t worst = row.best.value_or(0);
+  const double from = row.values[worst];
+  for (std::size_t run = 0; run < row.values.size(); ++run)
+    if (std::abs(row.values[run] - from) > std::abs(row.values[worst] - from)) worst = run;
+  return worst;
+}
+
+// "7 % of requests failed instead of 64 %"
+std::string instead_of(const FigureRow& row, std::size_t run, std::size_t other) {
+  return strings::replace_all(row.figure.clause, "@", row.text(run)) + " instead of " +
+         row.text(other);
+}
+
+// "With breakers = all", "In run B"
+std::string setting_of(const Overview& overview, std::size_t run) {
+  const RunCard& card = overview.runs[run];
+  if (card.label == card.name) return "In run " + run_letter(run);
+  return card.label.starts_with("without ") || card.label.starts_with("with ")
+             ? strings::capitalize(card.label)
+             : "With " + card.label;
+}
+
+// The gravest figure that differs decides. Whatever speaks against the winner is said too.
+void write_comparison(Overview& overview) {
+  const auto has_best = [](const FigureRow& row) { return row.best.has_value(); };
+  const auto decisive = std::ranges::find_if(overview.user_figures, has_best);
+  if (decisive == overview.user_figures.end()) {
+    overview.headline = overview.differences.empty()
+                            ? "The runs have the same set-up, and users saw no difference"
+                            : "Users saw no difference between the runs";
+    const auto inner = std::ranges::find_if(overview.inner_figures, &FigureRow::differs);
+    if (inner == overview.inner_figures.end()) return;
+    const std::size_t run = inner->best.value_or(overview.runs.size() - 1),
+                      other = inner->best ? worst_in(*inner) : 0;
+    overview.lead.push_back("Inside the system there was one. " + setting_of(overview, run) + ", " +
+                            instead_of(*inner, run, other) + ".");
+    return;
+  }
+  const std::size_t winner = *decisive->best, loser = worst_in(*decisive);
+  overview.headline = setting_of(overview, winner) + ", " + instead_of(*decisive, winner, loser);
+  overview.lead.push_back("For users, " + run_letter(winner) + " is " +
+                          (overview.runs.size() == 2
+                               ? "better than " + run_letter(loser)
+                               : "the best, and " + run_letter(loser) + " the worst") +
+                          ".");
+  const auto against = std::ranges::find_if(overview.user_figures, [&](const FigureRow& row) {
+    return row.best &&
+           compare::differ_noticeably(row.values[winner], row.values[*row.best], row.figure.noise);
+  });
+  if (against != overview.user_figures.end())
+    overview.lead.push_back("It has a price: in " + run_letter(winner) + ", " +
+                            instead_of(*against, winner, *against->best) + ".");
+}
+
+}  // namespace
+
+std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
+
+std::string Moment::runs_text() const {
+  if (std::ranges::count(in, false) == 0) return in.size() == 2 ? "both" : "all";
+  std::vector<std::string> letters;
+  for (std::size_t run = 0; run < in.size(); ++run)
+    if (in[run]) letters.push_back(run_letter(run));
+  return strings::join(letters, ", ");
+}
+
+void judge(FigureRow& row, core::BetterDirection better) {
+  std::optional<std::size_t> lowest, highest;
+  for (std::size_t run = 0; run < row.values.size(); ++run) {
+    if (std::isnan(row.values[run])) continue;
+    if (!lowest || row.values[run] < row.values[*lowest]) lowest = run;
+    if (!highest || row.values[run] > row.values[*highest]) highest = run;
+  }
+  row.differs =
+      lowest &&
+      compare::differ_noticeably(row.values[*lowest], row.values[*highest], row.figure.noise) &&
+      row.text(*lowest) != row.text(*highest);
+  if (row.differs && better != core::BetterDirection::neither)
+    row.best = better == core::BetterDirection::lower ? lowest : highest;
+}
+
+// A count of mishaps that no run has had needs no row, and details that do not differ make room.
+void add_user_figures(const Runs& runs, Overview& overview) {
+  constexpr std::size_t kMostRows = 8;
+  std::vector<FigureRow>& rows = overview.user_figures;
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    std::size_t next = 0;
+    for (const compare::UserFigure& figure :
+         compare::user_figures(runs[run]->line->account(), overview.time.from, overview.time.to)) {
+      auto row = std::ranges::find(rows, figure.name,
+                                   [](const FigureRow& each) { return each.figure.name; });
+      if (row == rows.end())
+        row = rows.insert(
+            rows.begin() + static_cast<std::ptrdiff_t>(next),
+            {figure, std::vector(runs.size(), std::numeric_limits<double>::quiet_NaN())});
+      row->values[run] = figure.value;
+      next = static_cast<std::size_t>(row - rows.begin()) + 1;
+    }
+  }
+  std::erase_if(rows, [&](const FigureRow& row) {
+    return row.figure.unit.empty() && std::ranges::count(row.values, 0) == std::ssize(runs);
+  });
+  for (FigureRow& row : rows)
+    judge(row, row.figure.is_higher_better ? core::BetterDirection::higher
+                                           : core::BetterDirection::lower);
+  for (std::size_t i = rows.size(); i-- > 0 && rows.size() > kMostRows;)
+    if (!rows[i].differs && rows[i].figure.is_detail)
+      rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(i));
+}
+
+Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
+  Overview overview{.title = runs.front()->recording->header().lab, .headline = ""};
+  set_time(runs, from, until, overview);
+  Labs labs;
+  for (const auto& run : runs) {
+    labs.push_back(lab_of(run->recording->header()));
+    overview.runs.push_back(make_card(*run, overview.time));
+  }
+  if (labs.front() && !labs.front()->title.empty()) overview.title = labs.front()->title;
+  if (std::ranges::any_of(runs, [](const auto& run) { return run->recording->is_restored(); }))
+    overview.caveats.push_back(
+        std::string("Another version of Faultline recorded ") +
+        (runs.size() == 1 ? "this run" : "a run") +
+        ", so its times are exact only to a second, and its latencies are estimates.");
+  if (runs.size() > 1) add_differences(runs, labs, overview);
+  add_user_figures(runs, overview);
+  add_plots(runs, labs, overview);
+  add_moments(runs, overview);
+  add_sketches(runs, labs, overview);
+  if (runs.size() > 1) {
+    write_comparison(overview);
+  } else {
+    overview.headline = overview.runs.front().summary.verdict;
+    overview.lead = overview.runs.front().summary.details;
+    if (overview.headline.ends_with('.')) overview.headline.pop_back();
+  }
+  return overview;
+}
+
+void add_luck(Overview& overview, const compare::Luck& luck) {
+  bool is_decisive = true;
+  for (FigureRow& row : overview.user_figures) {
+    const auto found = luck.find(row.figure.name);
+    if (!row.best || found == luck.end()) continue;
+    const std::size_t best = *row.best, worst = worst_in(row);
+    const auto duel = found->second.duel(best, worst);
+    const bool is_real =
+        duel.is_significant && (duel.mean > duel.other_mean) == row.figure.is_higher_better;
+    const std::string wins =
+        std::to_string(row.figure.is_higher_better ? duel.higher : duel.lower) + " of " +
+        std::to_string(duel.seeds);
+    row.luck = (is_real ? "holds: " : "may be luck: ") + wins;
+    if (!std::exchange(is_decisive, false)) continue;
+    overview.lead.push_back((is_real ? "That is not luck: " : "That may be luck: ") +
+                            run_letter(best) + " was better with " + wins +
+                            " other seeds, on average " +
+                            compare::text_with_unit(duel.mean, row.figure.unit) + " against " +
+                            compare::text_with_unit(duel.other_mean, row.figure.unit) + ".");
+  }
+  if (is_decisive)
+    overview.lead.emplace_back("There is no difference for users that other seeds could confirm.");
+}
+
+std::string overview_csv(const Overview& overview) {
+  std::string csv = "section,name,unit";
+  for (std::size_t run = 0; run < overview.runs.size(); ++run)
+    csv += "," + compare::csv_cell(run_letter(run) + ": " + overview.runs[run].name);
+  csv += ",better,other seeds\r\n";
+  for (const Difference& difference : overview.differences) {
+    csv += "set-up," + compare::csv_cell(difference.name) + ",";
+    for (const std::string& value : difference.values) csv += "," + compare::csv_cell(value);
+    csv += ",,\r\n";
+  }
+  for (const auto& [section, rows] :
+       {std::pair{"users,", &overview.user_figures}, {"inside,", &overview.inner_figures}})
+    for (const FigureRow& row : *rows) {
+      csv += section + compare::csv_cell(row.figure.name) + "," +
+             compare::csv_cell(row.figure.unit.empty() ? "count" : row.figure.unit);
+      for (const double value : row.values)
+        csv += "," + (std::isnan(value) ? "" : strings::format_general(value, 9));
+      csv += "," + (row.best ? run_letter(*row.best) : "") + "," + row.luck + "\r\n";
+    }
+  return csv;
+}
+
+}  // namespace overview
