@@ -1,5 +1,4 @@
-// A report as one HTML page: the setup, the commands and the results, with pictures. It needs no
-// network or scripts, follows the reader's dark or light preference, and prints well.
+// A run's report as one HTML page: its overview, and then the details. It needs no network, follows the reader's dark or light preference, and prints well.
 #include <algorithm>
 #include <cmath>
 #include <ctime>
@@ -11,8 +10,7 @@
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/outcome/account.h"
 #include "labs/guide/promises.h"
-#include "labs/output/diagram/system_graph.h"
-#include "labs/output/exports/html_page.h"
+#include "labs/output/exports/overview_html.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/exports/writers.h"
 #include "labs/text/format.h"
@@ -26,14 +24,13 @@ namespace {
 
 using record::Event;
 // Table rows; beyond that, only a count is shown.
-constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50, kMaxIncidents = 10;
+constexpr std::size_t kMaxCommands = 200, kMaxViolations = 50;
 constexpr auto kJudgedFor = std::chrono::seconds(2);  // Each promise.
 constexpr core::Duration kBeforeFault = std::chrono::milliseconds(100),
                          kAfterFault = std::chrono::milliseconds(400);
 
 // What the page reports about all rows in the range.
 struct ReportData {
-  std::array<std::size_t, names(record::EventKind{}).size()> kinds{};
   std::vector<std::pair<core::Time, std::string>> commands;  // With the triggering command, if any.
   struct Violation {
     core::Time at;
@@ -54,7 +51,6 @@ class ReportCollector {
 
   void add_event(const Event& event, core::BytesView body) {
     using record::EventKind;
-    ++report_.kinds[static_cast<std::size_t>(event.kind)];
     switch (event.kind) {
       case EventKind::command:
         return add_command(event, {body.begin(), body.end()});
@@ -125,17 +121,14 @@ class ReportPage {
     }
   }
 
-  std::string render() {
-    put_head();
-    put_system();
-    put_setup();
-    put_commands();
-    put_results();
-    put_plots();
+  std::string render(const overview::Overview& overview) {
+    out_ = overview_html(overview);
     put_operations();
     put_subscriptions();
     put_checks();
     put_first_fault_diagram();
+    put_commands();
+    put_setup();
     out_ += "</body>\n</html>\n";
     return std::move(out_);
   }
@@ -166,7 +159,7 @@ class ReportPage {
   }
   // The columns after the first hold numbers.
   void put_table_head(std::string_view first, std::initializer_list<std::string_view> others) {
-    ((out_ += "<table>\n<tr><th>") += first) += "</th>";
+    ((out_ += "<div class=\"scroll\"><table>\n<tr><th>") += first) += "</th>";
     for (const std::string_view title : others) ((out_ += "<th class=\"n\">") += title) += "</th>";
     out_ += "</tr>\n";
   }
@@ -178,36 +171,6 @@ class ReportPage {
   std::string node_name(core::NodeId id) const {
     const auto* info = run_.node(id);
     return info != nullptr ? info->name : "";
-  }
-
-  void put_head() {
-    put_page_head(out_, run_.header().lab + ", seed " + std::to_string(run_.header().seed));
-    out_ += "<h1>";
-    put_text(run_.header().lab);
-    out_ += "</h1>\n";
-    put_harm();
-    const std::size_t broken = report_.violations.size();
-    out_ += broken > 0 ? "<p><b class=\"bad\">" : "<p><b class=\"good\">";
-    put_text(broken == 0 ? "No guarantee of a mechanism was broken."
-                         : std::to_string(broken) + (broken == 1 ? " guarantee was broken."
-                                                                 : " guarantees were broken."));
-    out_ += "</b></p>\n";
-  }
-
-  // A single cluster needs no picture.
-  void put_system() {
-    constexpr float kMargin = 8;
-    constexpr std::size_t kFewestGroups = 3;
-    if (!lab_ || lab_->system.groups.size() < kFewestGroups) return;
-    world::System system = lab_->system;
-    for (world::Group& group : system.groups)  // A setting of the run may have changed it.
-      group.count = static_cast<std::size_t>(
-          std::ranges::count(run_.header().nodes, group.name, &record::NodeInfo::group));
-    put_heading("The system");
-    SvgPainter svg("The system");
-    const float height =
-        diagram::paint_system(svg, system, {kMargin, kMargin}, kPictureWidth - 2 * kMargin);
-    out_ += svg.to_document(height + 2 * kMargin, false);
   }
 
   void put_setup() {
@@ -264,32 +227,12 @@ class ReportPage {
       put_paragraph("And " + std::to_string(report_.commands.size() - kMaxCommands) + " more.");
   }
 
-  void put_results() {
-    put_heading("What happened");
-    out_ += "<table>\n<tr><th>Events</th><th class=\"n\">How many</th></tr>\n";
-    for (std::size_t i = 0; i < report_.kinds.size(); ++i) {
-      if (report_.kinds[i] == 0) continue;
-      out_ += "<tr>";
-      put_cell(core::name_of(static_cast<record::EventKind>(i)));
-      put_cell(std::to_string(report_.kinds[i]), true);
-      out_ += "</tr>\n";
-    }
-    out_ += "</table>\n";
-  }
-
   void picture(const Picture& drawn) {
     ((out_ += "<div class=\"scroll\">\n") += drawn.svg) += "</div>\n";
   }
 
-  void put_plots() {
-    const auto specs = exported_plots(line_);
-    put_heading("How it went");
-    if (specs.empty()) return put_paragraph("Nothing was measured.");
-    picture(plots_picture(line_, specs, e_.export_time_range(), false));
-  }
-
   void put_operations() {
-    put_heading("What clients saw");
+    put_heading("Each endpoint");
     if (outcome_.endpoints.empty()) return put_paragraph("There were no client operations.");
     put_table_head("Endpoint", {"Requests", "Served", "Declined", "Failed", "Success", "p50", "p90",
                                 "p99", "Longest"});
@@ -309,7 +252,7 @@ class ReportPage {
       }
       out_ += "</tr>\n";
     }
-    out_ += "</table>\n";
+    out_ += "</table></div>\n";
     put_paragraph(
         "Latencies cover answered requests only. Declined means that the application answered no, "
         "which is not an error.");
@@ -326,27 +269,12 @@ class ReportPage {
         put_cell(std::to_string(count), true);
       out_ += "</tr>\n";
     }
-    out_ += "</table>\n";
-  }
-
-  // Whoever was not served comes before the guarantees, which may all have held.
-  void put_harm() {
-    const auto put_warning = [&](const std::string& text) {
-      out_ += "<p><b class=\"bad\">";
-      put_text(text);
-      out_ += "</b></p>\n";
-    };
-    if (const auto headline =
-            line_.account().recent(std::min(outcome_.until, run_.end())).headline())
-      put_warning("At the end: " + headline->text);
-    for (std::size_t i = 0; i < std::min(kMaxIncidents, outcome_.incidents.size()); ++i)
-      put_warning(outcome_.incidents[i].text());
-    if (outcome_.incidents.size() > kMaxIncidents)
-      put_paragraph("And " + std::to_string(outcome_.incidents.size() - kMaxIncidents) + " more.");
+    out_ += "</table></div>\n";
   }
 
   void put_checks() {
     put_heading("Guarantees");
+    if (report_.violations.empty()) put_paragraph("No mechanism broke its own invariants.");
     if (!report_.violations.empty()) {
       out_ += "<table>\n<tr><th class=\"n\">Time</th><th>Node</th><th>What was broken</th></tr>\n";
       for (std::size_t i = 0; i < std::min(kMaxViolations, report_.violations.size()); ++i) {
@@ -433,9 +361,8 @@ class ReportPage {
   }
 
   void put_first_fault_diagram() {
-    put_heading("Around the first fault");
-    if (report_.fault == core::Time::max())
-      return put_paragraph("No commands were given in this run, and nothing went wrong.");
+    if (report_.fault == core::Time::max() || run_.is_restored()) return;
+    put_heading("The messages around the first fault");
     const auto whole_range = e_.export_time_range();
     const charts::TimeRange around{std::max(whole_range.from, report_.fault - kBeforeFault),
                                    std::min(whole_range.to, report_.fault + kAfterFault)};
@@ -460,8 +387,13 @@ void write_html(ExportContext& e) {
   e.for_each_event([&](std::string&, const Event& event, core::BytesView body) {
     telling.add_event(event, body);
   });
-  const auto line = e.build_timeline();
-  e.out.write(ReportPage(e, *line, report).render());
+  const auto run = std::make_shared<compare::Run>();
+  run->recording = {std::shared_ptr<void>(), &e.run};  // The caller owns it.
+  run->line = e.build_timeline();
+  const core::Time until =
+      e.request.range.to < e.run.end() ? e.request.range.to : core::Time::max();
+  e.out.write(ReportPage(e, *run->line, report)
+                  .render(overview::make_overview({run}, e.request.range.from, until)));
 }
 
 }  // namespace exports

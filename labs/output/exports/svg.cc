@@ -213,14 +213,14 @@ void SvgPainter::begin_group(std::string_view name, std::string_view tooltip) {
   body_ += "</title>";
 }
 
-std::string SvgPainter::to_document(float height, bool alone) const {
+std::string SvgPainter::to_document(float height, bool alone, float width) const {
   std::string out = alone ? "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" : "";
   out += "<svg xmlns=\"http://www.w3.org/2000/svg\" version=\"1.1\" role=\"img\" viewBox=\"0 0 ";
-  append_one_decimal(out, kPictureWidth);
+  append_one_decimal(out, width);
   append_one_decimal(out += ' ', height);
   out += "\"";
   if (alone) {
-    append_one_decimal(out += " width=\"", kPictureWidth);
+    append_one_decimal(out += " width=\"", width);
     append_one_decimal(out += "\" height=\"", height);
     out += '"';
   }

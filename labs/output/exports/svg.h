@@ -53,7 +53,7 @@ class SvgPainter final : public charts::Painter {
   void end_group() override { body_ += "</g>\n"; }
 
   // `alone`: standalone, with its own colors and background.
-  std::string to_document(float height, bool alone) const;
+  std::string to_document(float height, bool alone, float width = kPictureWidth) const;
 
  private:
   void append_attribute(std::string_view name, float number);

@@ -52,13 +52,14 @@ Range between_seconds(double from, double to) {
   };
   return {at(from), at(to)};
 }
-// No URLs except the XML namespace, and no scripts, external fonts or external images.
+// No URLs except the XML namespace, no script but a report's slider, and no external fonts or images.
 void expect_needs_nothing(const std::string& text) {
   const std::string known = "http://www.w3.org/2000/svg";
   EXPECT_EQ(times(text, "http"), times(text, known));
   EXPECT_EQ(times(text, "url("), times(text, "url(#clip"));
+  EXPECT_EQ(times(text, "<script"), times(text, "type=\"range\""));
   for (const char* part :
-       {"<script", "<link", "<img", "<iframe", "<foreignObject", "@import", "href=", "src=", " on"})
+       {"<link", "<img", "<iframe", "<foreignObject", "@import", "href=", "src=", " on"})
     EXPECT_EQ(times(std::regex_replace(text, std::regex(">[^<]*<"), "><"), part), 0u) << part;
 }
 
@@ -242,11 +243,7 @@ TEST(ExportHtml, TheReportSaysWhatWasRunDoneAndKept) {
       command.assign(body.begin(), body.end());
     ++kinds[e.kind];
   });
-  for (const auto& [kind, count] : kinds)
-    EXPECT_EQ(times(html, "<td>" + std::string(core::name_of(kind)) + "</td><td class=\"n\">" +
-                              std::to_string(count) + "</td>"),
-              count > 0 ? 1u : 0u)
-        << core::name_of(kind);
+  EXPECT_LT(html.find("What users saw"), html.find("<h2>Guarantees"));
   EXPECT_GE(times(html, "<code>" + command), 1u);
   // The lab's main figures come first, in their own table.
   const auto lab = html.find("<th>The lab speaks of</th>"),
@@ -258,7 +255,8 @@ TEST(ExportHtml, TheReportSaysWhatWasRunDoneAndKept) {
       << lab << " " << judged << " " << other << " " << weaker;
   EXPECT_EQ(times(html, "<td>linearizable</td>"), 1u);
   EXPECT_EQ(times(html, "checked against the model of a key-value store"), 1u);
-  EXPECT_EQ(times(html, "<svg "), 3u) << "the system, the plots and the space-time diagram";
+  for (const char* part : {"<title>The system</title>", "The messages around the first fault"})
+    EXPECT_GE(times(html, part), 1u) << part;
   EXPECT_EQ(times(html, "prefers-color-scheme:dark"), 1u);
 }
 

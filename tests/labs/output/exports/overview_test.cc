@@ -1,0 +1,108 @@
+// What an overview tells a reader who knows nothing of the runs.
+#include "labs/output/overview/overview.h"
+
+#include "labs/output/exports/overview_html.h"
+#include "labs/text/strings.h"
+#include "tests/labs/analysis/compare/recipes.h"
+#include "tests/support/program.h"
+
+namespace overview::tests {
+namespace {
+
+using namespace std::chrono_literals;
+using compare::recipe_for, compare::run_for, program::has;
+
+const compare::Commands kSlowPayment{{2s, "delay payment 400ms"}, {4s, "delay payment off"}};
+
+const FigureRow& row_named(const Overview& overview, const std::string& name) {
+  for (const FigureRow& row : overview.user_figures)
+    if (row.figure.name == name) return row;
+  throw std::out_of_range(name);
+}
+
+TEST(Overview, OfOneRunTellsWhoSufferedForHowLongAndAfterWhat) {
+  const Overview one = make_overview({run_for(recipe_for("shop", 1, 7s, kSlowPayment))});
+  EXPECT_TRUE(has(one.headline, "% of checkout requests failed for ") &&
+              has(one.headline, "after `delay payment 400ms`"))
+      << one.headline;
+  EXPECT_TRUE(has(strings::join(one.lead, " "), "Payment does not answer in time. Browse"));
+  EXPECT_TRUE(has(strings::join(one.lead, " "), "no message was lost"));
+  const diagram::Sketch& worst = one.runs[0].sketches.at(one.worst_moment);
+  for (const diagram::Frame& frame : worst.frames)
+    EXPECT_EQ(frame.health == outcome::Health::failing, frame.name == "payment") << frame.name;
+  for (const diagram::Frame& frame : one.runs[0].sketches.back().frames)
+    EXPECT_EQ(frame.health, outcome::Health::normal) << frame.name;
+  EXPECT_EQ(one.moments.front().text, "Added 400 ms of delay at payment");
+  EXPECT_EQ(one.plots.front().title, "Checkout: success");
+}
+
+TEST(Overview, OfAHealthyRunRaisesNoAlarm) {
+  const Overview one = make_overview({run_for(recipe_for("shop", 1, 3s))});
+  EXPECT_TRUE(one.headline.starts_with("None of the ")) << one.headline;
+  EXPECT_EQ(one.runs[0].summary.health, outcome::Health::normal);
+  EXPECT_EQ(one.groups_left_out, 0u);
+}
+
+TEST(Overview, CountsAcknowledgedWritesThatAFailoverLoses) {
+  const Overview one = make_overview({run_for(recipe_for(
+      "everything-at-once", 1, 9s,
+      {{1s, "partition catalog-1 | catalog-2 catalog-3 catalog-monitor"}, {6s, "heal"}}))});
+  EXPECT_GT(row_named(one, "Acknowledged writes lost").values[0], 0);
+  EXPECT_TRUE(has(one.headline + strings::join(one.lead, " "), "Nodes discarded "));
+}
+
+TEST(Overview, OfTwoRunsNamesTheChangeTheWinnerAndItsPrice) {
+  const Runs runs{run_for(recipe_for("shop", 1, 5s, kSlowPayment, {"users.rate=100"})),
+                  run_for(recipe_for("shop", 1, 5s, kSlowPayment,
+                                     {"users.rate=100", "orders.to.payment.timeout=2s"}))};
+  const Overview two = make_overview(runs);
+  EXPECT_TRUE(two.headline.starts_with(
+      "With timeout from orders to payment = 2s, 0 % of requests failed instead of "))
+      << two.headline;
+  EXPECT_TRUE(two.lead.at(1).starts_with("It has a price: in B, the p99 latency"))
+      << two.lead.at(1);
+  ASSERT_EQ(two.differences.size(), 1u);
+  EXPECT_EQ(two.differences[0].values, (std::vector<std::string>{"300ms", "2s"}));
+  EXPECT_EQ(two.caveats, std::vector<std::string>{});
+  std::set<std::string> names;
+  for (const auto* rows : {&two.user_figures, &two.inner_figures})
+    for (const FigureRow& row : *rows)
+      EXPECT_TRUE(names.insert(row.figure.name).second && !row.figure.unit.empty())
+          << row.figure.name;
+  EXPECT_TRUE(has(overview_csv(two), "\r\nusers,Checkout: failed,percent,"));
+}
+
+TEST(Overview, EachRunHasItsOwnFaultsAndAnUnfairComparisonSaysSo) {
+  const Overview two =
+      make_overview({run_for(recipe_for("raft-elections", 1, 4s, {{1s, "crash S1"}})),
+                     run_for(recipe_for("raft-elections", 2, 3s, {{2s, "slow S2 50ms"}}))});
+  EXPECT_EQ(two.runs[0].faults.at(0).text, "S1 is down");
+  EXPECT_EQ(two.runs[1].faults.at(0).text, "slow S2 50ms");
+  EXPECT_TRUE(has(exports::comparison_html(two), "The runs differ in 2 things"));
+  EXPECT_TRUE(has(two.caveats.at(0), "only the first 3.0 s"));
+}
+
+TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
+  const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
+    const Runs runs{run_for(a), run_for(b)};
+    Overview two = make_overview(runs);
+    add_luck(two, compare::try_other_seeds(runs, two.time.to, 2, compare::kNobody));
+    return two.lead.back();
+  };
+  const auto raft = [](std::uint64_t seed, const compare::Commands& commands) {
+    return recipe_for("raft-elections", seed, 3s, commands);
+  };
+  const std::string real = verdict(raft(1, {}), raft(1, {{1s, "delay all 20ms"}}));
+  EXPECT_TRUE(real.starts_with("That is not luck: A was better with 10 of 10")) << real;
+  int flukes = 0;
+  for (std::uint64_t seed = 2; seed < 6; ++seed) {
+    const std::string chance =
+        verdict(raft(1, {{1s, "loss all 15%"}}), raft(seed, {{1s, "loss all 15%"}}));
+    EXPECT_FALSE(has(chance, "not luck")) << chance;
+    flukes += has(chance, "may be luck");
+  }
+  EXPECT_GT(flukes, 0);
+}
+
+}  // namespace
+}  // namespace overview::tests
