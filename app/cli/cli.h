@@ -62,7 +62,8 @@ int export_picture(const ExportArguments& arguments,
                    std::shared_ptr<const record::Recording> recording);
 
 struct ReplayArguments {
-  std::string path;
+  std::string path, record;
+  bool force = false;
 };
 int replay_run(const ReplayArguments& arguments);
 
@@ -148,6 +149,8 @@ int run_maelstrom_node(const MaelstromNodeArguments& arguments);
 struct CompareArguments {
   std::vector<std::string> paths;  // Run files or sweep cells.
   std::string align = "start";
+  std::string out, headline;  // Of a report.
+  bool luck = false, force = false;
   bool all = false, json = false;  // Include unchanged values.
 };
 int compare_paths(const CompareArguments& arguments);

@@ -1,15 +1,19 @@
 // `faultline compare A B ..`: compares run files, or sweep cells seed by seed with confidence
 // intervals.
+#include <filesystem>
 #include <iostream>
 #include <nlohmann/json.hpp>
 
 #include "app/cli/cli.h"
+#include "app/cli/rerun_helpers.h"
 #include "app/cli/text/comparison_text.h"
 #include "app/cli/text/progress.h"
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "labs/analysis/compare/paired_comparison.h"
 #include "labs/engine/record/open_run.h"
+#include "labs/output/exports/atomic_output.h"
+#include "labs/output/exports/overview_html.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
@@ -22,6 +26,11 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t kMaxCompared = 26;  // Each run is labeled with a letter.
 
 int compare_runs(const CompareArguments& a) {
+  const exports::OutputOptions output{.replace = a.force, .inputs = a.paths};
+  exports::check_outputs({a.out}, output);
+  const std::string ending = std::filesystem::path(a.out).extension();
+  if (!ending.empty() && ending != ".html" && ending != ".csv")
+    return report_error(kUsage, "--out takes a file whose name ends in .html or .csv");
   const auto line = make_progress_printer();
   const double share = 0.8 / static_cast<double>(a.paths.size());
   const auto tell = [&](double part) {
@@ -44,10 +53,20 @@ int compare_runs(const CompareArguments& a) {
     return report_error(kUsage, "--align takes " + strings::join_list(valid_names) +
                                     ", or an event filter. " + compared.trouble);
   }
+  overview::Overview overview = overview::make_overview(compared.runs);
+  if (a.luck)
+    overview::add_luck(
+        overview, compare::try_other_seeds(compared.runs, overview.time.to, thread_count(0), tell));
+  if (!a.headline.empty()) overview.headline = a.headline;
+  if (!a.out.empty())
+    exports::write_file(
+        a.out,
+        ending == ".csv" ? overview::overview_csv(overview) : exports::comparison_html(overview),
+        output);
   if (a.json)
     std::cout << comparison_json(compared).dump(2, ' ', false, Json::error_handler_t::replace)
               << "\n";
-  else std::cout << comparison_text(compared, a.all);
+  else std::cout << comparison_text(compared, overview, a.all);
   return kValid;
 }
 
@@ -109,6 +128,8 @@ int compare_sweep_cells(const CompareArguments& a) {
   if (a.align != compare::kAtStart)
     return report_error(kUsage,
                         "--align applies only to run files: a sweep stores totals for whole runs");
+  if (a.luck || !a.out.empty())
+    return report_error(kUsage, "--luck and --out apply only to run files");
   std::vector<compare::SweepPoint> points;
   for (const auto& path : a.paths)
     for (auto& point : compare::load_sweep_points(path)) points.push_back(std::move(point));
@@ -149,6 +170,11 @@ int compare_paths(const CompareArguments& a) {
                             " (compare takes run files, or folders of `faultline sweep --record`)");
   } catch (const core::Malformed& bad) {
     return report_error(kBadData, std::string("a run is damaged: ") + bad.what());
+  } catch (const replay::NotReproducible& why) {
+    return report_error(kUnknown,
+                        std::string("a run cannot be repeated with other seeds: ") + why.what());
+  } catch (const record::StoreError& error) {
+    return report_error(kCannotWrite, error.what());
   } catch (const record::BadRun& bad) {
     return report_error(kBadData, bad.what());
   }

@@ -387,6 +387,15 @@ void add_compare_commands(CLI::App& app, CommandLine& w) {
                    "Align the runs at: start, parting, `first command`,\n"
                    "`first partition`, `leader elected`, or the first event matching a filter")
       ->type_name("EVENT");
+  compare->add_flag("--luck", a.luck,
+                    "Repeat the runs with ten other seeds, to tell whether a difference is luck");
+  compare
+      ->add_option("--out", a.out,
+                   "Write the comparison of run files as a report (.html) or a table (.csv)")
+      ->type_name("FILE");
+  compare->add_option("--headline", a.headline, "Your own headline, in place of the generated one")
+      ->type_name("SENTENCE");
+  add_force_flag(*compare, a.force);
   compare->add_flag("--all", a.all, "Include unchanged values");
   compare->add_flag("--json", a.json, "Output JSON");
 }

@@ -18,6 +18,7 @@ void Comparison::start(std::vector<RunSource> runs) {
     const double share = 0.8 / static_cast<double>(std::max<std::size_t>(1, runs.size()));
     for (std::size_t i = 0; i < runs.size(); ++i)
       load_run(runs[i], share * static_cast<double>(i), share, task);
+    if (!runs.empty()) make_overview();
     while (align_runs(task)) {}
     return std::monostate{};
   };
@@ -27,6 +28,25 @@ void Comparison::start(std::vector<RunSource> runs) {
 std::shared_ptr<const RunComparison> Comparison::latest_result() const {
   const std::lock_guard lock(mutex_);
   return latest_result_;
+}
+
+std::shared_ptr<const overview::Overview> Comparison::overview() const {
+  const std::lock_guard lock(mutex_);
+  return overview_;
+}
+
+overview::Runs Comparison::readable_runs() const {
+  overview::Runs runs = latest_result()->runs;
+  std::erase_if(runs, [](const auto& run) { return !run->line; });
+  return runs;
+}
+
+void Comparison::make_overview() {
+  const overview::Runs runs = readable_runs();
+  if (runs.empty()) return;
+  auto made = std::make_shared<const overview::Overview>(overview::make_overview(runs));
+  const std::lock_guard lock(mutex_);
+  overview_ = std::move(made);
 }
 
 std::optional<Comparison::JobStatus> Comparison::job_status() const {

@@ -11,6 +11,7 @@
 
 #include "app/library/background_task.h"
 #include "labs/analysis/compare/run_comparison.h"
+#include "labs/output/overview/overview.h"
 
 namespace library {
 
@@ -28,6 +29,9 @@ class Comparison {
              std::string alignment = std::string(compare::kAtStart));
 
   std::shared_ptr<const RunComparison> latest_result() const;
+  // Of the runs that could be read. Null until all have been, and if none could.
+  std::shared_ptr<const overview::Overview> overview() const;
+  overview::Runs readable_runs() const;
   struct JobStatus {
     std::string words;
     double part = 0;
@@ -42,6 +46,7 @@ class Comparison {
   void start(std::vector<RunSource> runs);
   void realign();
   void load_run(const RunSource& wanted, double from, double share, Task& task);
+  void make_overview();
   bool align_runs(Task& task);
   void set_status(const std::string& status, const Task& task);
   void update_result(const std::function<void(RunComparison&)>& change);
@@ -49,6 +54,7 @@ class Comparison {
   std::function<void()> on_change_;
   mutable std::mutex mutex_;
   std::shared_ptr<const RunComparison> latest_result_ = std::make_shared<RunComparison>();
+  std::shared_ptr<const overview::Overview> overview_;
   std::string status_ = "Opening";
   std::string alignment_;
   std::size_t baseline_ = 0;

@@ -67,9 +67,9 @@ TEST(CompareCommand, ReportsDifferencesDivergenceAndMetrics) {
   EXPECT_TRUE(has(ran.out, "A and B diverge at 2.000 s")) << ran.out;
   EXPECT_TRUE(has(ran.out, "command  crash leader")) << ran.out;
   const auto lines = program::lines_of(ran.out);
-  EXPECT_EQ(lines.at(0), "Compared with A, run B adds \"crash leader\" at 2.00 s.");
-  EXPECT_TRUE(has(lines.at(1), "/s instead of ")) << ran.out;
-  EXPECT_TRUE(has(lines.at(2), " rises from ")) << ran.out;
+  EXPECT_TRUE(lines.at(0).starts_with("Without `crash leader` at 2.0 s, ")) << ran.out;
+  EXPECT_TRUE(has(lines.at(0), "/s instead of ")) << ran.out;
+  EXPECT_EQ(lines.at(1), "For users, A is better than B.");
   const auto crashes = std::find_if(lines.begin(), lines.end(),
                                     [](const auto& line) { return line.starts_with("crashes "); });
   ASSERT_NE(crashes, lines.end()) << ran.out;

@@ -37,6 +37,8 @@ const std::vector<Output> kOutputs{
     {"export_png", "export a.run --format png --out", {"a.run"}},
     {"export_gif", "export a.run --format gif --out", {"a.run"}},
     {"whatif", "whatif a.run --without 1 --record", {"a.run"}},
+    {"replay", "replay a.run --record", {"a.run"}},
+    {"compare", "compare a.run b.run --out", {"a.run", "b.run"}},
     {"shrink_out", "shrink a.run --out", {"a.run"}},
     {"shrink_record", "shrink a.run --record", {"a.run"}},
     {"shot",

@@ -6,7 +6,6 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "labs/analysis/compare/run_inputs.h"
-#include "labs/analysis/compare/summary.h"
 #include "labs/analysis/compare/table.h"
 #include "labs/text/format.h"
 
@@ -16,6 +15,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 using compare::RunComparison;
+using overview::run_letter;
 using Table = std::vector<std::vector<std::string>>;
 
 // Increment when a field is removed or changes meaning. Adding fields is always allowed.
@@ -26,14 +26,27 @@ bool all_equal(const std::vector<std::string>& values) {
                      [&](const auto& value) { return value == values.front(); });
 }
 
-std::string summaries_text(const RunComparison& compared) {
-  std::string out;
-  for (std::size_t i = 0; i < compared.runs.size(); ++i) {
-    const std::vector<std::string> sentences = compare::summarize(compared, i);
-    for (const std::string& sentence : sentences) out += escape_line(sentence) + "\n";
-    if (!sentences.empty()) out += "\n";
+Table figures_table(const std::string& title, const std::vector<overview::FigureRow>& figures,
+                    std::size_t runs) {
+  Table rows{{title}};
+  for (std::size_t i = 0; i < runs; ++i) rows[0].push_back(run_letter(i));
+  rows[0].insert(rows[0].end(), {"better", ""});
+  for (const overview::FigureRow& figure : figures) {
+    auto& row = rows.emplace_back(std::vector<std::string>{escape_line(figure.figure.name)});
+    for (std::size_t i = 0; i < runs; ++i) row.push_back(escape_line(figure.text(i)));
+    row.insert(row.end(), {figure.best ? run_letter(*figure.best) : "", figure.luck});
   }
-  return out;
+  return rows;
+}
+
+std::string overview_text(const overview::Overview& overview) {
+  std::string out = escape_line(overview.headline) + ".\n";
+  for (const auto* sentences : {&overview.lead, &overview.caveats})
+    for (const std::string& sentence : *sentences) out += escape_line(sentence) + "\n";
+  if (!overview.user_figures.empty())
+    out += "\n" + format_table(
+                      figures_table("what users saw", overview.user_figures, overview.runs.size()));
+  return out + "\n";
 }
 
 std::string runs_text(const RunComparison& compared) {
@@ -174,13 +187,11 @@ Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
 
 }  // namespace
 
-std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
-
-std::string comparison_text(const RunComparison& compared, bool show_all) {
-  std::string out = summaries_text(compared) + runs_text(compared) + "\n" +
-                    inputs_table_text(compared, show_all) + "\n" +
-                    commands_table_text(compared, show_all) + "\n" + divergences_text(compared) +
-                    "\n";
+std::string comparison_text(const RunComparison& compared, const overview::Overview& overview,
+                            bool show_all) {
+  std::string out =
+      overview_text(overview) + runs_text(compared) + "\n" + inputs_table_text(compared, show_all) +
+      "\n" + commands_table_text(compared, show_all) + "\n" + divergences_text(compared) + "\n";
   // Runs that never diverge have no such point.
   const bool halved = compared.alignment != compare::kAtStart &&
                       std::any_of(compared.aligned.begin(), compared.aligned.end(),

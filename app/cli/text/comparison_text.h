@@ -4,13 +4,13 @@
 #include <string>
 
 #include "labs/analysis/compare/run_comparison.h"
+#include "labs/output/overview/overview.h"
 
 namespace cli {
 
-// A, B, C, ...: a run's label in the tables.
-std::string run_letter(std::size_t run);
 // The runs' inputs, commands, divergence points and metrics. `all`: include unchanged values.
-std::string comparison_text(const compare::RunComparison& compared, bool show_all);
+std::string comparison_text(const compare::RunComparison& compared,
+                            const overview::Overview& overview, bool show_all);
 nlohmann::ordered_json comparison_json(const compare::RunComparison& compared);
 
 }  // namespace cli

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 
+#include "app/library/export_job.h"
 #include "app/window/platform/input_queue.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/analysis/compare/summary.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/output/exports/atomic_output.h"
+#include "labs/output/exports/overview_html.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -18,17 +21,18 @@ using compare::RunComparison;
 
 constexpr float kRow = 26, kWide = 1000, kGap = 24;
 
-char run_letter(std::size_t run) { return static_cast<char>('A' + run); }
+using overview::run_letter;
+
 std::string run_label(std::size_t run, const std::string& name) {
-  return std::string(1, run_letter(run)) + "  " + name;
+  return run_letter(run) + "  " + name;
 }
 
 // A run's marker, the same everywhere and in its plot color.
 void draw_run_marker(ImDrawList& list, ImVec2 center, std::size_t run) {
   list.AddRectFilled({center.x - px(8), center.y - px(8)}, {center.x + px(8), center.y + px(8)},
                      series_color(run), px(4));
-  draw_text(list, {center.x, center.y - ui().fonts.small->FontSize / 2},
-            std::string(1, run_letter(run)), theme().ground, ui().fonts.small, 0.5f);
+  draw_text(list, {center.x, center.y - ui().fonts.small->FontSize / 2}, run_letter(run),
+            theme().ground, ui().fonts.small, 0.5f);
 }
 
 // The lab from the file. If this version cannot parse it, only its name is kept.
@@ -49,6 +53,7 @@ void ComparePage::open(std::vector<library::Comparison::RunSource> runs, std::fu
   close();
   closer_ = leaving;
   how_ = by;
+  wake_ = wake;
   comparison_ =
       std::make_unique<library::Comparison>(std::move(runs), std::move(wake), alignment_name());
 }
@@ -59,7 +64,10 @@ void ComparePage::close() {
     closer_->close_later(std::make_shared<decltype(result_)>(std::move(result_)));
     closer_->close_later(std::move(comparison_));
   }
-  summaries_.clear();
+  overview_.reset();
+  luck_.reset();
+  has_luck_ = false;
+  part_ = 0;
   figures_.clear();
   origins_.clear();
   commands_given_.clear();
@@ -73,6 +81,15 @@ void ComparePage::draw(ActionQueue& actions) {
   draw_header(actions);
   if (!comparison_) return;  // It was closed.
   if (!result_ || result_->runs.empty()) return;
+  // Only the details can say why a run is missing.
+  const bool has_all = overview_ && overview_->overview.runs.size() == result_->runs.size();
+  if (part_ == 1 || (!has_all && !comparison_->job_status())) return draw_details(actions);
+  ImGui::BeginChild("overview");
+  if (overview_) overview_->draw();
+  ImGui::EndChild();
+}
+
+void ComparePage::draw_details(ActionQueue& actions) {
   const bool wide = ImGui::GetContentRegionAvail().x >= px(kWide);
   if (!wide) {
     segmented_control("compare", {"Numbers", "Plots"}, tab_);
@@ -95,6 +112,7 @@ void ComparePage::draw(ActionQueue& actions) {
 }
 
 void ComparePage::poll_comparison() {
+  if (const auto made = overview_ ? nullptr : comparison_->overview()) overview_.emplace(*made);
   auto latest = comparison_->latest_result();
   if (latest == result_) return;
   result_ = std::move(latest);
@@ -103,10 +121,6 @@ void ComparePage::poll_comparison() {
   commands_given_ = compare::command_rows(*result_, baseline_);
   if (!result_->whole) return;
   build_plot_input();
-  summaries_.clear();
-  for (std::size_t i = 0; i < result_->runs.size(); ++i)
-    if (auto sentences = compare::summarize(*result_, i); !sentences.empty())
-      summaries_.push_back(std::move(sentences));
 }
 
 // When aligned at the start, there is no "before".
@@ -122,24 +136,81 @@ std::vector<Row> ComparePage::visible_rows(std::vector<Row> rows) const {
 }
 
 void ComparePage::draw_header(ActionQueue& actions) {
-  text("Compare", theme().text, ui().fonts.title);
-  ImGui::SameLine(0, px(20));
   const float line = ImGui::GetCursorPosY();
-  if (button("Back to all runs", {}, "Esc") ||
-      (key_pressed(kEscape, false) && !ImGui::GetIO().WantTextInput))
+  const bool is_typing = ImGui::GetIO().WantTextInput || (overview_ && overview_->is_editing());
+  if (button("Back to all runs", {}, "Esc") || (key_pressed(kEscape, false) && !is_typing))
     return close();
-  ImGui::SameLine(0, px(8));
-  ButtonStyle copy;
-  copy.enabled = result_ && result_->whole;
-  if (button("Copy table", copy, "Copies all numbers as CSV"))
-    actions.enqueue(CopyText{compare::table_csv(*result_, figures_)});
   ImGui::SameLine(0, px(16));
-  ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(4));
-  check_box("Differences only", differences_only_, "Hides rows that are the same in all runs");
+  segmented_control("part", {"Overview", "All metrics"}, part_);
+  ImGui::SameLine(0, px(16));
+  if (part_ == 0) {
+    draw_overview_buttons(actions);
+  } else {
+    if (button("Copy table", {.enabled = result_ && result_->whole}, "Copies all numbers as CSV"))
+      actions.enqueue(CopyText{compare::table_csv(*result_, figures_)});
+    ImGui::SameLine(0, px(16));
+    ImGui::SetCursorPosY(ImGui::GetCursorPosY() + px(4));
+    check_box("Differences only", differences_only_, "Hides rows that are the same in all runs");
+  }
   const ImVec2 below = ImGui::GetCursorPos();
   draw_progress(line);
   ImGui::SetCursorPos(below);
   gap(12);
+  poll_luck(actions);
+}
+
+void ComparePage::draw_overview_buttons(ActionQueue& actions) {
+  const bool is_ready = overview_ && overview_->overview.runs.size() > 1;
+  if (button("Export report", {.primary = is_ready, .enabled = is_ready},
+             "One HTML file that needs no network, in your documents folder"))
+    export_overview(".html", actions);
+  ImGui::SameLine(0, px(8));
+  if (button("CSV", {.enabled = is_ready},
+             "The figures with their units, in your documents folder"))
+    export_overview(".csv", actions);
+  ImGui::SameLine(0, px(8));
+  if (luck_) {
+    if (button("Stop trying seeds: " + std::to_string(std::lround(100 * luck_->progress())) + " %"))
+      luck_->cancel();
+  } else if (button("Is it luck?", {.enabled = is_ready && !has_luck_},
+                    "Repeats each run with ten other seeds")) {
+    const auto work = [runs = comparison_->readable_runs(),
+                       until = overview_->overview.time.to](library::Task& task) {
+      return compare::try_other_seeds(
+          runs, until, std::max(1u, std::thread::hardware_concurrency()), task.progress_callback());
+    };
+    luck_ = std::make_unique<library::BackgroundTask<compare::Luck>>(work, wake_);
+  }
+}
+
+void ComparePage::poll_luck(ActionQueue& actions) {
+  if (!luck_ || !luck_->done()) return;
+  has_luck_ = luck_->result() != nullptr;
+  if (has_luck_) overview::add_luck(overview_->overview, *luck_->result());
+  if (!luck_->error().empty())
+    actions.enqueue(
+        ShowToast{"A run cannot be repeated with other seeds: " + luck_->error(), true});
+  luck_.reset();
+}
+
+// Under a name that is still free, so that nothing is replaced.
+void ComparePage::export_overview(const std::string& ending, ActionQueue& actions) const {
+  const overview::Overview& shown = overview_->overview;
+  const std::string stem =
+      library::documents_folder() + "/" +
+      library::export_file_name(shown.title + " comparison", exports::Format{});
+  std::string path = stem + ending;
+  std::error_code ignored;
+  for (int number = 2; std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
+       ++number)
+    path = stem + "-" + std::to_string(number) + ending;
+  try {
+    exports::write_file(
+        path, ending == ".csv" ? overview::overview_csv(shown) : exports::comparison_html(shown));
+    actions.enqueue(ShowToast{"Written to " + path});
+  } catch (const std::runtime_error& error) {
+    actions.enqueue(ShowToast{error.what(), true});
+  }
 }
 
 // Drawn to the side, so that nothing shifts when it appears or disappears.
@@ -166,7 +237,6 @@ void ComparePage::draw_tables(ActionQueue& actions) {
   const float name_width = std::clamp(width * 0.28f, px(150), px(280));
   const float cell_width = std::max(px(120), (width - name_width) / runs);
   draw_run_headers(name_width, cell_width);
-  draw_summaries();
   section_heading("Where they diverge");
   draw_divergence(actions);
   gap(14);
@@ -181,18 +251,6 @@ void ComparePage::draw_tables(ActionQueue& actions) {
   gap(14);
   section_heading("Commands");
   draw_table("commands", visible_rows(commands_given_), name_width, cell_width);
-}
-
-void ComparePage::draw_summaries() {
-  for (const std::vector<std::string>& sentences : summaries_) {
-    {
-      const Card card;
-      for (const std::string& sentence : sentences)
-        paragraph(sentence, theme().text,
-                  &sentence == &sentences.front() ? ui().fonts.strong : ui().fonts.body);
-    }
-    gap(12);
-  }
 }
 
 // The column headers. Clicking one makes that run the baseline.

@@ -1,11 +1,12 @@
-// Compares two to six runs: overlaid plots, a table of metrics marked better or worse, their
-// inputs, and where each diverges from the baseline.
+// Compares two to six runs. It opens with their overview. Behind that are all their metrics: overlaid plots, a
+// table marked better or worse, and where each run diverges from the baseline.
 #pragma once
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "app/library/comparison.h"
+#include "app/window/pages/overview_view.h"
 #include "app/window/panels/plots/plots.h"
 #include "app/window/shell/background_closer.h"
 #include "app/window/shell/view.h"
@@ -22,7 +23,7 @@ struct ComparePage {
             BackgroundCloser* leaving, Align by = Align::start);
   void close();
   bool is_open() const { return comparison_ != nullptr; }
-  bool busy() const { return comparison_ && comparison_->job_status().has_value(); }
+  bool busy() const { return comparison_ && (comparison_->job_status().has_value() || luck_); }
   void draw(ActionQueue& actions);
   const library::Comparison* comparison() const { return comparison_.get(); }
 
@@ -42,7 +43,10 @@ struct ComparePage {
   void draw_header(ActionQueue& actions);
   void draw_progress(float top);
   void draw_alignment_picker();
-  void draw_summaries();
+  void draw_overview_buttons(ActionQueue& actions);
+  void export_overview(const std::string& ending, ActionQueue& actions) const;
+  void poll_luck(ActionQueue& actions);
+  void draw_details(ActionQueue& actions);
   void draw_tables(ActionQueue& actions);
   void draw_table(const std::string& id, std::vector<compare::Row> rows, float name_width,
                   float cell_width);
@@ -61,7 +65,11 @@ struct ComparePage {
   std::shared_ptr<const compare::RunComparison> result_;
   // Results so far, relative to the baseline.
   std::vector<compare::Row> figures_, origins_, commands_given_;
-  std::vector<std::vector<std::string>> summaries_;  // Three sentences for each other run.
+  std::optional<OverviewView> overview_;
+  std::unique_ptr<library::BackgroundTask<compare::Luck>> luck_;
+  bool has_luck_ = false;
+  std::function<void()> wake_;
+  std::size_t part_ = 0;  // 0: the overview; 1: all metrics.
   std::unique_ptr<PlotInput> laid_;
   Align how_ = Align::start;
   std::size_t baseline_ = 0, tab_ = 0;

@@ -12,7 +12,7 @@
 namespace window {
 namespace {
 
-constexpr float kRunRow = 36, kCheck = 30, kRunHead = 30, kFoot = 44;
+constexpr float kRunRow = 36, kCheck = 30, kRunHead = 30, kFoot = 44, kLowestWithOverview = 480;
 constexpr double kOffered = 20;  // Seconds for which `Undo` is shown.
 
 bool is_editable_column(RunColumn column) {
@@ -47,7 +47,13 @@ void RunsPage::draw(const std::vector<library::RunEntry>& runs, const LibrarySta
     column.x = px(column.x + kCheck);
     column.width = px(column.width);
   }
-  const float height = ImGui::GetContentRegionAvail().y - px(kFoot);
+  // The list keeps its height whichever run is highlighted, so that no row moves between two clicks.
+  const float room = ImGui::GetContentRegionAvail().y - px(kFoot);
+  const bool has_overview = !rows_.empty() && room >= px(kLowestWithOverview);
+  const float height = has_overview
+                           ? std::min(std::floor(room / 2),
+                                      px(kRunHead + 12 + kRunRow * static_cast<float>(runs.size())))
+                           : room;
   if (runs.empty() || rows_.empty()) {
     const std::string nothing =
         "No run has \u201c" + search_ + "\u201d in its name, lab, tags, note or numbers.";
@@ -68,8 +74,46 @@ void RunsPage::draw(const std::vector<library::RunEntry>& runs, const LibrarySta
     draw_rows(runs, columns, actions);
     ImGui::EndChild();
   }
+  if (has_overview) draw_overview(runs, state, room - height - ImGui::GetStyle().ItemSpacing.y);
   draw_footer(runs, state, actions);
   handle_keys(runs, actions);
+}
+
+// Of the highlighted run, or else of the first. A large one is read only on request.
+void RunsPage::draw_overview(const std::vector<library::RunEntry>& runs, const LibraryStatus& state,
+                             float height) {
+  constexpr std::uint64_t kReadAtOnce = 20'000'000;
+  const auto highlighted = std::ranges::find(runs, current_, &library::RunEntry::path);
+  const library::RunEntry& run = highlighted != runs.end() ? *highlighted : runs[rows_.front()];
+  const std::pair<std::string, std::uint64_t> file(run.path, run.bytes);
+  const auto read = [&] {
+    reading_ = std::make_unique<library::Comparison>(
+        std::vector<library::Comparison::RunSource>{{run.path, run.name}}, state.wake);
+  };
+  if (std::exchange(summarized_, file) != file) {
+    overview_.reset();
+    reading_.reset();
+    if (run.trouble.empty() && run.bytes <= kReadAtOnce) read();
+  }
+  if (reading_ && !reading_->job_status() && reading_->overview())
+    overview_.emplace(*std::exchange(reading_, nullptr)->overview());
+
+  ImGui::BeginChild("overview of run", {0, height});
+  divider();
+  gap(8);
+  muted_text(run.name);
+  if (overview_) overview_->draw();
+  else if (!run.trouble.empty())
+    paragraph("It cannot be opened: " + run.trouble + ".", theme().warn);
+  else if (const auto work = reading_ ? reading_->job_status() : std::nullopt)
+    progress_bar(work->part, px(160));
+  else if (reading_)
+    paragraph(reading_->latest_result()->runs.empty()
+                  ? "It cannot be read."
+                  : reading_->latest_result()->runs.front()->trouble,
+              theme().warn);
+  else if (button("Summarize it", {}, "Reads the whole run")) read();
+  ImGui::EndChild();
 }
 
 std::vector<std::string> RunsPage::checked_paths(const std::vector<library::RunEntry>& runs) const {

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "app/library/comparison.h"
 #include "app/library/library.h"
+#include "app/window/pages/overview_view.h"
 #include "app/window/pages/runs_table_model.h"
 #include "app/window/shell/view.h"
 #include "imgui.h"
@@ -18,7 +20,9 @@ struct RunsPage {
     std::string trouble;  // Why nothing is saved.
     std::optional<library::Library::JobStatus> work;
     std::uint64_t unnamed_limit = 0;  // Maximum bytes for unnamed runs; 0: no limit.
+    std::function<void()> wake{};     // Requests a frame.
   };
+  bool busy() const { return reading_ && reading_->job_status(); }
   void draw(const std::vector<library::RunEntry>& runs, ActionQueue& actions) {
     draw(runs, LibraryStatus{}, actions);
   }
@@ -33,6 +37,8 @@ struct RunsPage {
     bool fresh = true;  // It gets keyboard focus in the next frame.
   };
   void draw_header(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
+  void draw_overview(const std::vector<library::RunEntry>& runs, const LibraryStatus& state,
+                     float height);
   void draw_column_titles(const std::vector<PlacedColumn>& columns);
   void draw_rows(const std::vector<library::RunEntry>& runs,
                  const std::vector<PlacedColumn>& columns, ActionQueue& actions);
@@ -64,6 +70,10 @@ struct RunsPage {
   std::vector<std::string> deleted_;  // The runs that `Undo` restores.
   double deleted_at_ = 0;             // When they were deleted.
   std::vector<std::size_t> rows_;     // This frame's rows, in display order.
+  // The overview of the highlighted run, its file with the size that it had, and what reads it.
+  std::optional<OverviewView> overview_;
+  std::pair<std::string, std::uint64_t> summarized_;
+  std::unique_ptr<library::Comparison> reading_;
 };
 
 }  // namespace window

@@ -280,6 +280,8 @@ TEST(StepMoments, AnotherActIsNamedAndCanBeRewound) {
   EXPECT_TRUE(whole.until([&] { return !whole.sees("button:Rewind"); }));
   EXPECT_EQ(whole.view().status.own_commands, 0u);
   whole.click("button:Compare");
+  ASSERT_TRUE(whole.until([&] { return whole.sees("choice:All metrics"); })) << whole.all();
+  whole.click("choice:All metrics");
   EXPECT_TRUE(whole.until([&] { return whole.all().find("first run") != std::string::npos; }));
   EXPECT_FALSE(whole.sees("moment:Act")) << "the two branches are being compared";
 }

@@ -41,7 +41,7 @@ void Pages::load_saved_state() {
 void Pages::poll() { design->work.poll(); }
 
 bool Pages::busy() const {
-  return compare_.busy() || (page_ == Page::labs && gallery.busy()) ||
+  return compare_.busy() || runs_page_.busy() || (page_ == Page::labs && gallery.busy()) ||
          (page_ == Page::workbench && (run_.workbench.checks.busy() || desk_->busy() ||
                                        (!editor_in_front() && run_.workbench.is_settling())));
 }
@@ -204,7 +204,7 @@ void Pages::draw_page(bool opening_file, float bottom_margin) {
       else
         runs_page_.draw(context_.library.runs(),
                         {context_.library.storage_error(), context_.library.job_status(),
-                         context_.preferences.unnamed_limit},
+                         context_.preferences.unnamed_limit, context_.platform.wake},
                         context_.actions);
       break;
     case Page::workbench:

@@ -4,6 +4,8 @@
 #include "tests/app/library/made_runs.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/tester.h"
+#include "tests/support/program.h"
+#include "tests/support/wait.h"
 
 namespace window {
 namespace {
@@ -21,6 +23,7 @@ struct Compared3 {
                {}, &leaving);
     tester.frame();
     settle();
+    tester.click("choice:All metrics");
   }
   void settle() {
     if (panel.comparison() == nullptr) return;
@@ -56,16 +59,38 @@ TEST(ComparePanel, ShowsDifferencesAndEverythingOnRequest) {
   EXPECT_TRUE(three.tester.sees("compared:1")) << "the first command\n" << three.tester.all();
 }
 
-TEST(ComparePanel, BeginsWithWhatWasChangedAndItsEffects) {
+TEST(ComparePanel, ItsOverviewTellsWhatDiffersAndWhatHappenedInEachRun) {
   Compared3 three;
-  EXPECT_TRUE(
-      three.tester.sees("text:Compared with A, run B adds \"partition leader | rest\" at 1.00 s "
-                        "and adds \"heal\" at 2.00 s."))
-      << three.tester.all();
-  for (const char* part : {"run C lasts 2.00 s instead of 3.00 s, changes seed from 5 to 6 and "
-                           "differs in 2 more ways.",
-                           "text:Client operations succeed at ", " rises from "})
+  three.tester.click("choice:Overview");
+  for (const char* part :
+       {"The runs differ in 3 things", "covers only the first 2.0 s", "Heartbeat of raft.",
+        "happened:Crashed S1", "happened:Cut off S", "figure:Requests that failed"})
     EXPECT_NE(three.tester.all().find(part), std::string::npos) << part << three.tester.all();
+  save_picture(three.stage, "compare-overview");
+}
+
+TEST(ComparePanel, TheHeadlineIsRewrittenTriedWithOtherSeedsAndExported) {
+  Compared3 three;
+  const std::string home = std::getenv("HOME") != nullptr ? std::getenv("HOME") : "";
+  ::setenv("HOME", (three.folder / "").c_str(), 1);
+  three.tester.click("choice:Overview");
+  three.tester.click("headline:" + three.panel.comparison()->overview()->headline);
+  three.tester.frame(3);
+  three.tester.key({kCtrl, kA});
+  three.tester.type("Cuts hurt");
+  three.tester.key({kEnter});
+  three.tester.frame(2);
+  EXPECT_TRUE(three.tester.sees("headline:Cuts hurt")) << three.tester.all();
+  three.tester.click("button:Is it luck?");
+  ASSERT_TRUE(eventually([&] { return !three.panel.busy(); }, [&] { three.tester.frame(); }));
+  for (int again = 0; again < 2; ++again) three.tester.click("button:Export report");
+  ::setenv("HOME", home.c_str(), 1);
+  const std::vector<ShowToast> said = three.wanted<ShowToast>();
+  ASSERT_EQ(said.size(), 2u);
+  EXPECT_TRUE(said[1].text.ends_with("-comparison-2.html")) << said[1].text;
+  const std::string html = program::text_of(said[0].text.substr(said[0].text.find('/')));
+  EXPECT_TRUE(program::has(html, "<h1>Cuts hurt</h1>"));
+  EXPECT_TRUE(program::has(html, "other seeds"));
 }
 
 TEST(ComparePanel, ShowsAMetricsReadableNameBesideItsIdentifier) {

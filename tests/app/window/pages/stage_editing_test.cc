@@ -51,6 +51,9 @@ TEST_F(StageEditing, ABoxIsAddedAndConnectedAndTheOldRunIsKeptForComparison) {
   EXPECT_TRUE(whole.until([&] { return whole.view().at >= at && whole.sees("node:raft-1"); }))
       << whole.all();
   whole.want(CompareRuns{});
+  ASSERT_TRUE(whole.until([&] { return says("text:Without raft") && says("text:With raft"); }))
+      << whole.all();
+  whole.click("choice:All metrics");
   EXPECT_TRUE(whole.until([&] { return says("before the change") && says("after the change"); }))
       << whole.all();
 }

@@ -45,6 +45,9 @@ void type_value(Whole& whole, const std::string& setting, const std::string& val
 
 void make_it(Whole& whole, const std::string& words) {
   whole.click("button:Run it");
+  ASSERT_TRUE(whole.until([&] { return whole.sees("figure:Requests that failed:"); }))
+      << whole.all();
+  whole.click("choice:All metrics");
   ASSERT_TRUE(whole.until([&] { return whole.sees("parting:" + words); })) << whole.all();
   whole.window().draw_until_stable();
 }
@@ -54,6 +57,26 @@ std::vector<std::string> kept_runs(Whole& whole) {
   for (const auto& entry : std::filesystem::directory_iterator(whole.data("runs")))
     if (entry.path().extension() == ".run") paths.push_back(entry.path());
   return paths;
+}
+
+TEST(RunOfAnotherVersion, OpensFromItsTablesAndRunsAgain) {
+  Whole whole;
+  const std::string path = whole.data("old.run");
+  std::filesystem::create_directories(whole.data(""));
+  replay::record_recipe(compare::recipe_for("raft-elections", 5, 3s, {{1s, "crash leader"}}), path,
+                        compare::kNobody);
+  const std::size_t events = record::open_run(path)->size();
+  record::Database(path, record::Database::Mode::write)
+      .execute("PRAGMA user_version = 1000; DROP TABLE blocks");
+  whole.want(OpenRun{path});
+  ASSERT_TRUE(
+      whole.until([&] { return whole.shell().player() != nullptr && whole.view().indexed >= 1; }));
+  whole.want(Seek{whole.view().end});
+  whole.want(SelectNode{core::NodeId(1)});
+  EXPECT_TRUE(whole.sees("button:Tables only")) << whole.all();
+  whole.click("button:Run it again");
+  ASSERT_TRUE(whole.until([&] { return !whole.view().run.is_restored(); })) << whole.all();
+  EXPECT_EQ(whole.view().run.size(), events);
 }
 
 TEST(WhatIfInTheWindow, ASettingIsFoundAndChangedAndBothRunsAreCompared) {

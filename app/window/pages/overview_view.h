@@ -1,0 +1,32 @@
+// Draws an overview of one run or of several: the headline, the system at one moment, the figures, what happened,
+// and the plots. A click on a moment shows the system then.
+#pragma once
+#include "labs/output/overview/overview.h"
+
+namespace window {
+
+class OverviewView {
+ public:
+  explicit OverviewView(overview::Overview shown)
+      : overview(std::move(shown)), moment_(overview.worst_moment) {}
+
+  void draw();
+  bool is_editing() const { return draft_.has_value(); }
+
+  overview::Overview overview;  // With the headline as the person has rewritten it.
+
+ private:
+  void draw_headline();
+  void draw_cards();
+  float draw_card(std::size_t run, diagram::Point corner, float width, float height) const;
+  void draw_differences() const;
+  void draw_figures(const char* title, const std::vector<overview::FigureRow>& rows) const;
+  void draw_moments();
+  void draw_plots() const;
+
+  std::size_t moment_;
+  std::optional<std::string> draft_;  // Of the headline, while it is being rewritten.
+  bool needs_focus_ = false;
+};
+
+}  // namespace window
