@@ -8,7 +8,7 @@ LIBRARY_PACKAGES=(libasio-dev libsqlite3-dev libtomlplusplus-dev libcli11-dev li
 WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter fonts-jetbrains-mono fonts-font-awesome
                  libgl1-mesa-dri)
 TEST_PACKAGES=(libgtest-dev librapidcheck-dev libexpat1-dev)
-SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
+SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 chromium xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
   redis-tools curl wrk libmemcached-tools postgresql python3-kazoo python3-authlib python3-requests jose zsh bash-completion man-db dpkg-dev file bind9-dnsutils
   nginx haproxy zookeeper kcat python3-kafka mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin
   slurmctld slurmd slurm-client munge openssh-server openssh-client)
