@@ -283,6 +283,8 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
   completion.id = session.operation;
   completion.version = std::move(position);
   if (reply.status == Status::unauthenticated) on_token_refused(step, slot, completion);
+  // To turn a thief away is the right answer, and no user's failure.
+  if (session.intent.theft && is_denied(reply.status)) completion.declined = true;
   // The request may still take effect at any time, so its process must not make another.
   if (completion.outcome == core::Outcome::unknown) session.process = 0;
   if (!is_search(function)) step.complete(std::move(completion));
