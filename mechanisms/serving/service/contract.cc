@@ -101,7 +101,10 @@ class GuaranteeRules {
     std::optional<core::Guarantee> result;
     for (const PlannedAction* action : actions_) {
       const auto inherited = counts(*action) ? inherit(action->call, property) : std::nullopt;
-      if (inherited && (!result || (result->holds && !inherited->holds))) result = inherited;
+      if (!inherited) continue;
+      if (!result || (result->holds && !inherited->holds)) result = inherited;
+      else if (result->holds && result->reason.find(inherited->reason) == std::string::npos)
+        result->reason += "; " + inherited->reason;  // It holds only because all of them do.
     }
     return result;
   }
