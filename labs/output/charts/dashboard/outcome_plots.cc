@@ -251,6 +251,12 @@ std::optional<PlotFigure> outcome_figure(const timeline::Timeline& line, const P
   if (is_about_requests(spec)) {
     const outcome::Requests* const requests =
         spec.group.empty() ? &recent.all : recent.requests_of(spec.group);
+    // The latency of the others would look healthy.
+    if (measure == Measure::latency && !has_line_for_each_group(spec))
+      for (const outcome::Endpoint& endpoint : recent.endpoints)
+        if (endpoint.requests.answered() == 0 && endpoint.requests.failed_share() > 0)
+          return PlotFigure{recent.all.answered() == 0 ? "none" : "no " + endpoint.name,
+                            outcome::Health::failing};
     const double value = requests == nullptr ? kNoCell.last : measured(measure, *requests);
     if (std::isnan(value)) return std::nullopt;
     const double failed = measure == Measure::success ? requests->failed_share() : 0;

@@ -225,6 +225,13 @@ TEST_F(Dashboard, TheValuesOfPlotsCoverTheStretchOfTheOutcome) {
   EXPECT_DOUBLE_EQ(sum_of("outcome success groups"), 100 * (1 - recent.all.failed_share()));
 }
 
+TEST_F(Dashboard, TheLatencyOfTheOthersDoesNotHideAnEndpointWithoutAnswers) {
+  EXPECT_TRUE(figure("outcome latency").value.ends_with("ms"));
+  pass(5s, "crash orders");
+  EXPECT_EQ(figure("outcome latency").value, "no order");
+  EXPECT_EQ(figure("outcome latency").health, outcome::Health::failing);
+}
+
 TEST_F(Dashboard, ABacklogGrowsAndAgesWhileItsSubscriberIsDown) {
   pass(4s, "crash mail");
   const PlotData backlog = data("outcome backlog");
