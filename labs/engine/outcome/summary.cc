@@ -38,11 +38,12 @@ class Narrator {
 
   Summary tell() {
     constexpr std::size_t kMostOutages = 4;
-    summary_.worst = find_worst();
     std::vector<Outage> told = outages_;
     std::ranges::stable_sort(told, std::greater{},
                              [&](const Outage& outage) { return requests_in(outage).failed; });
     told.resize(std::min(told.size(), kMostOutages));
+    if (!told.empty()) summary_.worst = worst_moment_of(told.front());
+    else summary_.worst = all_.violations.empty() ? end_ : all_.violations.front().at;
     if (!all_.violations.empty()) tell_violations();
     for (const Outage& outage : told) {
       say(outage_sentence(outage), health_in(outage));
@@ -75,6 +76,7 @@ class Narrator {
 
   std::string outage_sentence(const Outage& outage) const {
     std::string sentence;
+    bool is_handful = false;
     if (outage.is_backlog) {
       sentence = "Messages for " + strings::join_list(outage.affected) + " were late";
     } else {
@@ -82,7 +84,8 @@ class Narrator {
       const bool is_everything =
           outage.affected.size() > 1 && outage.affected.size() == all_.endpoints.size();
       const std::string subject = is_everything ? "all requests" : requests_to(outage.affected);
-      if (requests.failed < 10)
+      is_handful = requests.failed < 10;
+      if (is_handful)
         sentence = strings::format_integer(requests.failed) + " of " +
                    (is_everything ? "the requests" : "the " + subject) + " failed";
       else sentence = whole_percent(requests.failed_share()) + " of " + subject + " failed";
@@ -90,8 +93,8 @@ class Narrator {
     if (time_text(outage.from) == time_text(outage.until))
       sentence += " at " + time_text(outage.from);
     else
-      sentence += " for " + seconds_text(outage.until - outage.from) + ", from " +
-                  time_text(outage.from) + " to " +
+      sentence += (is_handful ? "" : " for " + seconds_text(outage.until - outage.from) + ",") +
+                  " from " + time_text(outage.from) + " to " +
                   (outage.is_over ? time_text(outage.until) : "the end");
     return sentence + (outage.command.empty() ? ", with no fault injected."
                                               : ", after `" + outage.command + "`.");
@@ -151,14 +154,14 @@ class Narrator {
   }
 
   // The end of the two seconds with the most failures or, without any, the moment with the oldest backlog.
-  core::Time find_worst() const {
+  core::Time worst_moment_of(const Outage& outage) const {
     constexpr std::int64_t kMostLooks = 600;
-    if (outages_.empty()) return all_.violations.empty() ? end_ : all_.violations.front().at;
-    const core::Time from = floor_to(all_.from, kTick);
-    const core::Duration step = kTick * (1 + (end_ - from) / kTick / kMostLooks);
-    const auto count = static_cast<std::size_t>((end_ - from) / step),
+    const core::Time from = floor_to(outage.from, kTick),
+                     until = std::min(end_, outage.until + kTick);
+    const core::Duration step = kTick * (1 + (until - from) / kTick / kMostLooks);
+    const auto count = static_cast<std::size_t>((until - from) / step),
                width = static_cast<std::size_t>(std::max<std::int64_t>(1, 2s / step));
-    if (count == 0) return end_;
+    if (count == 0) return until;
     std::vector<std::pair<std::uint64_t, core::Duration>> harm(count);
     const std::vector<Requests> requests = account_.series("", from, step, count);
     for (std::size_t i = 0; i < count; ++i)
@@ -169,7 +172,7 @@ class Narrator {
       for (std::size_t i = 0; i < count; ++i)
         harm[i].second = std::max(harm[i].second, backlog[i].oldest_age);
     }
-    if (std::ranges::all_of(outages_, &Outage::is_backlog))
+    if (outage.is_backlog)
       for (auto& [failed, age] : harm) failed = 0;
     return from + step * (std::ranges::max_element(harm) - harm.begin() + 1);
   }

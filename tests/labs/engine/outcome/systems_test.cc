@@ -45,6 +45,20 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
             "users +1ms`.");
 }
 
+TEST(Outcome, TheWorstMomentLiesInTheOutageThatIsTold) {
+  SystemRun run(users_of_api("rate = 100") + kPlainApi);
+  run.run_for(2s);
+  run.apply("crash api");
+  run.run_for(1s);
+  run.apply("restart api");
+  run.run_for(6s);
+  run.apply("set api.errors=0.3");
+  run.run_for(8s);
+  const Summary summary = summarize(run.stats.account());
+  EXPECT_TRUE(summary.verdict.ends_with("after `set api.errors=0.3`.")) << summary.verdict;
+  EXPECT_GT(summary.worst, core::Time(9s));
+}
+
 TEST(Outcome, AnIncidentIsNotOverBecauseItsLatestTimeoutsAreStillToCome) {
   SystemRun run(users_of_api("rate = 200") + kPlainApi);
   run.run_for(3s);
