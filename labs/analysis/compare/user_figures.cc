@@ -77,8 +77,7 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
     figures.push_back(failed_share("", all.all));
     for (const outcome::Endpoint& endpoint : all.endpoints)
       if (has_several) figures.push_back(failed_share(endpoint.name, endpoint.requests));
-    figures.push_back(
-        {"Time with failures", "ms", "requests failed for @", outage_ms, kNoiseOfOutageMs});
+    figures.push_back({"Length of outages", "ms", "outages lasted @", outage_ms, kNoiseOfOutageMs});
   }
   for (const outcome::Subscription& subscription : all.subscriptions)
     add_subscription(account, all, subscription, figures);

@@ -42,7 +42,7 @@ function show(moment) {
     else each.hidden = each.dataset.moment !== moment;
   }
 }
-slider.hidden = false;
+slider.hidden = slider.max === "0";
 slider.addEventListener("input", function() { show(slider.value); });
 for (const row of document.querySelectorAll("tr[data-moment]")) row.addEventListener("click", function() { show(row.dataset.moment); });
 </script>
@@ -158,11 +158,12 @@ class OverviewPage {
     for (std::size_t i = 0; i < overview_.moments.size(); ++i) {
       const overview::Moment& moment = overview_.moments[i];
       const std::string when = moment.pictured == moment.at
-                                   ? prose(moment.text)
-                                   : "After \u201c" + prose(moment.text) + "\u201d";
-      out_ += "<p class=\"muted\"" + of_moment(i) + ">" + when + ", at " +
-              seconds(moment.pictured) + ". Blue is healthy, amber degraded and red failing." +
-              left_out + "</p>\n";
+                                   ? prose(moment.text) + ", at " + seconds(moment.at)
+                                   : "The system at " + seconds(moment.pictured) +
+                                         ", after \u201c" + prose(moment.text) + "\u201d at " +
+                                         seconds(moment.at);
+      out_ += "<p class=\"muted\"" + of_moment(i) + ">" + when +
+              ". Blue is healthy, amber degraded and red failing." + left_out + "</p>\n";
     }
     out_ += "</div>\n";
   }

@@ -102,7 +102,7 @@ Difference differing_commands(const Runs& runs, core::Time until, bool& differ_i
               "`" + command + "` at " + strings::format_seconds(by_run[run][i] - core::kStart, 1);
       }
   }
-  Difference difference{"commands", {}, "Those that were not given in every run."};
+  Difference difference{"commands", {}, "Commands that all runs share are left out."};
   for (const auto& commands : own) {
     std::vector<std::string> named;
     for (const auto& [at, text] : commands)
@@ -173,8 +173,9 @@ void add_differences(const Runs& runs, const Labs& labs, Overview& overview) {
   for (std::size_t run = 0; run < runs.size() && !differences.empty(); ++run) {
     std::vector<std::string> parts;
     for (const Difference& difference : differences) parts.push_back(label_from(difference, run));
-    if (const std::string label = strings::join(parts, ", "); label.size() <= kLongestLabel)
-      overview.runs[run].label = label;
+    std::string label = strings::join(parts, ", ");
+    if (label.size() > kLongestLabel && parts.size() > 1) label = parts.front() + ", and more";
+    if (label.size() <= kLongestLabel) overview.runs[run].label = label;
   }
 }
 

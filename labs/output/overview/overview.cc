@@ -86,8 +86,8 @@ void write_comparison(Overview& overview) {
     if (inner == overview.inner_figures.end()) return;
     const std::size_t run = inner->best.value_or(overview.runs.size() - 1),
                       other = inner->best ? worst_in(*inner) : 0;
-    overview.lead.push_back("Inside the system there was one. " + setting_of(overview, run) + ", " +
-                            instead_of(*inner, run, other) + ".");
+    overview.lead.push_back("The systems differ inside, though. " + setting_of(overview, run) +
+                            ", " + instead_of(*inner, run, other) + ".");
     return;
   }
   const std::size_t winner = *decisive->best, loser = worst_in(*decisive);
