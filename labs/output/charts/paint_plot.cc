@@ -261,10 +261,11 @@ void paint_role_bar(Painter& p, const RoleBar& bar, const Area& at, bool with_wo
                                                         : bar.role;
   if (!with_words || (bar.kind == Kind::usual && !bar.is_named) || text.empty()) return;
   const Vertex size = p.measure_text(text);
-  if (size.x + p.px(8) > at.right - at.left || size.y > at.bottom - at.top + p.px(3)) return;
+  const float margin = std::min(p.px(5), std::floor((at.right - at.left - size.x) / 2));
+  if (margin < p.px(1) || size.y > at.bottom - at.top + p.px(3)) return;
   if (bar.kind == Kind::down)
     p.rect({at.left + p.px(2), at.top, at.left + size.x + p.px(7), at.bottom}, t.ground);
-  p.text({at.left + p.px(5), middle - size.y / 2}, text, front);
+  p.text({at.left + margin, middle - size.y / 2}, text, front);
 }
 
 void paint_fault_line(Painter& p, const std::vector<FaultBand>& bands, const TimeAxis& time,

@@ -356,7 +356,7 @@ class FrameBuilder {
     if (const DrawnNode& leader = drawn_node(shard.leader); !leader.trouble.empty())
       tile.health = std::max(tile.health, health_of_problem(leader));
     if (const std::uint64_t shed = recent_.nodes[shard.leader - 1].shed; shed > 0)
-      tile.state = "full, sheds " + rate_label(std::max(1.0, recent_.per_second(shed)));
+      tile.state = "sheds " + rate_label(std::max(1.0, recent_.per_second(shed)));
     if (const std::uint32_t backlog = backlog_of(shard.leader)) {
       tile.state = strings::format_count(backlog) + " waiting";
       tile.health = Health::failing;

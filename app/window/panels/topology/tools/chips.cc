@@ -19,7 +19,7 @@ Box point_box(Point point) { return {point, point}; }
 
 // At the right.
 Box upper_edge_of(const Box& frame) {
-  return point_box({frame.greatest.x - std::min(px(64), frame.width() / 2), frame.least.y - px(2)});
+  return point_box({frame.greatest.x - std::min(px(64), frame.width() / 2), frame.least.y - px(6)});
 }
 
 Box anchor_of(const ActiveFault& fault, const ClusterLayout& places, const Drawing& drawing) {
