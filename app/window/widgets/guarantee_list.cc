@@ -1,5 +1,8 @@
 #include "app/window/widgets/guarantee_list.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "app/window/widgets/widgets.h"
 
 namespace window {
@@ -24,8 +27,13 @@ std::string_view guarantee_text(const core::Guarantee& guarantee) {
 }  // namespace
 
 void draw_guarantee_list(const core::Offer& offer) {
+  // What does not hold comes first, where it is in sight.
+  std::vector<core::Guarantee> guarantees = offer.guarantees;
+  std::ranges::stable_sort(guarantees, {}, [](const core::Guarantee& guarantee) {
+    return std::tie(guarantee.endpoint, guarantee.holds);
+  });
   const std::string* endpoint = nullptr;
-  for (const core::Guarantee& guarantee : offer.guarantees) {
+  for (const core::Guarantee& guarantee : guarantees) {
     if (endpoint == nullptr || *endpoint != guarantee.endpoint) {
       endpoint = &guarantee.endpoint;
       gap(14);

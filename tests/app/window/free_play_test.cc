@@ -100,6 +100,8 @@ TEST_F(FreePlay, AServiceShowsItsStepsAndWhichOfThemFails) {
   want(Play{true});
   EXPECT_TRUE(until([&] { return blames("orders"); })) << all();
   EXPECT_FALSE(blames("catalog"));
+  EXPECT_TRUE(
+      until([&] { return all().find("attempts \u00b7 breaker open") != std::string::npos; }));
 }
 
 TEST_F(FreePlay, TheColumnStaysWhenItsGroupGetsMoreNodes) {

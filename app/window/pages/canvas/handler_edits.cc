@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/window/pages/canvas/draft.h"
+#include "labs/output/charts/key_figure.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
@@ -233,7 +234,9 @@ std::vector<ActionVariant> variants_of(const world::Group& group, const Action& 
 std::string describe_action(const Action& action) {
   const std::string first = action.arguments.empty() ? "{key}" : action.arguments[0];
   const std::string &operation = action.operation, &group = action.group;
-  if (action.is_work()) return "Work for " + first;
+  if (core::Duration time{}; action.is_work())
+    return "Work for " +
+           (core::parse(first, time) ? charts::figure_text(core::to_ms(time), "ms") : first);
   if (operation == handlers::kForward) return "Pass it on to " + group;
   if (operation == handlers::kPublish) return "Publish to " + group + ": " + first;
   if (operation == handlers::kAcquire) return "Lock " + first + " at " + group;

@@ -29,6 +29,7 @@ std::string full_setting_label(std::string name) {
 SortedSettings sort_settings(const world::Kind& kind, std::string prefix) {
   SortedSettings sorted{std::move(prefix)};
   const bool of_group = sorted.prefix.empty();
+  sorted.work_time = kind.descriptor.workers.time;
   for (const core::SettingInfo& info : kind.settings) {
     if (of_group ? !info.name.starts_with(world::kConnectionSettings)
                  : info.name.starts_with(sorted.prefix))
@@ -49,7 +50,8 @@ bool SettingList::draw_main(const SortedSettings& settings,
                             const std::function<bool(const core::SettingInfo&)>& is_changed,
                             const DrawSetting& draw_setting) {
   const auto draw = [&](const core::SettingInfo& info) {
-    draw_setting(info, full_setting_label(info.name.substr(settings.prefix.size())));
+    const std::string label = full_setting_label(info.name.substr(settings.prefix.size()));
+    draw_setting(info, info.name == settings.work_time ? "base " + label + " per request" : label);
   };
   for (const core::SettingInfo* const info : settings.main) draw(*info);
   if (!shows_rest_) changed_.clear();

@@ -15,6 +15,7 @@ namespace window {
 struct SortedSettings {
   std::string prefix;  // Of a connection's settings. Empty for the group's own.
   std::vector<const core::SettingInfo*> main{}, others{}, flaws{};
+  std::string_view work_time{};  // The setting that says how long a request takes a worker.
 
   bool empty() const { return main.empty() && others.empty() && flaws.empty(); }
 };

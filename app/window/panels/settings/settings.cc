@@ -82,11 +82,18 @@ void continue_row(const std::string& label) {
   if (ImGui::GetContentRegionAvail().x < text_size(label).x + px(30)) ImGui::NewLine();
 }
 
-// The stage has no line for some connections, such as one to a companion.
+// The stage has no line for some connections, such as one to a companion. A step is the link to its own.
 void draw_connection_links(const RunView& view, const record::NodeInfo& node,
-                           Selection& selection) {
+                           const DrawnSteps& steps, Selection& selection) {
+  const auto select = [&](const record::NodeInfo& callee) {
+    selection.link_from = node.id;
+    selection.link_to = callee.id;
+    selection.node = core::kNobody;
+  };
   bool is_first = true;
   for (const record::NodeInfo* const callee : first_nodes(view)) {
+    if (callee->group == steps.clicked) select(*callee);
+    if (steps.callees.contains(callee->group)) continue;
     if (!has_connection(kind_of_node(view, node), callee->group)) continue;
     const std::string label = "to " + callee->group;
     if (std::exchange(is_first, false)) {
@@ -95,10 +102,7 @@ void draw_connection_links(const RunView& view, const record::NodeInfo& node,
     } else {
       continue_row(label);
     }
-    if (!button(label, {}, "The timeout, retries and breaker of these calls")) continue;
-    selection.link_from = node.id;
-    selection.link_to = callee->id;
-    selection.node = core::kNobody;
+    if (button(label, {}, "The timeout, retries and breaker of these calls")) select(*callee);
   }
 }
 
@@ -119,8 +123,9 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
     if (group.kind == nullptr) return;
     if (!view.status.attempt) draw_node_count(view, group, actions);
     draw_list(view, *node, sort_settings(*group.kind), actions);
-    draw_connection_links(view, *node, selection);
-    draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
+    const DrawnSteps steps =
+        draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
+    draw_connection_links(view, *node, steps, selection);
     if (const world::Group* const declared = view.lab.system.find(node->group);
         declared != nullptr && declared->kind->calls_interfaces())
       draw_guarantee_list(declared->contract.offer);

@@ -11,8 +11,11 @@
 namespace window {
 namespace {
 
-// "timeout 300 ms · 2 attempts · breaker"
-std::string describe_connection(const NodeSettings& settings, const std::string& callee) {
+constexpr float kParallelIndent = 18;
+
+// "timeout 300 ms · 2 attempts · breaker closed"
+std::string describe_connection(const NodeSettings& settings, const std::string& callee,
+                                bool is_breaker_open) {
   const auto value_of = [&](const char* name) {
     const auto found = settings.find(world::connection_prefix(callee) + name);
     return found == settings.end() ? "" : found->second;
@@ -23,7 +26,7 @@ std::string describe_connection(const NodeSettings& settings, const std::string&
   if (std::uint64_t attempts = 0; core::parse(value_of("retry.attempts"), attempts) && attempts > 1)
     parts.push_back(strings::format_integer(attempts, "attempt"));
   if (const std::string breakers = value_of("breakers"); !breakers.empty() && breakers != "off")
-    parts.emplace_back("breaker");
+    parts.emplace_back(is_breaker_open ? "breaker open" : "breaker closed");
   return strings::join(parts, " \u00b7 ");
 }
 
@@ -41,11 +44,24 @@ void draw_running_action(const outcome::Outcome& recent, const std::string& grou
   const auto ms = calls == nullptr ? std::nullopt : calls->mean_answer_ms();
   draw_action_text(action, step, place,
                    {.time = ms ? charts::figure_text(*ms, "ms") : "",
-                    .connection = describe_connection(settings, action.group)});
+                    .connection = describe_connection(settings, action.group,
+                                                      calls != nullptr && calls->is_breaker_open)});
   if (color == 0) return;
   paragraph(
       charts::figure_text(100 * failed, "percent") + " of calls to " + worst->callee + " fail",
       color, ui().fonts.small);
+}
+
+// Of the card that was drawn last.
+bool is_step_clicked(const std::string& callee) {
+  add_test_probe("button:to " + callee, ImGui::GetItemRectMin(), ImGui::GetItemRectMax());
+  if (!ImGui::IsItemHovered()) return false;
+  ImGui::SetMouseCursor(ImGuiMouseCursor_Hand);
+  ImGui::GetWindowDrawList()->AddRect(ImGui::GetItemRectMin(), ImGui::GetItemRectMax(),
+                                      theme().accent, px(7));
+  const bool is_clicked = ImGui::IsItemClicked();
+  tooltip("Click to set the timeout, retries and breaker of these calls.");
+  return is_clicked;
 }
 
 }  // namespace
@@ -60,9 +76,10 @@ void draw_action_text(const handlers::Action& action, std::size_t step, std::siz
   if (!notes.empty()) paragraph(strings::join(notes, " \u00b7 "), theme().muted, ui().fonts.small);
 }
 
-void draw_running_handlers(const RunView& view, const std::string& group,
-                           const NodeSettings& settings) {
-  if (view.is_open_incident()) return;
+DrawnSteps draw_running_handlers(const RunView& view, const std::string& group,
+                                 const NodeSettings& settings) {
+  DrawnSteps drawn;
+  if (view.is_open_incident()) return drawn;
   const outcome::Outcome& recent = view.line.recent_outcome(view.at);
   for (const auto& [setting, text] : settings) {
     handlers::Handler steps;
@@ -72,9 +89,17 @@ void draw_running_handlers(const RunView& view, const std::string& group,
     gap(8);
     section_heading("On " + setting.substr(handlers::kSettingPrefix.size()));
     for (std::size_t step = 0; step < steps.size(); ++step)
-      for (std::size_t place = 0; place < steps[step].size(); ++place)
-        draw_running_action(recent, group, settings, steps[step][place], step, place);
+      for (std::size_t place = 0; place < steps[step].size(); ++place) {
+        const handlers::Action& action = steps[step][place];
+        if (place > 0) ImGui::Indent(px(kParallelIndent));
+        draw_running_action(recent, group, settings, action, step, place);
+        if (place > 0) ImGui::Unindent(px(kParallelIndent));
+        if (!settings.contains(world::connection_prefix(action.group) + "timeout")) continue;
+        drawn.callees.insert(action.group);
+        if (is_step_clicked(action.group)) drawn.clicked = action.group;
+      }
   }
+  return drawn;
 }
 
 }  // namespace window

@@ -1,5 +1,7 @@
 // A service's handlers as lists of steps.
 #pragma once
+#include <set>
+
 #include "app/window/panels/settings/values.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -15,8 +17,12 @@ struct RunningAction {
 void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place,
                       const RunningAction& running = {});
 
+struct DrawnSteps {
+  std::set<std::string> callees;
+  std::string clicked{};  // The callee of the step that was clicked.
+};
 // What the nodes of this group do now. A step whose calls fail stands out.
-void draw_running_handlers(const RunView& view, const std::string& group,
-                           const NodeSettings& settings);
+DrawnSteps draw_running_handlers(const RunView& view, const std::string& group,
+                                 const NodeSettings& settings);
 
 }  // namespace window
