@@ -21,7 +21,8 @@ const FigureRow& row_named(const Overview& overview, const std::string& name) {
 }
 
 TEST(Overview, OfOneRunTellsWhoSufferedForHowLongAndAfterWhat) {
-  const Overview one = make_overview({run_for(recipe_for("shop", 1, 7s, kSlowPayment))});
+  const Overview one = make_overview(
+      {run_for(recipe_for("shop", 1, 7s, kSlowPayment, {"orders.to.payment.breakers=off"}))});
   EXPECT_TRUE(has(one.headline, "% of checkout requests failed for ") &&
               has(one.headline, "after `delay payment 400ms`"))
       << one.headline;
