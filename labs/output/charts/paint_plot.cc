@@ -42,7 +42,7 @@ void paint_value_axis(Painter& p, const PlotChart& chart, const ValueScale& scal
     if (scale.axis.least != 0)
       text = figure_text(scale.axis.least, chart.data.unit) + " to " + text;
     if (chart.data.rate) text += "/s";
-    if (has_values) p.text({area.left, top - label_height - p.px(2)}, text, p.theme.faint);
+    if (has_values) p.text({area.left, top - label_height - p.px(6)}, text, p.theme.faint);
     return;
   }
   const bool in_seconds = chart.data.unit == "ms" && scale.axis.greatest >= 2000;

@@ -10,7 +10,7 @@ namespace window {
 namespace {
 
 constexpr float kNarrowestCell = 280, kCellPadding = 18, kPageButtons = 30;
-constexpr float kCellTop = 8, kAboveCurves = 36, kBelowCurves = 19;
+constexpr float kCellTop = 8, kAboveCurves = 40, kBelowCurves = 19;
 // A narrower plot shows a key metric as one line, like the figure in its header.
 constexpr float kWideEnoughForNodes = 660;
 constexpr float kAxisLabel = 64;  // The legend begins to the right of it.
@@ -104,7 +104,7 @@ void PlotsPanel::draw_compact_metric(FrameContext& frame, std::size_t i, const A
   const float axis_label =
       px(data.from_zero && !plot_state.spec.log ? kAxisLabel : 1.7f * kAxisLabel);
   if (!is_one_line || !plot_state.hidden.empty())
-    draw_compact_legend(frame, plot_state, {frame.area.left + axis_label, frame.area.top - px(15)});
+    draw_compact_legend(frame, plot_state, {frame.area.left + axis_label, frame.area.top - px(19)});
 }
 
 // On one line. The values are left out if room is short, and the tooltip has all entries.

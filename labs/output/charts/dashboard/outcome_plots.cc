@@ -255,7 +255,7 @@ std::optional<PlotFigure> outcome_figure(const timeline::Timeline& line, const P
     if (measure == Measure::latency && !has_line_for_each_group(spec))
       for (const outcome::Endpoint& endpoint : recent.endpoints)
         if (endpoint.requests.answered() == 0 && endpoint.requests.failed_share() > 0)
-          return PlotFigure{recent.all.answered() == 0 ? "none" : "no " + endpoint.name,
+          return PlotFigure{recent.all.answered() == 0 ? "none" : endpoint.name + " fails",
                             outcome::Health::failing};
     const double value = requests == nullptr ? kNoCell.last : measured(measure, *requests);
     if (std::isnan(value)) return std::nullopt;

@@ -228,7 +228,7 @@ TEST_F(Dashboard, TheValuesOfPlotsCoverTheStretchOfTheOutcome) {
 TEST_F(Dashboard, TheLatencyOfTheOthersDoesNotHideAnEndpointWithoutAnswers) {
   EXPECT_TRUE(figure("outcome latency").value.ends_with("ms"));
   pass(5s, "crash orders");
-  EXPECT_EQ(figure("outcome latency").value, "no order");
+  EXPECT_EQ(figure("outcome latency").value, "order fails");
   EXPECT_EQ(figure("outcome latency").health, outcome::Health::failing);
 }
 
