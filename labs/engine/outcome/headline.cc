@@ -132,7 +132,7 @@ std::string connection_sentence(const Outcome& outcome, const Connection& connec
   if (const std::string overload = overload_clause(outcome, connection.callee); !overload.empty())
     return overload + (is_about_breaker ? ", so the breaker" + state : ".");
   const std::string from = " from " + connection.caller + " to ";
-  if (is_about_breaker) return "The circuit breaker" + from + connection.callee + state;
+  if (is_about_breaker) return "The breaker" + from + connection.callee + state;
   const NodeLoad* const node = odd_one_out(outcome, connection);
   return "Calls" + from + (node != nullptr ? node->name : connection.callee) + " fail.";
 }

@@ -147,7 +147,8 @@ void add_link_problems(const RunView& view, const ClusterLayout& places,
                 : "links of " + strings::format_count(fault.near.size(), "node");
     else if (!fault.is_of_nodes)
       who += (places.is_system() ? " \u2194 " : "\u2013") + name_of_side(view, places, fault.far);
-    add_status_item(items, {who, fault.text, fault.since, false});
+    const bool is_slow = fault.is_of_nodes && fault.faults.delay != core::Duration{};
+    add_status_item(items, {who, (is_slow ? "slow: " : "") + fault.text, fault.since, false});
   }
 }
 

@@ -200,7 +200,7 @@ TEST(TopologyInsides, SmallCirclesStillShowTheirClocksAndFaults) {
   InsidesScene at("clock-skew-and-ntp", 1120, 730, 2);
   at.play({{1s, "skew 2 +180ms"}}, 2s);
   ASSERT_EQ(at.node("T2").detail, 1);
-  EXPECT_TRUE(at.sees("chip:T2:clock +180 ms") && at.sees("clock:T2:wrong") &&
+  EXPECT_TRUE(at.sees("chip:T2:clock 180 ms ahead") && at.sees("clock:T2:wrong") &&
               at.sees("clock:T1:right"))
       << at.tester.all();
 }
@@ -414,7 +414,7 @@ TEST(TopologyInsides, ACardShowsItsWorkersAndItsMainSettingsAsTheyAreNow) {
   InsidesScene at("retry-storm");
   at.play({{1s, "set servers workers=6"}}, 2s);
   EXPECT_EQ(at.frame_of("servers-1").workers.value().count, 6u);
-  EXPECT_TRUE(at.sees("text:6 workers \u00b7 time 20ms")) << at.tester.all();
+  EXPECT_TRUE(at.sees("text:6 workers \u00b7 time 20 ms")) << at.tester.all();
 }
 
 struct TopologyInsidesSizes : testing::TestWithParam<std::tuple<int, int, float>> {};

@@ -165,7 +165,7 @@ TEST(SystemStage, AFrameIsNotBlamedForALossyLine) {
   scene.give("loss users <-> servers 60%");
   scene.run_for(4s);
   EXPECT_NE(scene.line("users", "servers").health, Health::normal);
-  EXPECT_NE(scene.frame("servers").status, "calls to it fail");
+  EXPECT_EQ(scene.frame("servers").status.find("fail"), std::string::npos);
 }
 
 TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {
@@ -175,7 +175,7 @@ TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {
   scene.run_for(4s);
   EXPECT_EQ(scene.frame("payment").health, Health::failing);
   EXPECT_EQ(scene.frame("orders").health, Health::normal);
-  EXPECT_TRUE(scene.tester.sees("wrong:payment +400 ms:since 2.00 s")) << scene.tester.all();
+  EXPECT_TRUE(scene.tester.sees("wrong:payment slow: +400 ms:since 2.00 s")) << scene.tester.all();
   const RunView view = scene.playing.view();
   const std::vector<ActiveFault> faults = active_faults(view, scene.panel.cluster_layout());
   ASSERT_EQ(faults.size(), 1u);

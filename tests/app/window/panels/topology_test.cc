@@ -489,7 +489,7 @@ TEST_F(TopologyPanel, EnvironmentFaultsAreShownOnTheNode) {
   give("skew S5 +180ms");
   give("disk S2 full");
   give("slow S1 10ms");
-  EXPECT_TRUE(tester.sees("chip:S5:clock +180 ms")) << tester.all();
+  EXPECT_TRUE(tester.sees("chip:S5:clock 180 ms ahead")) << tester.all();
   EXPECT_TRUE(tester.sees("chip:S2:disk full"));
   EXPECT_TRUE(tester.sees("chip:S1:slow 10.0 ms"));
   give("crash S4");

@@ -39,7 +39,7 @@ TEST_P(FaultTools, EachIsDraggedOntoItsTargetAndHealRemovesThemAll) {
   const Commands overload = drag("Overload", "shard:orders:range 2");
   ASSERT_EQ(overload.size(), 1u);
   EXPECT_TRUE(overload[0].ends_with(" on orders/2")) << overload[0];
-  for (const char* chip : {"cache-1:clock +5.00 s", "api-2:slow", "api-1:crashed",
+  for (const char* chip : {"cache-1:clock 5 s ahead", "api-2:slow", "api-1:crashed",
                            "users-1:+200 ms", "orders-1:overload"})
     EXPECT_NE(probe(std::string("chip:") + chip), "") << chip << tester.all();
 

@@ -97,16 +97,16 @@ TEST(WrongOnTheStage, AnOpenBreakerIsNamedAndAnOldDelayComesAfterTheOutage) {
   WrongNow at("cascade-and-recovery", 2400);
   at.play({{5s, "delay proxies-1 2ms"}, {6s, "crash replicas"}, {6s, "crash caches-1"}}, 7s);
   EXPECT_TRUE(at.tester.sees("sign:services>replicas:breaker open")) << at.tester.all();
-  ASSERT_TRUE(at.says("proxies +2"));
+  ASSERT_TRUE(at.says("proxies slow: +2"));
   EXPECT_NE(at.said()[0].find(" down:"), std::string::npos) << at.said()[0];
 }
 
 TEST(WrongOnTheStage, EntriesThatDoNotFitAreListedInATooltip) {
   WrongNow at("cascade-and-recovery", 500);
   at.play({{5s, "delay proxies-1 2ms"}, {6s, "crash replicas"}, {6s, "crash caches-1"}}, 6010ms);
-  ASSERT_FALSE(at.says("proxies +2"));
+  ASSERT_FALSE(at.says("proxies slow: +2"));
   at.tester.move(at.tester.center("more wrong"));
-  EXPECT_NE(at.tester.all().find("proxies +2"), std::string::npos) << at.tester.all();
+  EXPECT_NE(at.tester.all().find("proxies slow: +2"), std::string::npos) << at.tester.all();
 }
 
 }  // namespace

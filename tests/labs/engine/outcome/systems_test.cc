@@ -116,7 +116,7 @@ TEST(Outcome, AConnectionFailsWhileItsBreakerLetsNothingThrough) {
   EXPECT_GT(connection.calls, 50u);
   EXPECT_EQ(connection.failed_share(), 1);
   EXPECT_EQ(said(run),
-            "100 % of buy requests fail. The circuit breaker from api to orders is open. View "
+            "100 % of buy requests fail. The breaker from api to orders is open. View "
             "requests are unaffected.");
 
   // The headline never calls a breaker open that is not, even between two ticks.
@@ -159,8 +159,7 @@ TEST(Outcome, AnOverloadIsNamedBeforeTheBreakerThatItOpens) {
   run.run_for(1500ms);
   EXPECT_TRUE(said(run).ends_with("Stock is overloaded, so the breaker is open.")) << said(run);
   run.run_for(3500ms);
-  EXPECT_TRUE(said(run).ends_with("The circuit breaker from api to stock is open."))
-      << "it is idle now";
+  EXPECT_TRUE(said(run).ends_with("The breaker from api to stock is open.")) << "it is idle now";
 }
 
 TEST(Outcome, WaitingForTheFirstElectionIsNotAFailure) {

@@ -46,8 +46,7 @@ class ConnectionBuilder {
     if (!is_divided(line) && drawn.has_arrow) add_routes(drawn);
     drawn.is_idle = drawn.rate == 0;
     drawn.width = width_for(drawn.rate);
-    if (drawn.label.empty() && drawn.rate >= 0.5)
-      drawn.label = strings::format_count(std::round(drawn.rate)) + "/s";
+    if (drawn.label.empty()) drawn.label = rates_text(drawn);
     const Ids cut_off = cut_callees(line);
     drawn.has_link_fault = std::ranges::any_of(link_faults_, [&](const LinkFault& fault) {
       return !fault.is_of_nodes && fault.lies_on(places_, line);
@@ -263,8 +262,15 @@ class ConnectionBuilder {
     drawn.health = outcome::health_of(drawn.failed_share);
     // A breaker is a state of this very moment, and its failures enter the stretch only with the next tick.
     if (drawn.is_breaker_open) drawn.health = std::max(drawn.health, Health::degraded);
+  }
+
+  // Retries get a second line, if they are many.
+  static std::string rates_text(const DrawnConnection& drawn) {
+    std::vector<std::string> lines;
+    if (drawn.rate >= 0.5) lines.push_back(strings::format_count(std::round(drawn.rate)) + "/s");
     if (drawn.retries >= 1 && drawn.retries > drawn.rate / 20)
-      drawn.label = strings::format_count(std::round(drawn.retries)) + " retries/s";
+      lines.push_back(strings::format_count(std::round(drawn.retries)) + " retries/s");
+    return strings::join(lines, "\n");
   }
 
   // Calls visit(caller, callee) for each direction of a link between the two frames that is cut.

@@ -3,6 +3,7 @@
 // A failure shows on every line back to the users, but only the frame where it starts turns red.
 #include <map>
 
+#include "app/window/panels/settings/values.h"
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/node_health.h"
 #include "app/window/panels/topology/regions/region_state.h"
@@ -29,27 +30,37 @@ std::string busy_text(double utilization) {
 
 std::string rate_label(double rate) { return strings::format_count(std::round(rate)) + "/s"; }
 
-// "10,000 entries" if it counts what it is named after, but "ttl 5s".
+// "10,000 entries" if it counts what it is named after, but "ttl 5 s".
 std::string setting_phrase(const core::SettingInfo& setting, const std::string& value) {
   if (std::uint64_t count = 0;
       setting.unit == setting.name && core::parse(value, count) && count > 1)
     return strings::format_count(static_cast<double>(count)) + " " + setting.unit;
-  return strings::replace_all(strings::replace_all(setting.name, "_", " "), ".", " ") + " " + value;
+  return strings::replace_all(strings::replace_all(setting.name, "_", " "), ".", " ") + " " +
+         (setting.type == core::SettingInfo::Type::duration ? display_value(setting, value)
+                                                            : value);
 }
 
-// "90 % browse, 10 % buy": the most frequent requests, as many as fit.
+// Those on which a share of failures is based.
+double count_judged(const outcome::Requests& requests) {
+  return static_cast<double>(requests.ended() + requests.overdue);
+}
+
+// "90 % browse, 10 % buy": the most frequent requests, as many as fit. These are the weights with which the failures of
+// the endpoints add up to the figure beside them.
 std::string request_mix(const outcome::Outcome& recent, float width) {
   std::vector<const outcome::Endpoint*> endpoints;
   for (const outcome::Endpoint& endpoint : recent.endpoints) endpoints.push_back(&endpoint);
   std::ranges::stable_sort(endpoints, std::greater{},
-                           [](const auto* each) { return each->requests.offered(); });
+                           [](const auto* each) { return count_judged(each->requests); });
+  constexpr const char* kAndMore = ", \u2026";
   std::string mix;
   for (const outcome::Endpoint* const endpoint : endpoints) {
-    const double share = static_cast<double>(endpoint->requests.offered()) /
-                         static_cast<double>(recent.all.offered());
+    const double share = count_judged(endpoint->requests) / std::max(1.0, count_judged(recent.all));
     const std::string longer = mix + (mix.empty() ? "" : ", ") +
                                charts::figure_text(100 * share, "percent") + " " + endpoint->name;
-    if (text_size(longer, ui().fonts.small).x > width) break;
+    const std::string rest = endpoint == endpoints.back() ? "" : kAndMore;
+    if (text_size(longer + rest, ui().fonts.small).x > width)
+      return mix.empty() ? "" : mix + kAndMore;
     mix = longer;
   }
   return mix;
@@ -85,7 +96,10 @@ class FrameBuilder {
       if (line.callee != index) continue;
       is_called_ = true;
       served_rate_ += line.rate * (1 - line.failed_share);
-      if (!line.has_link_fault) incoming_ = std::max(incoming_, line.health);
+      if (line.has_link_fault) continue;
+      incoming_ = std::max(incoming_, line.health);
+      failed_rate_ += line.rate * line.failed_share;
+      is_shielded_ = is_shielded_ || line.is_breaker_open;
     }
   }
 
@@ -190,7 +204,7 @@ class FrameBuilder {
            recent_.user_groups[0].name == group_.name && nodes_ == group_.nodes;
   }
 
-  // "10,000 entries · ttl 5s": as many of the main settings as fit.
+  // "10,000 entries · ttl 5 s": as many of the main settings as fit.
   std::string settings_summary(float width) const {
     constexpr std::size_t kMostSettings = 2;
     if (group_.clients) return has_all_users() ? request_mix(recent_, width) : "";
@@ -226,8 +240,11 @@ class FrameBuilder {
       const float taken = px(diagram::kIconWidth + 12) +
                           text_size(drawn.name, ui().fonts.strong).x + drawn.reserved;
       // Shards may have split since they were set, and have their own tiles.
-      if (drawn.note == drawn.subtitle && !declared_.kind->descriptor.has_routing_table)
-        drawn.note = kind_with_settings(drawn.subtitle, width - taken);
+      if (declared_.kind->descriptor.has_routing_table || group_.clients) return;
+      const std::string figure = drawn.note == drawn.subtitle ? "" : " \u00b7 " + drawn.note;
+      const float room = width - taken - text_size(figure, ui().fonts.small).x;
+      if (text_size(drawn.subtitle, ui().fonts.small).x <= room)
+        drawn.note = kind_with_settings(drawn.subtitle, room) + figure;
       return;
     }
     if (frame_.box.height() < diagram::kCardHeight) {
@@ -300,7 +317,8 @@ class FrameBuilder {
     if (!is_up(id)) return label("down", Health::failing);
     if (node.paused) return label("paused", Health::degraded);
     if (node.look == DrawnNode::Appearance::stale) return label("old leader", Health::degraded);
-    if (!led.empty() && frame_.shards.width() > 0) return label(led);
+    if (!led.empty() && frame_.shards.width() > 0)
+      return label(led, node.trouble.empty() ? Health::normal : health_of_problem(node));
     if (const std::uint32_t backlog = backlog_of(id))
       return label(strings::format_count(backlog) + " waiting", Health::failing);
     if (!node.trouble.empty()) return label(node.trouble, health_of_problem(node));
@@ -430,6 +448,13 @@ class FrameBuilder {
     return {node.trouble, health_of_problem(node)};
   }
 
+  std::string failing_calls_text() const {
+    if (is_shielded_) return "breaker blocks calls";
+    return failed_rate_ < 0.5
+               ? "calls to it fail"
+               : "fails " + strings::format_count(std::round(failed_rate_)) + " calls/s";
+  }
+
   void add_problem(DrawnFrame& drawn) {
     const auto [problem, health] = own_problem();
     const bool is_cause = incoming_ > outgoing_;
@@ -440,7 +465,7 @@ class FrameBuilder {
     if (frame_.is_open && !is_cause && !is_jammed && health == Health::degraded)
       drawn.health = Health::normal;
     if (problem.empty() && !is_cause) return;
-    drawn.status = problem.empty() ? "calls to it fail" : problem;
+    drawn.status = problem.empty() ? failing_calls_text() : problem;
     drawn.status_health = std::max(drawn.health, health);
   }
 
@@ -456,7 +481,8 @@ class FrameBuilder {
   const world::Group& declared_;
   Health incoming_ = Health::normal, outgoing_ = Health::normal;  // The worst of its lines.
   bool is_called_ = false;
-  double served_rate_ = 0;
+  bool is_shielded_ = false;  // A breaker keeps calls from it.
+  double served_rate_ = 0, failed_rate_ = 0;
   std::map<std::uint64_t, Shard> shards_;
   std::string shard_noun_ = "shard";
   InsidesCache own_;  // If the viewport has none.

@@ -30,9 +30,9 @@ void paint_shard(ImDrawList& list, const DrawnShard& shard, bool is_hovered) {
   list.AddRect(to_imvec(box.least), to_imvec(box.greatest),
                health_color(shard.health, faded(theme().strong_line, is_hovered ? 1 : 0.45f)),
                px(6));
-  TextSpace::take(to_imvec(box.least), to_imvec(box.greatest));
-  if (box.height() < px(18) || box.width() < px(120)) return;
   const bool is_high = box.height() >= px(40), is_highest = box.height() >= px(56);
+  TextSpace::take(to_imvec(box.least), {box.greatest.x, box.greatest.y - px(is_highest ? 24 : 0)});
+  if (box.height() < px(18) || box.width() < px(120)) return;
   const float left = box.least.x + px(8), right = box.greatest.x - px(8);
   const float top = is_high ? box.least.y + px(5) : box.center().y - font->FontSize / 2;
   const bool shows_problem = !is_high && (shard.health != Health::normal || shard.rate.empty());
@@ -211,8 +211,10 @@ void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult 
     paint_container(list, drawing.frames[i], under == HitResult{HitResult::Kind::header, i});
   for (const DrawnConnection& line : drawing.connections) {
     diagram::paint_line(painter, line);
+    // The chip of an open breaker takes the middle.
     if (!line.label.empty())
-      paint_line_label(list, line.label, health_color(line.health, theme().muted), line, drawing);
+      paint_line_label(list, line.label, health_color(line.health, theme().muted), line, drawing,
+                       line.is_breaker_open ? 0.25f : 0.5f);
     const Point middle = line.at(0.5f);
     add_test_probe(
         "line:" + drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,
@@ -278,8 +280,12 @@ void paint_line_legend(ImDrawList& list, const Drawing& drawing, const Box& room
         meaning, [shown = health](const diagram::Line& line) { return line.health == shown; },
         [shown = health](diagram::Line& line) { line.health = shown; });
   explain("idle", &diagram::Line::is_idle, [](diagram::Line& line) { line.is_idle = true; });
-  explain("messages", &diagram::Line::carries_messages,
-          [](diagram::Line& line) { line.carries_messages = true; });
+  explain("messages", &diagram::Line::carries_messages, [&](diagram::Line& line) {
+    line.carries_messages = true;
+    line.is_idle = std::ranges::none_of(drawing.connections, [](const diagram::Line& other) {
+      return other.carries_messages && !other.is_idle;
+    });
+  });
 }
 
 }  // namespace window

@@ -6,6 +6,7 @@
 #include "app/window/panels/topology/cuts.h"
 #include "app/window/panels/topology/tools/link_faults.h"
 #include "labs/engine/timeline/overloads.h"
+#include "labs/output/charts/key_figure.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -30,8 +31,8 @@ std::vector<NodeFault> faults_of_node(const timeline::NodeSnapshot& node) {
   if (!node.spell.up && node.spell.since > core::kStart) faults.push_back({"crashed", "restart"});
   if (node.spell.up && node.spell.paused) faults.push_back({"paused", "resume"});
   if (around.skew != Duration{})
-    faults.push_back({"clock " + sign_of(around.skew < Duration{}) +
-                          strings::format_duration(std::chrono::abs(around.skew)),
+    faults.push_back({"clock " + charts::figure_text(std::abs(core::to_ms(around.skew)), "ms") +
+                          (around.skew < Duration{} ? " behind" : " ahead"),
                       "skew", " off", SliderSpec{"Skew", "", -10'000, 10'000, Unit::signed_ms},
                       core::to_ms(around.skew)});
   if (const double drift = static_cast<double>(around.drift_ppm) / 1e6; drift != 0)
@@ -117,16 +118,19 @@ Ids nodes_named(const Nodes& nodes, const std::vector<std::string>& names) {
   return ids;
 }
 
-// One that names no target is shown on the users who cause it.
+// One that names no target is shown on the users who cause it. The rate is theirs, and caches or other endpoints may
+// take a part of it.
 void add_overloads(const RunView& view, std::vector<ActiveFault>& all) {
   const Nodes& nodes = view.run.header().nodes;
   for (const timeline::Overload& overload : timeline::overloads_at(view.line, view.at)) {
     Ids targets = nodes_named(nodes, overload.targets);
-    if (targets.empty()) targets = nodes_named(nodes, {overload.client});
-    if (targets.empty()) continue;
+    const Ids clients = nodes_named(nodes, {overload.client});
+    if (clients.empty()) continue;
+    const std::string whose = targets.empty() ? "" : ": " + nodes[clients.front() - 1].group;
+    if (targets.empty()) targets = clients;
     const std::string surge = "send " + overload.client + " surge", command = overload.command();
     const std::size_t after_rate = std::min(command.find(' ', surge.size() + 1), command.size());
-    all.push_back({.text = "overload +" + strings::format_count(overload.rate) + "/s",
+    all.push_back({.text = "overload" + whose + " +" + strings::format_count(overload.rate) + "/s",
                    .nodes = std::move(targets),
                    .removal = {surge + " off"},
                    .shard = overload.shard,

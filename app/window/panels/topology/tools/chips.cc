@@ -99,11 +99,14 @@ struct Guards {
   void add(const core::AdmissionLimit& other) {
     if (!is_full()) limit = other;
   }
-  void add_chips(const std::string& owner, const Box& anchor, std::vector<Chip>& chips) const {
+  // A chip that is wider than the gap between two frames would be pushed onto another line.
+  void add_chips(const std::string& owner, const Box& anchor, std::vector<Chip>& chips,
+                 bool is_cramped = false) const {
+    const std::string noun = is_cramped ? "" : "breaker ";
     if (breaker == core::BreakerViewState::open)
-      chips.push_back({owner, "breaker open", Health::failing, anchor});
+      chips.push_back({owner, noun + "open", Health::failing, anchor});
     if (breaker == core::BreakerViewState::half_open)
-      chips.push_back({owner, "breaker half open", Health::degraded, anchor});
+      chips.push_back({owner, noun + "half open", Health::degraded, anchor});
     if (limit)
       chips.push_back(
           {owner, limit_text(*limit), is_full() ? Health::failing : Health::normal, anchor});
@@ -138,7 +141,7 @@ void add_guard_chips(const ClusterLayout& places, const Drawing& drawing, std::s
       if (is_on_line(limit.to)) guards.add(limit);
   }
   guards.add_chips(drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,
-                   point_box(line.at(0.5f)), chips);
+                   point_box(line.at(0.5f)), chips, distance(line.a, line.b) < px(90));
 }
 
 Point nearest_in(const Box& box, Point to) {
@@ -167,6 +170,10 @@ class ChipPlacer {
 
   // Nullopt if there is none nearby.
   std::optional<Box> place(const Box& anchor, Point half) const {
+    // The tile of a shard has room at the end of its last line.
+    if (const Point corner = anchor.greatest - Point{px(6), px(3)}, start = corner - half * 2.0f;
+        anchor.contains(start) && is_free({start, corner}))
+      return Box{start, corner};
     const Point reach = (anchor.greatest - anchor.least) * 0.5f + half + Point{px(4), px(3)};
     std::optional<Box> best;
     float least = 0;
@@ -249,7 +256,7 @@ void Chips::paint_chip(ImDrawList& list, const Chip& chip) const {
   const bool is_hovered = chip.fault && chip.key() == hovered_;
   const Color edge = diagram::color_of(chip.health, t.strong_line, t);
   const Point near = nearest_in(box, chip.anchor.center()), there = nearest_in(chip.anchor, near);
-  if (distance(near, there) > px(6)) list.AddLine(to_imvec(near), to_imvec(there), edge, px(1));
+  if (distance(near, there) > px(12)) list.AddLine(to_imvec(near), to_imvec(there), edge, px(1));
   paint_pill(list, box, is_hovered ? t.raised : t.sunken, edge);
   draw_text(list, {box.least.x + px(kChipPadding), box.center().y - ui().fonts.small->FontSize / 2},
             chip.text, diagram::color_of(chip.health, t.text, t), ui().fonts.small);
