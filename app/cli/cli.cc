@@ -131,7 +131,6 @@ int dispatch(const CLI::App& app, const CommandLine& w) {
   if (name == "shrink") return shrink_run(w.shrink);
   if (name == "whatif") return run_what_if(w.whatif);
   if (name == "bisect") return bisect_run(w.decided);
-  if (name == "rank") return rank_run(w.among);
   if (name == "review") return review_designs(w.review);
   if (name == "advise") return advise_designs(w.advise);
   if (name == "new-family") return create_family(w.new_family);

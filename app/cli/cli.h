@@ -177,12 +177,6 @@ struct BisectArguments {
 };
 int bisect_run(const BisectArguments& arguments);
 
-struct RankArguments {
-  std::string path, seeds = "1..1000", metric;
-  unsigned jobs = 0;
-};
-int rank_run(const RankArguments& arguments);
-
 struct DesignArguments {
   std::map<std::string, std::string> requirements;  // They override those of the file.
   std::vector<std::string> assumptions;

@@ -55,8 +55,8 @@ int compare_runs(const CompareArguments& a) {
   }
   overview::Overview overview = overview::make_overview(compared.runs);
   if (a.luck)
-    overview::add_luck(
-        overview, compare::try_other_seeds(compared.runs, overview.time.to, thread_count(0), tell));
+    overview::add_luck(overview,
+                       overview::try_other_seeds(compared.runs, overview, thread_count(0), tell));
   if (!a.headline.empty()) overview.headline = a.headline;
   if (!a.out.empty())
     exports::write_file(
@@ -162,7 +162,8 @@ int compare_paths(const CompareArguments& a) {
     return report_error(kUsage, "cannot compare run files with sweeps");
   try {
     if (runs == 0) return compare_sweep_cells(a);
-    if (runs == 1) return report_error(kUsage, "compare takes at least two runs");
+    if (runs == 1 && !a.luck)
+      return report_error(kUsage, "compare takes at least two runs, or one with --luck");
     return compare_runs(a);
   } catch (const sweep::BadSweep& bad) {
     return report_error(kUsage,

@@ -388,7 +388,8 @@ void add_compare_commands(CLI::App& app, CommandLine& w) {
                    "`first partition`, `leader elected`, or the first event matching a filter")
       ->type_name("EVENT");
   compare->add_flag("--luck", a.luck,
-                    "Repeat the runs with ten other seeds, to tell whether a difference is luck");
+                    "Repeat the runs with ten other seeds, to tell whether a difference is luck,\n"
+                    "or whether a single run is typical");
   compare
       ->add_option("--out", a.out,
                    "Write the comparison of run files as a report (.html) or a table (.csv)")
@@ -439,18 +440,6 @@ void add_rerun_commands(CLI::App& app, CommandLine& w) {
       ->check(number_validator<std::uint64_t>("a positive integer", 1));
   jobs(decided, d.jobs);
   decided->add_flag("--json", d.json, "Output JSON");
-  RankArguments& a = w.among;
-  auto* among = add_subcommand(
-      app, "rank", "Rank a run among other seeds with the same lab, settings and commands.",
-      "faultline rank /tmp/a.run --seeds 1..50 --metric user_latency_ms");
-  among->add_option("run", a.path, simulated)->type_name("")->required();
-  among->add_option("--seeds", a.seeds, "Range of seeds to compare with")->type_name("A..B");
-  among
-      ->add_option("--metric", a.metric,
-                   "Show only these, with histograms: comma-separated metrics, or totals such as "
-                   "`operations ok`")
-      ->type_name("NAMES");
-  jobs(among, a.jobs);
 }
 
 void add_new_family(CLI::App& app, NewFamilyArguments& a) {

@@ -33,7 +33,6 @@ struct CommandLine {
   ShrinkArguments shrink;
   WhatIfArguments whatif;
   BisectArguments decided;
-  RankArguments among;
   ReviewArguments review;
   AdviseArguments advise;
   NewFamilyArguments new_family;

@@ -234,19 +234,14 @@ TEST(DecidedCommand, ReportsTheShareAtEachMoment) {
                  "did not end with `no violation`");
 }
 
-TEST(AmongCommand, ReportsAndPlotsTheRank) {
+TEST(CompareCommand, TellsWhetherASingleRunIsTypical) {
   const Folder folder;
   const std::string run = a_run(folder, "a", "at 2s crash leader\n", {"--seed", "3"});
-  const Ran ran = faultline({"rank", run, "--seeds", "1..12", "--metric", "operations ok"});
+  const Ran ran = faultline({"compare", run, "--luck", "--out", folder / "a.html"});
   EXPECT_EQ(ran.code, 0) << ran.err;
-  EXPECT_TRUE(has(ran.out, "among 11 other seeds with the same 2 commands")) << ran.out;
-  const std::string mark = "<- this run";
-  EXPECT_EQ(ran.out.find(mark), ran.out.rfind(mark)) << "one marker";
-  EXPECT_TRUE(has(ran.out, mark)) << ran.out;
-  expect_refused({"rank", run, "--metric", "client_latenci_ms"}, 64,
-                 "did you mean `user_latency_ms`?");
-  expect_refused({"rank", run, "--seeds", "9..1"}, 64, "--seeds takes A..B");
-  expect_refused({"rank", run, "--seeds", "3..3"}, 64, "at least two seeds");
+  EXPECT_TRUE(has(ran.out, "This run is ") && has(ran.out, "  other seeds\n")) << ran.out;
+  EXPECT_TRUE(has(program::text_of(folder / "a.html"), "Other seeds"));
+  expect_refused({"compare", run}, 64, "or one with --luck");
 }
 
 TEST(RunsOverSockets, CannotBeReproducedAndSayWhy) {
@@ -259,7 +254,7 @@ TEST(RunsOverSockets, CannotBeReproducedAndSayWhy) {
   expect_refused({"whatif", run, "--at", "100ms", "--do", "heal"}, 2, why);
   expect_refused({"shrink", run}, 2, why);
   expect_refused({"bisect", run}, 2, why);
-  expect_refused({"rank", run}, 2, why);
+  expect_refused({"compare", run, "--luck"}, 2, why);
   const Ran both = faultline({"compare", run, run});
   EXPECT_EQ(both.code, 0) << "their numbers can be compared all the same" << both.err;
 }

@@ -12,10 +12,10 @@ using program::has;
 using program::Ran;
 using program::Words;
 
-const Words kSubcommands{"run",   "labs",           "explain", "show",    "export",    "replay",
-                         "sql",   "check",          "desk",    "fuzz",    "cache-sim", "sweep",
-                         "merge", "maelstrom-node", "whatif",  "compare", "shrink",    "bisect",
-                         "rank",  "new-family",     "open",    "shot",    "review",    "advise"};
+const Words kSubcommands{
+    "run",    "labs",   "explain",    "show",  "export", "replay",         "sql",    "check",
+    "desk",   "fuzz",   "cache-sim",  "sweep", "merge",  "maelstrom-node", "whatif", "compare",
+    "shrink", "bisect", "new-family", "open",  "shot",   "review",         "advise"};
 
 // The line after `Example:`.
 std::string example(const std::string& help) {
@@ -129,12 +129,11 @@ TEST(Usage, ATypoSuggestsTheClosestMatch) {
 }
 
 TEST(Usage, AWordWithNoCloseMatchListsAllChoices) {
-  expect_refused(
-      {"xyzzy"},
-      "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, "
-      "cache-sim, sweep, merge, "
-      "maelstrom-node, "
-      "whatif, compare, shrink, bisect, rank, review, advise, new-family, open and shot");
+  expect_refused({"xyzzy"},
+                 "available: run, labs, explain, show, export, replay, sql, check, desk, fuzz, "
+                 "cache-sim, sweep, merge, "
+                 "maelstrom-node, "
+                 "whatif, compare, shrink, bisect, review, advise, new-family, open and shot");
   expect_refused({"run", "zzzzzzzzzzzzzz"}, "`faultline labs` lists them");
   expect_refused({"fuzz", "zzzzzzzzzzz"}, "raft, paxos");
   expect_refused({"check", "x", "--model", "zzzzzzzzzzz"},

@@ -30,7 +30,9 @@ Table figures_table(const std::string& title, const std::vector<overview::Figure
                     std::size_t runs) {
   Table rows{{title}};
   for (std::size_t i = 0; i < runs; ++i) rows[0].push_back(run_letter(i));
-  rows[0].insert(rows[0].end(), {"better", ""});
+  const bool has_luck =
+      std::ranges::any_of(figures, [](const auto& row) { return !row.luck.empty(); });
+  rows[0].insert(rows[0].end(), {runs > 1 ? "better" : "", has_luck ? "other seeds" : ""});
   for (const overview::FigureRow& figure : figures) {
     auto& row = rows.emplace_back(std::vector<std::string>{escape_line(figure.figure.name)});
     for (std::size_t i = 0; i < runs; ++i) row.push_back(escape_line(figure.text(i)));
@@ -43,9 +45,10 @@ std::string overview_text(const overview::Overview& overview) {
   std::string out = escape_line(overview.headline) + ".\n";
   for (const auto* sentences : {&overview.lead, &overview.caveats})
     for (const std::string& sentence : *sentences) out += escape_line(sentence) + "\n";
-  if (!overview.user_figures.empty())
-    out += "\n" + format_table(
-                      figures_table("what users saw", overview.user_figures, overview.runs.size()));
+  for (const auto& [title, rows] : {std::pair{"what users saw", &overview.user_figures},
+                                    {"inside the system", &overview.inner_figures}})
+    if (!rows->empty())
+      out += "\n" + format_table(figures_table(title, *rows, overview.runs.size()));
   return out + "\n";
 }
 
@@ -189,6 +192,7 @@ Json metrics_json(const RunComparison& compared, compare::RunPortion of) {
 
 std::string comparison_text(const RunComparison& compared, const overview::Overview& overview,
                             bool show_all) {
+  if (compared.runs.size() == 1) return overview_text(overview) + runs_text(compared);
   std::string out =
       overview_text(overview) + runs_text(compared) + "\n" + inputs_table_text(compared, show_all) +
       "\n" + commands_table_text(compared, show_all) + "\n" + divergences_text(compared) + "\n";

@@ -65,8 +65,6 @@ void ComparePage::close() {
     closer_->close_later(std::move(comparison_));
   }
   overview_.reset();
-  luck_.reset();
-  has_luck_ = false;
   part_ = 0;
   figures_.clear();
   origins_.clear();
@@ -112,7 +110,7 @@ void ComparePage::draw_details(ActionQueue& actions) {
 }
 
 void ComparePage::poll_comparison() {
-  if (const auto made = overview_ ? nullptr : comparison_->overview()) overview_.emplace(*made);
+  if (!overview_ && comparison_->overview()) overview_.emplace(*comparison_, wake_);
   auto latest = comparison_->latest_result();
   if (latest == result_) return;
   result_ = std::move(latest);
@@ -156,7 +154,6 @@ void ComparePage::draw_header(ActionQueue& actions) {
   draw_progress(line);
   ImGui::SetCursorPos(below);
   gap(12);
-  poll_luck(actions);
 }
 
 void ComparePage::draw_overview_buttons(ActionQueue& actions) {
@@ -168,29 +165,9 @@ void ComparePage::draw_overview_buttons(ActionQueue& actions) {
   if (button("CSV", {.enabled = is_ready},
              "The figures with their units, in your documents folder"))
     export_overview(".csv", actions);
+  if (!is_ready) return;
   ImGui::SameLine(0, px(8));
-  if (luck_) {
-    if (button("Stop trying seeds: " + std::to_string(std::lround(100 * luck_->progress())) + " %"))
-      luck_->cancel();
-  } else if (button("Is it luck?", {.enabled = is_ready && !has_luck_},
-                    "Repeats each run with ten other seeds")) {
-    const auto work = [runs = comparison_->readable_runs(),
-                       until = overview_->overview.time.to](library::Task& task) {
-      return compare::try_other_seeds(
-          runs, until, std::max(1u, std::thread::hardware_concurrency()), task.progress_callback());
-    };
-    luck_ = std::make_unique<library::BackgroundTask<compare::Luck>>(work, wake_);
-  }
-}
-
-void ComparePage::poll_luck(ActionQueue& actions) {
-  if (!luck_ || !luck_->done()) return;
-  has_luck_ = luck_->result() != nullptr;
-  if (has_luck_) overview::add_luck(overview_->overview, *luck_->result());
-  if (!luck_->error().empty())
-    actions.enqueue(
-        ShowToast{"A run cannot be repeated with other seeds: " + luck_->error(), true});
-  luck_.reset();
+  overview_->draw_luck_button();
 }
 
 // Under a name that is still free, so that nothing is replaced.

@@ -23,7 +23,10 @@ struct ComparePage {
             BackgroundCloser* leaving, Align by = Align::start);
   void close();
   bool is_open() const { return comparison_ != nullptr; }
-  bool busy() const { return comparison_ && (comparison_->job_status().has_value() || luck_); }
+  bool busy() const {
+    return (comparison_ && comparison_->job_status()) ||
+           (part_ == 0 && overview_ && overview_->busy());
+  }
   void draw(ActionQueue& actions);
   const library::Comparison* comparison() const { return comparison_.get(); }
 
@@ -45,7 +48,6 @@ struct ComparePage {
   void draw_alignment_picker();
   void draw_overview_buttons(ActionQueue& actions);
   void export_overview(const std::string& ending, ActionQueue& actions) const;
-  void poll_luck(ActionQueue& actions);
   void draw_details(ActionQueue& actions);
   void draw_tables(ActionQueue& actions);
   void draw_table(const std::string& id, std::vector<compare::Row> rows, float name_width,
@@ -66,8 +68,6 @@ struct ComparePage {
   // Results so far, relative to the baseline.
   std::vector<compare::Row> figures_, origins_, commands_given_;
   std::optional<OverviewView> overview_;
-  std::unique_ptr<library::BackgroundTask<compare::Luck>> luck_;
-  bool has_luck_ = false;
   std::function<void()> wake_;
   std::size_t part_ = 0;  // 0: the overview; 1: all metrics.
   std::unique_ptr<PlotInput> laid_;

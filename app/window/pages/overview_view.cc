@@ -65,6 +65,32 @@ void OverviewView::draw() {
   ImGui::Columns(1);
 }
 
+void OverviewView::draw_luck_button() {
+  poll_luck();
+  if (luck_) {
+    if (button("Stop trying seeds: " + std::to_string(std::lround(100 * luck_->progress())) + " %"))
+      luck_->cancel();
+    return;
+  }
+  if (!button("Is it luck?", {.enabled = !has_luck_}, "Repeats each run with ten other seeds"))
+    return;
+  luck_ = std::make_unique<library::BackgroundTask<compare::Luck>>(
+      [runs = runs_, shown = overview](library::Task& task) {
+        return overview::try_other_seeds(runs, shown,
+                                         std::max(1u, std::thread::hardware_concurrency()),
+                                         task.progress_callback());
+      },
+      wake_);
+}
+
+void OverviewView::poll_luck() {
+  if (!luck_ || !luck_->done()) return;
+  has_luck_ = luck_->result() != nullptr;
+  if (has_luck_) overview::add_luck(overview, *luck_->result());
+  luck_error_ = luck_->error();
+  luck_.reset();
+}
+
 void OverviewView::draw_headline() {
   if (draft_) {
     if (std::exchange(needs_focus_, false)) focus_next_field();
@@ -85,6 +111,7 @@ void OverviewView::draw_headline() {
   if (!overview.lead.empty())
     paragraph(with_quotes(strings::join(overview.lead, " ")), theme().muted);
   if (!overview.caveats.empty()) paragraph(strings::join(overview.caveats, " "), theme().warn);
+  if (!luck_error_.empty()) paragraph("Other seeds cannot be tried: " + luck_error_, theme().warn);
   gap(8);
 }
 

@@ -96,14 +96,18 @@ void RunsPage::draw_overview(const std::vector<library::RunEntry>& runs, const L
     if (run.trouble.empty() && run.bytes <= kReadAtOnce) read();
   }
   if (reading_ && !reading_->job_status() && reading_->overview())
-    overview_.emplace(*std::exchange(reading_, nullptr)->overview());
+    overview_.emplace(*std::exchange(reading_, nullptr), state.wake);
 
   ImGui::BeginChild("overview of run", {0, height});
   divider();
   gap(8);
+  ImGui::AlignTextToFramePadding();
   muted_text(run.name);
-  if (overview_) overview_->draw();
-  else if (!run.trouble.empty())
+  if (overview_) {
+    ImGui::SameLine(0, px(16));
+    overview_->draw_luck_button();
+    overview_->draw();
+  } else if (!run.trouble.empty())
     paragraph("It cannot be opened: " + run.trouble + ".", theme().warn);
   else if (const auto work = reading_ ? reading_->job_status() : std::nullopt)
     progress_bar(work->part, px(160));

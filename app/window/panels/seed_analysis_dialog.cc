@@ -8,25 +8,16 @@
 #include "app/window/shell/task_progress.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/analysis/compare/table.h"
 #include "labs/text/format.h"
 
 namespace window {
 namespace {
 
-constexpr std::size_t kSeedsAsked[] = {20, 100, 400}, kOthersAsked[] = {100, 1000};
-const std::vector<std::string> kSeedsWords{"20 seeds", "100", "400"},
-    kOthersWords{"100 others", "1,000"};
-constexpr std::size_t kBars = 32;
-constexpr float kDrawingTall = 190, kListTall = 220;
+constexpr std::size_t kSeedsAsked[] = {20, 100, 400};
+const std::vector<std::string> kSeedsWords{"20 seeds", "100", "400"};
+constexpr float kDrawingTall = 190;
 
 unsigned core_count() { return std::max(1u, std::thread::hardware_concurrency()); }
-
-std::string format_rank(const compare::FigureRank& rank) {
-  const bool all_equal = rank.others.front() == rank.value && rank.others.back() == rank.value;
-  return all_equal ? "same in all runs"
-                   : "above " + strings::format_percent(rank.fraction_below(), 0);
-}
 
 // A framed full-width chart, with room for labels on the left and below.
 struct Drawing {
@@ -59,50 +50,26 @@ void SeedAnalysisDialog::close() {
   open_ = false;
   error_.clear();
   decided_.reset();
-  among_.reset();
-  metric_ = 0;
   source_ = {};
-}
-
-void SeedAnalysisDialog::begin(library::BackgroundTask<Result>::Function function) {
-  error_.clear();
-  elapsed_ = 0;
-  task_ = std::make_unique<library::BackgroundTask<Result>>(std::move(function), wake_);
 }
 
 void SeedAnalysisDialog::poll_task() {
   if (!task_ || !task_->done()) return;
-  Result* const result = task_->result();
-  if (result == nullptr) {
-    error_ = task_->error().empty() ? "Cancelled." : task_->error();
-  } else if (auto* const decided = std::get_if<compare::BisectResult>(result)) {
-    decided_ = std::move(*decided);
-  } else {
-    among_ = std::get<compare::RankResult>(std::move(*result));
-    metric_ = 0;
-  }
+  if (task_->result() != nullptr) decided_ = std::move(*task_->result());
+  else error_ = task_->error().empty() ? "Cancelled." : task_->error();
   task_.reset();
 }
 
 void SeedAnalysisDialog::start_bisect() {
   decided_.reset();
+  error_.clear();
+  elapsed_ = 0;
   const compare::BisectOptions ask{condition_, 20, kSeedsAsked[seeds_], core_count()};
-  begin([run = source_.run, ask](library::Task& task) {
-    return compare::bisect_run(replay::recipe_of(*run), ask, task.progress_callback());
-  });
-}
-
-void SeedAnalysisDialog::start_ranking() {
-  among_.reset();
-  begin([run = source_.run, last = kOthersAsked[others_]](library::Task& task) {
-    compare::RankResult among =
-        compare::rank_run(replay::recipe_of(*run), 1, last, core_count(), task.progress_callback());
-    // List first the metrics in which the run is most unusual.
-    std::stable_sort(among.figures.begin(), among.figures.end(), [](const auto& a, const auto& b) {
-      return std::abs(a.fraction_below() - 0.5) > std::abs(b.fraction_below() - 0.5);
-    });
-    return among;
-  });
+  task_ = std::make_unique<library::BackgroundTask<compare::BisectResult>>(
+      [run = source_.run, ask](library::Task& task) {
+        return compare::bisect_run(replay::recipe_of(*run), ask, task.progress_callback());
+      },
+      wake_);
 }
 
 void SeedAnalysisDialog::draw(double seconds) {
@@ -113,14 +80,7 @@ void SeedAnalysisDialog::draw(double seconds) {
   fitted_text("How much of it was chance? " + source_.name, ImGui::GetContentRegionAvail().x,
               theme().text, ui().fonts.title);
   gap(10);
-  std::size_t tab = tab_;
-  if (segmented_control("question", {"When was it decided?", "Among others"}, tab) && !task_) {
-    tab_ = tab;
-    error_.clear();
-  }
-  gap(10);
-  if (tab_ == 0) draw_bisect(seconds);
-  else draw_ranking(seconds);
+  draw_bisect(seconds);
   gap(10);
   const bool escape = key_pressed(kEscape, false) && !ImGui::GetIO().WantTextInput;
   if (button("Close", {}, "Esc") || escape) close();
@@ -207,88 +167,6 @@ void SeedAnalysisDialog::draw_failure_probability_curve() const {
                         strings::format_percent(fate.confidence_interval().low, 0).c_str(),
                         strings::format_percent(fate.confidence_interval().high, 0).c_str());
   }
-}
-
-void SeedAnalysisDialog::draw_ranking(double seconds) {
-  paragraph("Ranks this run among other seeds with the same lab, settings and commands.",
-            theme().muted);
-  gap(8);
-  segmented_control("others", kOthersWords, others_);
-  ImGui::SameLine(0, px(12));
-  ButtonStyle how;
-  how.primary = true;
-  how.enabled = !task_;
-  if (button("Rank", how)) start_ranking();
-  gap(10);
-  if (!draw_progress(seconds) || !among_) return;
-  if (among_->figures.empty()) return muted_text("These runs have no metrics in common.");
-  draw_ranks();
-  gap(10);
-  draw_histogram(among_->figures[std::min(metric_, among_->figures.size() - 1)]);
-  if (among_->with_refusals > 0)
-    muted_text("In " + strings::format_count(static_cast<double>(among_->with_refusals)) +
-               " of them a command was refused because its target did not exist at that time.");
-}
-
-void SeedAnalysisDialog::draw_ranks() {
-  ImGui::BeginChild("standings", {0, px(kListTall)});
-  const float row = px(24), width = ImGui::GetContentRegionAvail().x;
-  ImGuiListClipper clipper;
-  clipper.Begin(static_cast<int>(among_->figures.size()), row);
-  ImGui::PushStyleVar(ImGuiStyleVar_ItemSpacing, ImVec2(0, 0));
-  while (clipper.Step())
-    for (int i = clipper.DisplayStart; i < clipper.DisplayEnd; ++i) {
-      const auto which = static_cast<std::size_t>(i);
-      const auto& rank = among_->figures[which];
-      ImGui::PushID(i);
-      const ImVec2 at = ImGui::GetCursorScreenPos();
-      if (invisible_button("standing", {width, row})) metric_ = which;
-      ImDrawList& list = *ImGui::GetWindowDrawList();
-      if (which == metric_ || ImGui::IsItemHovered())
-        list.AddRectFilled(at, {at.x + width, at.y + row},
-                           which == metric_ ? theme().raised : theme().hovered, px(4));
-      add_test_probe("standing:" + rank.name, at, {at.x + width, at.y + row});
-      draw_text(list, {at.x + px(8), at.y + px(4)}, ellipsize_to_width(rank.name, width * 0.5f),
-                theme().text);
-      draw_text(list, {at.x + width * 0.75f, at.y + px(4)}, compare::number_text(rank.value, ""),
-                theme().text, ui().fonts.mono, 1);
-      draw_text(list, {at.x + width - px(8), at.y + px(4)}, format_rank(rank), theme().muted,
-                ui().fonts.small, 1);
-      ImGui::PopID();
-    }
-  ImGui::PopStyleVar();
-  ImGui::EndChild();
-}
-
-void SeedAnalysisDialog::draw_histogram(const compare::FigureRank& rank) const {
-  const auto histogram = compare::histogram_of(rank, kBars);
-  const Drawing drawing("histogram");
-  ImDrawList& list = *ImGui::GetWindowDrawList();
-  const auto bars = static_cast<double>(histogram.counts.size());
-  const auto most =
-      static_cast<double>(*std::max_element(histogram.counts.begin(), histogram.counts.end()));
-  for (std::size_t i = 0; i < histogram.counts.size(); ++i) {
-    const auto from = static_cast<double>(i) / bars, to = static_cast<double>(i + 1) / bars;
-    ImVec2 least = drawing.to_screen(
-               from, most == 0 ? 0 : static_cast<double>(histogram.counts[i]) / most),
-           greatest = drawing.to_screen(to, 0);
-    least.x += px(1);
-    if (histogram.counts[i] > 0) list.AddRectFilled(least, greatest, theme().accent);
-  }
-  // A line and a triangle mark this run.
-  const double width = histogram.high - histogram.low;
-  const ImVec2 top = drawing.to_screen(width == 0 ? 0.5 : (rank.value - histogram.low) / width, 1);
-  list.AddLine(top, {top.x, drawing.greatest.y}, theme().text, px(2));
-  list.AddTriangleFilled({top.x - px(6), top.y - px(6)}, {top.x + px(6), top.y - px(6)},
-                         {top.x, top.y + px(4)}, theme().text);
-  add_test_probe("marker:" + rank.name, {top.x - px(6), top.y},
-                 {top.x + px(6), drawing.greatest.y});
-  draw_text(list, {drawing.least.x - px(8), drawing.least.y}, strings::format_count(most),
-            theme().muted, ui().fonts.small, 1);
-  draw_text(list, {drawing.least.x, drawing.greatest.y + px(4)},
-            compare::number_text(histogram.low, ""), theme().muted, ui().fonts.small);
-  draw_text(list, {drawing.greatest.x, drawing.greatest.y + px(4)},
-            compare::number_text(histogram.high, ""), theme().muted, ui().fonts.small, 1);
 }
 
 }  // namespace window

@@ -186,7 +186,7 @@ void add_lab_actions(ActionList& list, const RunView* v) {
                   {},
                   OpenDialog{"sweep"}});
   list.push_back({"How much was chance?",
-                  "See when the outcome became inevitable, and how other seeds end.",
+                  "See when the outcome became inevitable.",
                   group,
                   {},
                   OpenDialog{"chance"}});

@@ -1,31 +1,39 @@
 #include "labs/analysis/compare/luck.h"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 
 #include "labs/analysis/compare/parallel_for.h"
 #include "labs/analysis/compare/student_t.h"
-#include "labs/analysis/compare/user_figures.h"
-#include "labs/engine/replay/recipe.h"
+#include "labs/engine/replay/record_recipe.h"
 
 namespace compare {
 namespace {
 
-std::vector<UserFigure> figures_with_seed(replay::Recipe recipe, std::uint64_t seed,
-                                          core::Time until, const std::function<bool()>& stopped) {
-  constexpr unsigned kEventsPerLook = 1024;
+struct Repetition {
+  std::map<std::string, double> figures;
+  bool has_refusals = false;
+};
+
+Repetition repeat_with_seed(replay::Recipe recipe, std::uint64_t seed, core::Time until,
+                            const Measure& measure, const std::function<bool()>& stopped) {
+  struct Stopped {};
   recipe.header.seed = seed;
-  replay::RecipeRunner runner(recipe);
-  outcome::Account account(runner.world().nodes(), {.measures_nodes = false});
-  runner.world().add_listener(&account);
+  recipe.end = std::min(until, recipe.end);
   try {
-    runner.advance_to(std::min(until, recipe.end),
-                      [&, n = 0u]() mutable { return ++n % kEventsPerLook == 0 && stopped(); });
-  } catch (const world::BadCommand&) {
-    // Simulated time is stuck, so the run ends here.
+    const replay::RecordedRun recorded = replay::record_recipe(recipe, "", [&](double) {
+      if (stopped()) throw Stopped{};
+    });
+    const auto run = std::make_shared<Run>();
+    run->recording = recorded.recording;
+    run->line = std::make_unique<timeline::Timeline>(*run->recording);
+    while (!run->line->catch_up(std::chrono::milliseconds(20)))
+      if (stopped()) return {};
+    return {measure(run), !recorded.refused.empty()};
+  } catch (const Stopped&) {
+    return {};
   }
-  account.advance_time(runner.world().now());
-  return user_figures(account, core::kStart, until);
 }
 
 }  // namespace
@@ -51,26 +59,41 @@ FigureOverSeeds::Duel FigureOverSeeds::duel(std::size_t run, std::size_t other) 
   return duel;
 }
 
+FigureOverSeeds::Range FigureOverSeeds::range(std::size_t run) const {
+  Range range;
+  for (const double other : values[run]) {
+    if (std::isnan(other)) continue;
+    if (range.seeds++ == 0) range.lowest = range.highest = other;
+    range.lowest = std::min(range.lowest, other);
+    range.highest = std::max(range.highest, other);
+  }
+  return range;
+}
+
 Luck try_other_seeds(const std::vector<std::shared_ptr<const Run>>& runs, core::Time until,
-                     unsigned jobs, const Progress& progress) {
+                     const Measure& measure, unsigned jobs, const Progress& progress) {
   std::vector<replay::Recipe> recipes;
   for (const auto& run : runs) recipes.push_back(replay::recipe_of(*run->recording));
-  std::vector<std::vector<UserFigure>> results(runs.size() * kLuckSeeds);
+  std::uint64_t last_used = 0;
+  for (const replay::Recipe& recipe : recipes) last_used = std::max(last_used, recipe.header.seed);
+  std::vector<Repetition> results(runs.size() * kLuckSeeds);
   parallel_for(
       results.size(), jobs,
       [&](std::size_t which, const std::function<bool()>& stopped) {
         results[which] =
-            figures_with_seed(recipes[which / kLuckSeeds],
-                              recipes.front().header.seed + 1 + which % kLuckSeeds, until, stopped);
+            repeat_with_seed(recipes[which / kLuckSeeds], last_used + 1 + which % kLuckSeeds, until,
+                             measure, stopped);
       },
       progress);
   Luck luck;
-  for (std::size_t which = 0; which < results.size(); ++which)
-    for (const UserFigure& figure : results[which]) {
-      auto& values = luck[figure.name].values;
+  for (std::size_t which = 0; which < results.size(); ++which) {
+    luck.with_refusals += results[which].has_refusals;
+    for (const auto& [name, value] : results[which].figures) {
+      auto& values = luck.figures[name].values;
       values.resize(runs.size(), std::vector(kLuckSeeds, std::numeric_limits<double>::quiet_NaN()));
-      values[which / kLuckSeeds][which % kLuckSeeds] = figure.value;
+      values[which / kLuckSeeds][which % kLuckSeeds] = value;
     }
+  }
   return luck;
 }
 

@@ -1,6 +1,7 @@
-// Whether a difference between runs is luck: each is repeated with the same ten other seeds, and the runs of one seed
-// are paired, so that what the seed does to both cancels out.
+// Whether a run's figures, or a difference between runs, are luck. Each run is repeated with the same ten other seeds.
+// The runs of one seed are paired, so that what the seed does to both cancels out.
 #pragma once
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -21,11 +22,25 @@ struct FigureOverSeeds {
     bool is_significant = false;  // The paired 95 % interval of the difference does not hold 0.
   };
   Duel duel(std::size_t run, std::size_t other) const;
+
+  // Over the seeds of `run` that have the figure.
+  struct Range {
+    std::size_t seeds = 0;
+    double lowest = 0, highest = 0;
+  };
+  Range range(std::size_t run) const;
 };
-using Luck = std::map<std::string, FigureOverSeeds>;  // By the name of a UserFigure.
+
+struct Luck {
+  std::map<std::string, FigureOverSeeds> figures;  // By name.
+  std::size_t with_refusals = 0;                   // Repetitions in which a command was refused.
+};
+
+// The figures of one repetition, by name. It is called on several threads at once.
+using Measure = std::function<std::map<std::string, double>(const std::shared_ptr<const Run>&)>;
 
 // Each run is repeated with its own commands, up to `until`. Throws replay::NotReproducible.
 Luck try_other_seeds(const std::vector<std::shared_ptr<const Run>>& runs, core::Time until,
-                     unsigned jobs, const Progress& progress);
+                     const Measure& measure, unsigned jobs, const Progress& progress);
 
 }  // namespace compare

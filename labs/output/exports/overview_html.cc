@@ -170,10 +170,10 @@ class OverviewPage {
 
   void put_table_head(const std::string& title, const std::string& style, bool has_luck = false) {
     out_ += element("h2", "", title) + "\n<table>";
-    if (!is_comparison_) return;
+    if (!is_comparison_ && !has_luck) return;
     out_ += "<tr><th></th>";
     for (std::size_t run = 0; run < overview_.runs.size(); ++run)
-      out_ += element("th", style, letter(run));
+      out_ += element("th", style, is_comparison_ ? letter(run) : "This run");
     out_ += has_luck ? "<th class=\"muted\">Other seeds</th></tr>\n" : "</tr>\n";
   }
 

@@ -13,14 +13,6 @@
 namespace overview {
 namespace {
 
-std::optional<guide::Lab> lab_of(const record::RunHeader& header) try {
-  guide::Lab lab = guide::read_lab(header.lab, header.lab_text, catalog::kind_resolver());
-  guide::apply_settings(lab.system, header.settings);
-  return lab;
-} catch (const std::runtime_error&) {
-  return std::nullopt;
-}
-
 // A total would favor the shorter run, so all figures end where that does.
 void set_time(const Runs& runs, core::Time from, core::Time until, Overview& overview) {
   constexpr std::int64_t kMostSteps = 240;
@@ -51,14 +43,6 @@ RunCard make_card(const compare::Run& run, const charts::TimeRange& time) {
   return card;
 }
 
-std::size_t worst_in(const FigureRow& row) {
-  std::size_t worst = row.best.value_or(0);
-  const double from = row.values[worst];
-  for (std::size_t run = 0; run < row.values.size(); ++run)
-    if (std::abs(row.values[run] - from) > std::abs(row.values[worst] - from)) worst = run;
-  return worst;
-}
-
 // "7 % of requests failed instead of 64 %"
 std::string instead_of(const FigureRow& row, std::size_t run, std::size_t other) {
   return strings::replace_all(row.figure.clause, "@", row.text(run)) + " instead of " +
@@ -76,21 +60,18 @@ std::string setting_of(const Overview& overview, std::size_t run) {
 
 // The gravest figure that differs decides. Whatever speaks against the winner is said too.
 void write_comparison(Overview& overview) {
-  const auto has_best = [](const FigureRow& row) { return row.best.has_value(); };
-  const auto decisive = std::ranges::find_if(overview.user_figures, has_best);
-  if (decisive == overview.user_figures.end()) {
+  const FigureRow* const decisive = decisive_row(overview);
+  if (std::ranges::none_of(overview.user_figures, &FigureRow::differs)) {
     overview.headline = overview.differences.empty()
                             ? "The runs have the same set-up, and users saw no difference"
                             : "Users saw no difference between the runs";
-    const auto inner = std::ranges::find_if(overview.inner_figures, &FigureRow::differs);
-    if (inner == overview.inner_figures.end()) return;
-    const std::size_t run = inner->best.value_or(overview.runs.size() - 1),
-                      other = inner->best ? worst_in(*inner) : 0;
+    if (decisive == nullptr) return;
+    const auto [run, other] = rivals_in(*decisive);
     overview.lead.push_back("The systems differ inside, though. " + setting_of(overview, run) +
-                            ", " + instead_of(*inner, run, other) + ".");
+                            ", " + instead_of(*decisive, run, other) + ".");
     return;
   }
-  const std::size_t winner = *decisive->best, loser = worst_in(*decisive);
+  const std::size_t winner = rivals_in(*decisive).first, loser = rivals_in(*decisive).second;
   overview.headline = setting_of(overview, winner) + ", " + instead_of(*decisive, winner, loser);
   overview.lead.push_back("For users, " + run_letter(winner) + " is " +
                           (overview.runs.size() == 2
@@ -107,6 +88,32 @@ void write_comparison(Overview& overview) {
 }
 
 }  // namespace
+
+std::optional<guide::Lab> lab_of(const record::RunHeader& header) try {
+  guide::Lab lab = guide::read_lab(header.lab, header.lab_text, catalog::kind_resolver());
+  guide::apply_settings(lab.system, header.settings);
+  return lab;
+} catch (const std::runtime_error&) {
+  return std::nullopt;
+}
+
+std::pair<std::size_t, std::size_t> rivals_in(const FigureRow& row) {
+  const std::size_t first = row.best.value_or(row.values.size() - 1);
+  const auto distance = [&](std::size_t run) {
+    return std::abs(row.values[run] - row.values[first]);
+  };
+  std::size_t farthest = first;
+  for (std::size_t run = 0; run < row.values.size(); ++run)
+    if (distance(run) > distance(farthest)) farthest = run;
+  return {first, farthest};
+}
+
+const FigureRow* decisive_row(const Overview& overview) {
+  for (const auto* const rows : {&overview.user_figures, &overview.inner_figures})
+    for (const FigureRow& row : *rows)
+      if (row.differs) return &row;
+  return nullptr;
+}
 
 std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
 
@@ -189,30 +196,6 @@ Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
     if (overview.headline.ends_with('.')) overview.headline.pop_back();
   }
   return overview;
-}
-
-void add_luck(Overview& overview, const compare::Luck& luck) {
-  bool is_decisive = true;
-  for (FigureRow& row : overview.user_figures) {
-    const auto found = luck.find(row.figure.name);
-    if (!row.best || found == luck.end()) continue;
-    const std::size_t best = *row.best, worst = worst_in(row);
-    const auto duel = found->second.duel(best, worst);
-    const bool is_real =
-        duel.is_significant && (duel.mean > duel.other_mean) == row.figure.is_higher_better;
-    const std::string wins =
-        std::to_string(row.figure.is_higher_better ? duel.higher : duel.lower) + " of " +
-        std::to_string(duel.seeds);
-    row.luck = (is_real ? "holds: " : "may be luck: ") + wins;
-    if (!std::exchange(is_decisive, false)) continue;
-    overview.lead.push_back((is_real ? "That is not luck: " : "That may be luck: ") +
-                            run_letter(best) + " was better with " + wins +
-                            " other seeds, on average " +
-                            compare::text_with_unit(duel.mean, row.figure.unit) + " against " +
-                            compare::text_with_unit(duel.other_mean, row.figure.unit) + ".");
-  }
-  if (is_decisive)
-    overview.lead.emplace_back("There is no difference for users that other seeds could confirm.");
 }
 
 std::string overview_csv(const Overview& overview) {

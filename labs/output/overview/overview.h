@@ -37,7 +37,7 @@ struct FigureRow {
   std::vector<double> values;         // By run. NaN: it has none.
   bool differs = false;               // By enough to be worth a word.
   std::optional<std::size_t> best{};  // If it differs, and one direction is better.
-  std::string luck{};                 // What other seeds say about the difference.
+  std::string luck{};                 // What other seeds say about the difference, or the value.
 
   std::string text(std::size_t run) const {
     return compare::text_with_unit(values[run], figure.unit);
@@ -78,7 +78,10 @@ struct Overview {
 // All the runs have a recording and a timeline that has caught up.
 Overview make_overview(const Runs& runs, core::Time from = {},
                        core::Time until = core::Time::max());
-// Adds what other seeds say to the figures and to the lead.
+// Measures the overview's figures with other seeds, which takes long. Throws replay::NotReproducible.
+compare::Luck try_other_seeds(const Runs& runs, const Overview& overview, unsigned jobs,
+                              const compare::Progress& progress);
+// Adds what they say to the figures and to the lead: whether a difference holds, or whether one run is typical.
 void add_luck(Overview& overview, const compare::Luck& luck);
 
 std::string run_letter(std::size_t run);

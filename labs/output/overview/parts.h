@@ -13,7 +13,17 @@ void add_plots(const Runs& runs, const Labs& labs, Overview& overview);
 void add_moments(const Runs& runs, Overview& overview);
 void add_sketches(const Runs& runs, const Labs& labs, Overview& overview);
 
+// Nullopt if this program cannot read it.
+std::optional<guide::Lab> lab_of(const record::RunHeader& header);
+// Of all the metrics that an overview of this time may show.
+std::vector<FigureRow> metric_figures(const Runs& runs, const guide::Lab& lab,
+                                      const Overview& overview);
+
 // Sets `differs` and `best`.
 void judge(FigureRow& row, core::BetterDirection better);
+// The two runs that a sentence about this row compares: the best one, or else the last, and the farthest from it.
+std::pair<std::size_t, std::size_t> rivals_in(const FigureRow& row);
+// The row on which the verdict of a comparison rests. Null if nothing differs.
+const FigureRow* decisive_row(const Overview& overview);
 
 }  // namespace overview

@@ -42,14 +42,14 @@ double interest_of(const Plot& plot) {
 
 class PlotMaker {
  public:
-  PlotMaker(const Runs& runs, Overview& overview)
+  PlotMaker(const Runs& runs, const Overview& overview)
       : runs_(runs),
         overview_(overview),
         count_(static_cast<std::size_t>(
             std::max<std::int64_t>(1, overview.time.length() / overview.step))) {}
 
   // One for each endpoint that has had failures, or one for all if they are many or none.
-  void add_success() {
+  void add_success(std::vector<Plot>& plots) const {
     constexpr std::size_t kMostEndpoints = 3;
     std::set<std::string> failing;
     for (const auto& run : runs_)
@@ -59,7 +59,7 @@ class PlotMaker {
     if (failing.empty()) return;
     if (failing.size() > kMostEndpoints) failing = {""};
     for (const std::string& endpoint : failing)
-      overview_.plots.push_back(requests_plot(
+      plots.push_back(requests_plot(
           endpoint, endpoint.empty() ? "Success" : strings::capitalize(endpoint) + ": success",
           "percent", [](const outcome::Requests& requests) {
             return requests.ended() + requests.overdue == 0 ? kNoValue
@@ -67,14 +67,14 @@ class PlotMaker {
           }));
   }
 
-  void add_latency_and_backlog() {
+  void add_latency_and_backlog(std::vector<Plot>& plots) const {
     const Plot latency =
         requests_plot("", "Latency of answers, p99", "ms", [](const outcome::Requests& requests) {
           return requests.percentile_ms(0.99).value_or(kNoValue);
         });
     if (!measured_part(latency.curves.front()).empty() &&
-        (overview_.plots.empty() || interest_of(latency) > 0.5))
-      overview_.plots.push_back(latency);
+        (plots.empty() || interest_of(latency) > 0.5))
+      plots.push_back(latency);
     Plot backlog{"Age of the oldest waiting message", "ms", {}};
     bool is_behind = false;
     for (const auto& run : runs_) {
@@ -87,17 +87,15 @@ class PlotMaker {
       }
       is_behind = is_behind || std::ranges::max(curve) >= 1000;
     }
-    if (is_behind) overview_.plots.push_back(backlog);
+    if (is_behind) plots.push_back(backlog);
   }
 
   // Of the metrics that the lab and the kinds have chosen to plot.
-  void add_metrics(const guide::Lab& lab) {
-    constexpr std::size_t kMostPlots = 3, kMostFigures = 6;
-    const double enough = runs_.size() > 1 ? 0.2 : 0.4;
+  std::vector<std::pair<Plot, FigureRow>> measure_metrics(const guide::Lab& lab) const {
     const timeline::Timeline& first = *runs_.front()->line;
     const std::vector<charts::MetricInfo> metrics = charts::metrics_of(first);
     std::set<std::string> titles;
-    std::size_t plots = 0;
+    std::vector<std::pair<Plot, FigureRow>> measured;
     for (const charts::PlotSpec& spec : charts::default_plots(first, metrics, lab)) {
       const charts::MetricInfo* const info = charts::metric_of(spec, metrics);
       if (info == nullptr || info->declared == nullptr || !info->states.empty() ||
@@ -108,12 +106,9 @@ class PlotMaker {
                 {}};
       if (!titles.insert(plot.title).second) continue;
       for (const auto& run : runs_) plot.curves.push_back(metric_curve(*run->line, spec, *info));
-      const FigureRow row = figure_of(plot, *info);
-      const bool is_shown = interest_of(plot) > enough && (runs_.size() == 1 || row.differs);
-      if ((row.differs || is_shown) && overview_.inner_figures.size() < kMostFigures)
-        overview_.inner_figures.push_back(row);
-      if (is_shown && plots++ < kMostPlots) overview_.plots.push_back(std::move(plot));
+      measured.emplace_back(plot, figure_of(plot, *info));
     }
+    return measured;
   }
 
  private:
@@ -204,17 +199,33 @@ class PlotMaker {
   }
 
   const Runs& runs_;
-  Overview& overview_;
+  const Overview& overview_;
   const std::size_t count_;  // Of steps.
 };
 
 }  // namespace
 
+std::vector<FigureRow> metric_figures(const Runs& runs, const guide::Lab& lab,
+                                      const Overview& overview) {
+  std::vector<FigureRow> rows;
+  for (auto& [plot, row] : PlotMaker(runs, overview).measure_metrics(lab))
+    rows.push_back(std::move(row));
+  return rows;
+}
+
 void add_plots(const Runs& runs, const Labs& labs, Overview& overview) {
-  PlotMaker maker(runs, overview);
-  maker.add_success();
-  maker.add_latency_and_backlog();
-  maker.add_metrics(labs.front().value_or(guide::Lab{}));
+  constexpr std::size_t kMostPlots = 3, kMostFigures = 6;
+  const double enough = runs.size() > 1 ? 0.2 : 0.4;
+  const PlotMaker maker(runs, overview);
+  maker.add_success(overview.plots);
+  maker.add_latency_and_backlog(overview.plots);
+  std::size_t plots = 0;
+  for (auto& [plot, row] : maker.measure_metrics(labs.front().value_or(guide::Lab{}))) {
+    const bool is_shown = interest_of(plot) > enough && (runs.size() == 1 || row.differs);
+    if ((row.differs || is_shown) && overview.inner_figures.size() < kMostFigures)
+      overview.inner_figures.push_back(row);
+    if (is_shown && plots++ < kMostPlots) overview.plots.push_back(std::move(plot));
+  }
 }
 
 }  // namespace overview

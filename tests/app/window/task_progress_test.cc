@@ -81,22 +81,6 @@ TEST(ChanceDialog, AsksWhenItWasDecidedAndDrawsTheShareOfEachMoment) {
   EXPECT_FALSE(whole.sees("field:bad end"));
 }
 
-TEST(ChanceDialog, MarksTheRunAmongTheOthers) {
-  Whole whole;
-  open_broken(whole);
-  whole.want(OpenDialog{"chance"});
-  whole.click("choice:Among others");
-  whole.click("button:Rank");
-  ASSERT_TRUE(whole.until([&] { return whole.all().find("marker:") != std::string::npos; }))
-      << whole.all();
-  EXPECT_FALSE(whole.sees("marker:length")) << "what is the same in all does not come first";
-  whole.click("standing:user_latency_ms p99");
-  EXPECT_TRUE(whole.sees("marker:user_latency_ms p99")) << whole.all();
-  save_picture(whole.window().stage(), "chance-among");
-  whole.click("button:Close");
-  EXPECT_FALSE(whole.sees("marker:user_latency_ms p99"));
-}
-
 TEST(Shrinking, IsNotOfferedWhenNothingBreaks) {
   Whole whole;
   whole.want(OpenLab{"raft-elections", {}, false, {}});

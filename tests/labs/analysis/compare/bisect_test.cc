@@ -5,7 +5,6 @@
 #include <atomic>
 
 #include "labs/analysis/compare/parallel_for.h"
-#include "labs/analysis/compare/rank.h"
 #include "labs/guide/condition.h"
 #include "labs/guide/figures.h"
 #include "tests/labs/analysis/compare/recipes.h"
@@ -110,51 +109,6 @@ TEST(BisectResult, AnUnmetOrInvalidConditionIsRejected) {
   EXPECT_NE(why("max(consensus_term >= 4").find("not a valid lab condition"), std::string::npos);
   EXPECT_NE(why("count(leader) == 1 for 1s").find("cannot have a `for` duration"),
             std::string::npos);
-}
-
-TEST(RankResult, ARunsRankMatchesASimpleLoop) {
-  const auto recipe = dice(3);
-  const RankResult all = rank_run(recipe, 1, 20, 2, kNobody);
-  EXPECT_EQ(all.seeds, 19u) << "its own seed is not among the others";
-  const std::string name = "messages sent";
-  double own = 0, below = 0, equal = 0;
-  for (const auto& figure : guide::figures_of(facts_at_the_end(recipe)))
-    if (figure.name == name) own = figure.value;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    if (seed == 3) continue;
-    for (const auto& figure : guide::figures_of(facts_at_the_end(dice(seed))))
-      if (figure.name == name) {
-        below += figure.value < own ? 1 : 0;
-        equal += figure.value == own ? 1 : 0;
-      }
-  }
-  const auto standing =
-      std::find_if(all.figures.begin(), all.figures.end(),
-                   [&](const FigureRank& figure_rank) { return figure_rank.name == name; });
-  ASSERT_NE(standing, all.figures.end());
-  EXPECT_EQ(standing->value, own);
-  EXPECT_DOUBLE_EQ(standing->fraction_below(), (below + equal / 2) / 19);
-  EXPECT_EQ(all.with_refusals, 0u);
-}
-
-TEST(RankResult, ACommandThatIsRefusedInSomeSeedsIsCounted) {
-  // Whether there is a leader at that time is random.
-  const auto recipe = recipe_for("raft-elections", 1, 1s, {{230ms, "crash leader"}});
-  const RankResult all = rank_run(recipe, 2, 41, 2, kNobody);
-  EXPECT_GT(all.with_refusals, 0u);
-  EXPECT_LT(all.with_refusals, 40u);
-}
-
-TEST(RankResult, AHistogramCountsEveryRunAndMarksThisRunsBin) {
-  const FigureRank standing{"x", 9, {0, 1, 1, 2, 5, 10}};
-  const Histogram histogram = histogram_of(standing, 5);
-  EXPECT_EQ(histogram.counts, (std::vector<std::size_t>{3, 1, 1, 0, 1}));
-  EXPECT_EQ(histogram.marker, 4u);
-  const Histogram same = histogram_of({"x", 3, {3, 3}}, 5);
-  EXPECT_EQ(same.counts, (std::vector<std::size_t>{2}));
-  // This run may lie outside the range of all the others.
-  EXPECT_EQ(histogram_of({"x", 20, {0, 10}}, 4).marker, 3u);
-  EXPECT_EQ(histogram_of({"x", 20, {0, 10}}, 4).high, 20);
 }
 
 TEST(Many, EachItemRunsOnceWithAnyNumberOfJobs) {

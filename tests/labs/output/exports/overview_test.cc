@@ -87,7 +87,7 @@ TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
     Overview two = make_overview(runs);
-    add_luck(two, compare::try_other_seeds(runs, two.time.to, 2, compare::kNobody));
+    add_luck(two, try_other_seeds(runs, two, 2, compare::kNobody));
     return two.lead.back();
   };
   const auto raft = [](std::uint64_t seed, const compare::Commands& commands) {
@@ -103,6 +103,47 @@ TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
     flukes += has(chance, "may be luck");
   }
   EXPECT_GT(flukes, 0);
+}
+
+TEST(Overview, OtherSeedsGiveTheRangeThatAPlainLoopGives) {
+  const auto recipe = [](std::uint64_t seed) {
+    return recipe_for("raft-elections", seed, 2s, {{230ms, "crash leader"}, {1s, "loss all 10%"}});
+  };
+  const std::string name = "Requests answered";
+  std::vector<double> others;
+  for (std::uint64_t seed = 4; seed < 4 + compare::kLuckSeeds; ++seed)
+    others.push_back(row_named(make_overview({run_for(recipe(seed))}), name).values[0]);
+  const Runs runs{run_for(recipe(3))};
+  Overview one = make_overview(runs);
+  const compare::Luck luck = try_other_seeds(runs, one, 2, compare::kNobody);
+  const auto range = luck.figures.at(name).range(0);
+  EXPECT_NEAR(range.lowest, std::ranges::min(others), 1);
+  EXPECT_NEAR(range.highest, std::ranges::max(others), 1);
+  // Whether there is a leader to crash at that time is chance.
+  EXPECT_GT(luck.with_refusals, 0u);
+  EXPECT_LT(luck.with_refusals, compare::kLuckSeeds);
+
+  Overview odd = one;
+  odd.user_figures = {row_named(one, name)};
+  odd.inner_figures.clear();
+  Overview usual = odd;
+  odd.user_figures[0].values[0] = 2 * range.highest;
+  usual.user_figures[0].values[0] = range.highest;
+  add_luck(odd, luck);
+  add_luck(usual, luck);
+  EXPECT_TRUE(odd.lead.back().starts_with("This run is unusual: requests were")) << odd.lead.back();
+  EXPECT_TRUE(usual.lead.back().starts_with("This run is typical")) << usual.lead.back();
+  EXPECT_TRUE(has(usual.caveats.at(0), "a command was refused"));
+}
+
+TEST(Overview, OtherSeedsAlsoJudgeWhatDiffersInside) {
+  const Runs runs{run_for(recipe_for("shop", 1, 2s)),
+                  run_for(recipe_for("shop", 1, 2s, {}, {"cache.ttl=20ms"}))};
+  Overview two = make_overview(runs);
+  add_luck(two, try_other_seeds(runs, two, 2, compare::kNobody));
+  EXPECT_TRUE(std::ranges::any_of(two.inner_figures, [](const FigureRow& row) {
+    return row.luck == "holds: 10 of 10";
+  })) << overview_csv(two);
 }
 
 }  // namespace
