@@ -33,21 +33,7 @@ check::History load_history(const std::string& path) {
   if (std::filesystem::is_directory(path, ignored)) throw check::BadHistory("it is a folder");
   if (::access(path.c_str(), R_OK) != 0) throw check::BadHistory("it cannot be read");
   if (!record::is_run_file(path)) return check::read_history_file(path);
-  const auto run = catalog::open_run(path);
-  if (run->is_restored()) throw check::BadHistory(record::kOnlyTables);
-  // A missing write would make a correct read look wrong.
-  for (const record::Gap& gap : run->gaps())
-    if (run->size() > 0 && gap.last < run->at(run->size() - 1).event.id)
-      throw check::BadHistory("its operations cannot be checked: " + record::gap_text(gap));
-  check::History history;
-  run->visit(0, run->size(), [&](const record::Event& e, core::BytesView body) {
-    if (e.kind == record::EventKind::invoke) history.begin(core::decode<core::Invocation>(body));
-    if (e.kind == record::EventKind::complete) history.end(core::decode<core::Completion>(body));
-    if (e.kind == record::EventKind::command &&
-        check::is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
-      history.mark_quiescent();
-  });
-  return history;
+  return check::recorded_history(*catalog::open_run(path));
 }
 
 // Prints the verdict, prefixed with the promise's name if several were requested.

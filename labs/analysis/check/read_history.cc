@@ -10,6 +10,7 @@
 #include "labs/analysis/check/messages/messages.h"
 #include "labs/analysis/check/messages/read_messages.h"
 #include "labs/analysis/check/transaction.h"
+#include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
 
 namespace check {
@@ -308,6 +309,23 @@ History read_history_file(const std::string& path) {
   in.seekg(0);
   const std::string text{std::istreambuf_iterator<char>(in), {}};
   return read_history(text);
+}
+
+History recorded_history(const record::Recording& run, core::Time until) {
+  if (run.is_restored()) throw BadHistory(record::kOnlyTables);
+  // A missing write would make a correct read look wrong.
+  for (const record::Gap& gap : run.gaps())
+    if (run.size() > 0 && gap.last < run.at(run.size() - 1).event.id)
+      throw BadHistory("its operations cannot be checked: " + record::gap_text(gap));
+  History history;
+  run.visit(0, run.first_at_or_after(until), [&](const record::Event& e, core::BytesView body) {
+    if (e.kind == record::EventKind::invoke) history.begin(core::decode<core::Invocation>(body));
+    if (e.kind == record::EventKind::complete) history.end(core::decode<core::Completion>(body));
+    if (e.kind == record::EventKind::command &&
+        is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
+      history.mark_quiescent();
+  });
+  return history;
 }
 
 }  // namespace check

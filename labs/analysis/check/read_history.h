@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "labs/analysis/check/history.h"
+#include "labs/engine/record/recording.h"
 
 namespace check {
 
@@ -27,5 +28,7 @@ namespace check {
 // Throws BadHistory, with the line number.
 History read_history(std::string_view text);
 History read_history_file(const std::string& path);
+// The operations of a run's clients before `until`. Also throws core::Malformed.
+History recorded_history(const record::Recording& run, core::Time until = core::Time::max());
 
 }  // namespace check

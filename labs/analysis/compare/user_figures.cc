@@ -3,9 +3,14 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/analysis/check/messages/messages.h"
+#include "labs/analysis/check/read_history.h"
 #include "labs/engine/outcome/summary.h"
+#include "labs/guide/promises.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/core/codec.h"
+#include "mechanisms/core/text.h"
 
 namespace compare {
 namespace {
@@ -94,6 +99,31 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
   return figures;
 }
 
+std::vector<UserFigure> promise_figures(const record::Recording& run, const guide::Lab& lab,
+                                        core::Time until) try {
+  const std::vector<check::Promise> promises = guide::mentioned_promises(lab);
+  if (promises.empty()) return {};
+  const check::History history = check::recorded_history(run, until);
+  const auto model = check::has_messages(history) ? check::Model::kv : check::find_model(history);
+  if (!model || history.operations().empty()) return {};
+  std::vector<UserFigure> figures;
+  for (const check::Promise promise : promises) {
+    const auto answer = check::check_promise(history, promise, *model,
+                                             {.time = std::chrono::seconds(2), .smallest = false})
+                            .answer;
+    const std::string name = "\u201c" + core::text(promise) + "\u201d";
+    if (answer != check::Verdict::Answer::unknown)
+      figures.push_back({"The guarantee " + name, std::string(kKept),
+                         "the guarantee " + name + " was @",
+                         answer == check::Verdict::Answer::kept ? 1.0 : 0.0, kAnyCount, true});
+  }
+  return figures;
+} catch (const check::BadHistory&) {
+  return {};
+} catch (const core::Malformed&) {
+  return {};
+}
+
 std::string text_with_unit(double value, std::string_view unit) {
   const auto number = [](double x) {
     if (std::abs(x) >= 1e15) return strings::format_general(x, 3);
@@ -103,6 +133,8 @@ std::string text_with_unit(double value, std::string_view unit) {
     return strings::format_general(x, 2);
   };
   if (std::isnan(value)) return "\u2013";
+  if (unit == kKept)
+    return value == 1 ? "kept" : value == 0 ? "broken" : "kept in " + number(100 * value) + " %";
   if (unit == "percent")
     return (value > 99 && value < 100 ? strings::format_fixed(std::min(value, 99.9), 1)
                                       : number(value)) +

@@ -50,14 +50,13 @@ std::string judge_value(FigureRow& row, const compare::FigureOverSeeds& seeds) {
 
 compare::Luck try_other_seeds(const Runs& runs, const Overview& overview, unsigned jobs,
                               const compare::Progress& progress) {
-  const guide::Lab lab = lab_of(runs.front()->recording->header()).value_or(guide::Lab{});
+  const std::optional<guide::Lab> lab = lab_of(runs.front()->recording->header());
   const auto measure = [&](const std::shared_ptr<const compare::Run>& run) {
     std::map<std::string, double> values;
-    for (const compare::UserFigure& figure :
-         compare::user_figures(run->line->account(), overview.time.from, overview.time.to))
+    for (const compare::UserFigure& figure : user_figures_of(*run, lab, overview.time))
       values[figure.name] = figure.value;
-    if (!overview.inner_figures.empty())
-      for (const FigureRow& row : metric_figures({run}, lab, overview))
+    if (lab && !overview.inner_figures.empty())
+      for (const FigureRow& row : metric_figures({run}, *lab, overview))
         values[row.figure.name] = row.values.front();
     return values;
   };

@@ -140,14 +140,24 @@ void judge(FigureRow& row, core::BetterDirection better) {
     row.best = better == core::BetterDirection::lower ? lowest : highest;
 }
 
+std::vector<compare::UserFigure> user_figures_of(const compare::Run& run,
+                                                 const std::optional<guide::Lab>& lab,
+                                                 const charts::TimeRange& time) {
+  std::vector<compare::UserFigure> figures;
+  if (lab) figures = compare::promise_figures(*run.recording, *lab, time.to);
+  std::ranges::move(compare::user_figures(run.line->account(), time.from, time.to),
+                    std::back_inserter(figures));
+  return figures;
+}
+
 // A count of mishaps that no run has had needs no row, and details that do not differ make room.
-void add_user_figures(const Runs& runs, Overview& overview) {
+void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
   constexpr std::size_t kMostRows = 8;
   std::vector<FigureRow>& rows = overview.user_figures;
   for (std::size_t run = 0; run < runs.size(); ++run) {
     std::size_t next = 0;
     for (const compare::UserFigure& figure :
-         compare::user_figures(runs[run]->line->account(), overview.time.from, overview.time.to)) {
+         user_figures_of(*runs[run], labs[run], overview.time)) {
       auto row = std::ranges::find(rows, figure.name,
                                    [](const FigureRow& each) { return each.figure.name; });
       if (row == rows.end())
@@ -184,7 +194,7 @@ Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
         (runs.size() == 1 ? "this run" : "a run") +
         ", so its times are exact only to a second, and its latencies are estimates.");
   if (runs.size() > 1) add_differences(runs, labs, overview);
-  add_user_figures(runs, overview);
+  add_user_figures(runs, labs, overview);
   add_plots(runs, labs, overview);
   add_moments(runs, overview);
   add_sketches(runs, labs, overview);
@@ -194,6 +204,9 @@ Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
     overview.headline = overview.runs.front().summary.verdict;
     overview.lead = overview.runs.front().summary.details;
     if (overview.headline.ends_with('.')) overview.headline.pop_back();
+    for (const FigureRow& row : overview.user_figures)
+      if (row.figure.unit == compare::kKept && row.values.front() == 0)
+        overview.lead.insert(overview.lead.begin(), row.figure.name + " was broken.");
   }
   return overview;
 }

@@ -8,13 +8,16 @@ namespace overview {
 using Labs = std::vector<std::optional<guide::Lab>>;
 
 void add_differences(const Runs& runs, const Labs& labs, Overview& overview);
-void add_user_figures(const Runs& runs, Overview& overview);
+void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview);
 void add_plots(const Runs& runs, const Labs& labs, Overview& overview);
 void add_moments(const Runs& runs, Overview& overview);
 void add_sketches(const Runs& runs, const Labs& labs, Overview& overview);
 
 // Nullopt if this program cannot read it.
 std::optional<guide::Lab> lab_of(const record::RunHeader& header);
+std::vector<compare::UserFigure> user_figures_of(const compare::Run& run,
+                                                 const std::optional<guide::Lab>& lab,
+                                                 const charts::TimeRange& time);
 // Of all the metrics that an overview of this time may show.
 std::vector<FigureRow> metric_figures(const Runs& runs, const guide::Lab& lab,
                                       const Overview& overview);

@@ -83,6 +83,18 @@ TEST(Overview, EachRunHasItsOwnFaultsAndAnUnfairComparisonSaysSo) {
   EXPECT_TRUE(has(two.caveats.at(0), "only the first 3.0 s"));
 }
 
+TEST(Overview, APromiseOfTheLabOutweighsSpeed) {
+  const auto run = [](const std::string& isolation) {
+    return run_for(recipe_for("lost-update", 1, 3s, {},
+                              {"clients.txn.update=change", "database.isolation=" + isolation}));
+  };
+  const Overview two = make_overview({run("read-committed"), run("serializable")});
+  EXPECT_TRUE(has(two.headline, "= serializable, the guarantee ") &&
+              two.headline.ends_with(" was kept instead of broken"))
+      << two.headline;
+  EXPECT_TRUE(make_overview({run("read-committed")}).lead.at(0).ends_with(" was broken."));
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
