@@ -37,7 +37,25 @@ void add_latency(const std::string& endpoint, const outcome::Requests& requests,
         {endpoint.empty() ? "Latency of answers, " + which
                           : strings::capitalize(endpoint) + ": " + which + " latency",
          "ms", "the " + which + " latency of " + outcome::requests_noun(endpoint) + " was @", *ms,
-         kNoiseMs, false, !endpoint.empty()});
+         kNoiseMs, false, !endpoint.empty(), UserFigure::Topic::latency});
+}
+
+// A short spike is lost in the figures of a long run. One second is largely chance, so only twice the value counts.
+void add_slowest_second(const outcome::Account& account, core::Time from, core::Time end,
+                        std::vector<UserFigure>& figures) {
+  constexpr std::uint64_t kEnoughAnswers = 10;
+  constexpr core::Duration kSecond = std::chrono::seconds(1);
+  from = std::min(end,
+                  std::max(from, core::kStart + 2 * kSecond));  // The first elections are no spike.
+  std::optional<double> slowest;
+  for (const outcome::Requests& second :
+       account.series("", from, kSecond, static_cast<std::size_t>((end - from) / kSecond)))
+    if (second.answered() >= kEnoughAnswers)
+      slowest = std::max(slowest, second.percentile_ms(0.99));
+  if (slowest)
+    figures.push_back({"Latency in the slowest second, p99", "ms",
+                       "the p99 latency in the slowest second was @", *slowest,
+                       std::max(kNoiseMs, *slowest), false, true, UserFigure::Topic::latency});
 }
 
 void add_subscription(const outcome::Account& account, const outcome::Outcome& all,
@@ -91,11 +109,13 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
   if (all.all.offered() == 0) return figures;
   const double seconds = std::max(0.001, core::to_ms(end - from) / 1000);
   figures.push_back({"Requests answered", "/s", "requests were answered at @",
-                     static_cast<double>(all.all.answered()) / seconds, 3 / seconds, true});
+                     static_cast<double>(all.all.answered()) / seconds, 3 / seconds, true, false,
+                     UserFigure::Topic::throughput});
   add_latency("", all.all, 0.99, figures);
   for (const outcome::Endpoint& endpoint : all.endpoints)
     if (has_several) add_latency(endpoint.name, endpoint.requests, 0.99, figures);
   add_latency("", all.all, 0.5, figures);
+  add_slowest_second(account, from, end, figures);
   return figures;
 }
 

@@ -165,6 +165,7 @@ void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
             rows.begin() + static_cast<std::ptrdiff_t>(next),
             {figure, std::vector(runs.size(), std::numeric_limits<double>::quiet_NaN())});
       row->values[run] = figure.value;
+      row->figure.noise = std::min(row->figure.noise, figure.noise);
       next = static_cast<std::size_t>(row - rows.begin()) + 1;
     }
   }

@@ -67,13 +67,26 @@ class PlotMaker {
           }));
   }
 
+  void add_throughput(std::vector<Plot>& plots) const {
+    if (!decides(compare::UserFigure::Topic::throughput)) return;
+    Plot plot = requests_plot("", "Requests answered", "/s", [](const outcome::Requests& requests) {
+      return static_cast<double>(requests.answered());
+    });
+    const double seconds =
+        core::to_ms(overview_.step) * static_cast<double>(steps_per_value()) / 1000;
+    for (Curve& curve : plot.curves)
+      for (double& value : curve) value /= seconds;
+    plots.push_back(std::move(plot));
+  }
+
   void add_latency_and_backlog(std::vector<Plot>& plots) const {
     const Plot latency =
         requests_plot("", "Latency of answers, p99", "ms", [](const outcome::Requests& requests) {
           return requests.percentile_ms(0.99).value_or(kNoValue);
         });
     if (!measured_part(latency.curves.front()).empty() &&
-        (plots.empty() || interest_of(latency) > 0.5))
+        (plots.empty() || interest_of(latency) > 0.5 ||
+         decides(compare::UserFigure::Topic::latency)))
       plots.push_back(latency);
     Plot backlog{"Age of the oldest waiting message", "ms", {}};
     bool is_behind = false;
@@ -112,6 +125,18 @@ class PlotMaker {
   }
 
  private:
+  // Then the headline speaks of it.
+  bool decides(compare::UserFigure::Topic topic) const {
+    const FigureRow* const row = decisive_row(overview_);
+    return row != nullptr && row->figure.topic == topic;
+  }
+
+  // Half a second at least, because a share of a few requests is mostly chance.
+  std::size_t steps_per_value() const {
+    return static_cast<std::size_t>(
+        std::max<std::int64_t>(1, std::chrono::milliseconds(500) / overview_.step));
+  }
+
   // Then the outcome says the same, and better.
   static bool is_of_users(const charts::MetricInfo& info, const guide::Lab& lab) {
     const bool tells_outcome =
@@ -131,12 +156,10 @@ class PlotMaker {
            (info.kind == Kind::timing ? ", p99" : "");
   }
 
-  // Over half a second at least, because a share of a few requests is mostly chance.
   Plot requests_plot(const std::string& endpoint, std::string title, std::string unit,
                      double (*measure)(const outcome::Requests&)) const {
     Plot plot{std::move(title), std::move(unit), {}};
-    const auto width = static_cast<std::size_t>(
-        std::max<std::int64_t>(1, std::chrono::milliseconds(500) / overview_.step));
+    const std::size_t width = steps_per_value();
     for (const auto& run : runs_) {
       Curve& curve = plot.curves.emplace_back();
       const core::Duration step = overview_.step * static_cast<std::int64_t>(width);
@@ -218,10 +241,13 @@ void add_plots(const Runs& runs, const Labs& labs, Overview& overview) {
   const double enough = runs.size() > 1 ? 0.2 : 0.4;
   const PlotMaker maker(runs, overview);
   maker.add_success(overview.plots);
+  maker.add_throughput(overview.plots);
   maker.add_latency_and_backlog(overview.plots);
   std::size_t plots = 0;
   for (auto& [plot, row] : maker.measure_metrics(labs.front().value_or(guide::Lab{}))) {
-    const bool is_shown = interest_of(plot) > enough && (runs.size() == 1 || row.differs);
+    const bool decides = row.differs && decisive_row(overview) == nullptr;
+    const bool is_shown =
+        decides || (interest_of(plot) > enough && (runs.size() == 1 || row.differs));
     if ((row.differs || is_shown) && overview.inner_figures.size() < kMostFigures)
       overview.inner_figures.push_back(row);
     if (is_shown && plots++ < kMostPlots) overview.plots.push_back(std::move(plot));

@@ -95,6 +95,17 @@ TEST(Overview, APromiseOfTheLabOutweighsSpeed) {
   EXPECT_TRUE(make_overview({run("read-committed")}).lead.at(0).ends_with(" was broken."));
 }
 
+TEST(Overview, AShortSpikeIsADifferenceAndTheHeadlinesFigureHasAPlot) {
+  const auto run = [](const compare::Commands& commands) {
+    return run_for(recipe_for("shop", 1, 20s, commands, {"users.rate=100"}));
+  };
+  const Overview two =
+      make_overview({run({}), run({{9s, "pause gateway"}, {9s + 150ms, "resume gateway"}})});
+  EXPECT_TRUE(row_named(two, "Latency in the slowest second, p99").differs);
+  EXPECT_TRUE(has(two.headline, "latency")) << two.headline;
+  EXPECT_EQ(two.plots.at(0).title, "Latency of answers, p99");
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
