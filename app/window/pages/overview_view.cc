@@ -146,7 +146,7 @@ float OverviewView::draw_card(std::size_t run, diagram::Point corner, float widt
     draw_text(list, {left + px(10), top}, overview::run_letter(run), theme().ground,
               ui().fonts.strong, 0.5f);
     ImGui::SetCursorScreenPos({left + px(30), top});
-    fitted_text(with_quotes(strings::capitalize(card.label)),
+    fitted_text(with_quotes(card.label == card.name ? card.name : card.condition),
                 room - px(44) - text_size(when, ui().fonts.small).x, theme().text,
                 ui().fonts.strong);
     ImGui::SetCursorScreenPos({left + px(30), top + px(22)});
@@ -187,9 +187,7 @@ void OverviewView::draw_differences() const {
     std::vector<std::string> values;
     for (std::size_t run = 0; run < difference.values.size(); ++run)
       values.push_back(overview::run_letter(run) + ": " + difference.values[run]);
-    paragraph(
-        with_quotes(strings::capitalize(difference.name) + ".   " + strings::join(values, "   ")),
-        theme().text);
+    paragraph(with_quotes(difference.name + "     " + strings::join(values, "   ")), theme().text);
     if (!difference.help.empty()) tooltip(difference.help);
   }
   gap(14);
@@ -236,6 +234,7 @@ void OverviewView::draw_figures(const char* title,
 }
 
 void OverviewView::draw_moments() {
+  if (overview.moments.size() == 1) return;
   section_heading("What happened");
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float width = ImGui::GetContentRegionAvail().x,

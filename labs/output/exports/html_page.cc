@@ -16,7 +16,7 @@ constexpr std::string_view kPageStyle =
     "0;text-align:left;vertical-align:top;"
     "border-bottom:1px solid var(--rule)}td.n,th.n{text-align:right}code{font-family:'JetBrains "
     "Mono','DejaVu Sans "
-    "Mono',monospace;font-size:.9em;overflow-wrap:anywhere}"
+    "Mono',monospace;font-size:.9em;display:inline-block;max-width:100%;overflow-wrap:break-word}"
     "svg{width:100%;height:auto;display:block;margin:.5rem 0}.scroll{overflow-x:auto}.scroll "
     "svg{min-width:900px}b.bad,b.good,b.warn{font-weight:600}"
     "@media "

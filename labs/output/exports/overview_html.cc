@@ -19,7 +19,7 @@ constexpr std::string_view kOverviewStyle =
     ");margin:1rem 0 .5rem}"
     ".card{border:1px solid var(--rule);border-radius:10px;padding:.8rem "
     "1rem;break-inside:avoid;min-width:0}"
-    ".card h3{font-size:1rem;margin:0 0 .3rem;overflow-wrap:anywhere}.card svg{margin:.8rem auto}"
+    ".card h3{font-size:1rem;margin:0 0 .3rem}.card svg{margin:.8rem auto}"
     ".letter{display:inline-block;width:1.5em;border:2px "
     "solid;border-radius:1em;text-align:center;font-weight:700;margin-right:.4rem}"
     ".columns{display:grid;gap:0 "
@@ -132,7 +132,8 @@ class OverviewPage {
       if (!is_comparison_ && card.sketches.empty()) continue;
       out_ += "<div class=\"card\">";
       if (is_comparison_)
-        out_ += element("h3", "", letter(run) + prose(strings::capitalize(card.label))) +
+        out_ += element("h3", "",
+                        letter(run) + prose(card.label == card.name ? card.name : card.condition)) +
                 element("p", "", prose(card.summary.verdict));
       for (std::size_t moment = 0; moment < card.sketches.size(); ++moment) {
         out_ += "<div" + of_moment(moment) + ">";
@@ -181,7 +182,7 @@ class OverviewPage {
     if (overview_.differences.empty()) return;
     put_table_head("What differs", "");
     for (const overview::Difference& difference : overview_.differences) {
-      out_ += "<tr>" + element("td", "", prose(strings::capitalize(difference.name)));
+      out_ += "<tr>" + element("td", "", prose(difference.name));
       for (const std::string& value : difference.values) out_ += element("td", "", prose(value));
       out_ += "</tr>\n";
       if (!difference.help.empty())
@@ -213,6 +214,7 @@ class OverviewPage {
   }
 
   void put_moments() {
+    if (overview_.moments.size() == 1) return;
     out_ += "<h2>What happened</h2>\n<table>";
     for (std::size_t i = 0; i < overview_.moments.size(); ++i) {
       const overview::Moment& moment = overview_.moments[i];

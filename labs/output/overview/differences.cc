@@ -12,7 +12,6 @@ namespace overview {
 namespace {
 
 constexpr const char* kNone = "none";
-constexpr std::string_view kCountOf = "count of ";
 
 bool are_all_equal(const auto& values) {
   return std::ranges::count(values, values.front()) == std::ssize(values);
@@ -75,8 +74,14 @@ void add_settings(const std::vector<compare::InputRow>& inputs, const Labs& labs
       difference.values.push_back(value_in(lab->system, name).value_or(kNone));
     const bool is_of_missing_group =
         own != ".count" && std::ranges::count(difference.values, kNone) > 0;
-    if (!told.contains(own) && !is_of_missing_group && !are_all_equal(difference.values))
-      differences.push_back(std::move(difference));
+    if (told.contains(own) || is_of_missing_group || are_all_equal(difference.values)) continue;
+    if (std::ranges::count(difference.values, kNone) > 0) {
+      difference.kind = Difference::Kind::presence;
+      difference.name = name.substr(0, name.find('.'));
+      for (std::string& value : difference.values)
+        if (value != kNone) value += value == "1" ? " node" : " nodes";
+    }
+    differences.push_back(std::move(difference));
   }
 }
 
@@ -87,7 +92,8 @@ Difference differing_commands(const Runs& runs, core::Time until, bool& differ_i
   std::map<std::string, std::vector<std::vector<core::Time>>> times;  // By command, then by run.
   for (std::size_t run = 0; run < runs.size(); ++run)
     for (const compare::TimedCommand& given : runs[run]->commands)
-      if (given.at < until && !given.command.starts_with("mark "))
+      if (given.at < until &&
+          !std::holds_alternative<world::MarkCommand>(world::parse_command(given.command)))
         times.try_emplace(given.command, runs.size()).first->second[run].push_back(given.at);
   std::vector<std::map<core::Time, std::string>> own(runs.size());
   for (const auto& [command, by_run] : times) {
@@ -102,7 +108,8 @@ Difference differing_commands(const Runs& runs, core::Time until, bool& differ_i
               "`" + command + "` at " + strings::format_seconds(by_run[run][i] - core::kStart, 1);
       }
   }
-  Difference difference{"commands", {}, "Commands that all runs share are left out."};
+  Difference difference{
+      "commands", {}, "Commands that all runs share are left out.", Difference::Kind::commands};
   for (const auto& commands : own) {
     std::vector<std::string> named;
     for (const auto& [at, text] : commands)
@@ -130,9 +137,9 @@ bool are_variants(const Labs& labs) {
 
 std::string label_from(const Difference& difference, std::size_t run) {
   const std::string& value = difference.values[run];
-  if (difference.name.starts_with(kCountOf) && std::ranges::count(difference.values, kNone) > 0)
-    return (value == kNone ? "without " : "with ") + difference.name.substr(kCountOf.size());
-  if (difference.name != "commands") return difference.name + " = " + value;
+  if (difference.kind == Difference::Kind::value) return difference.name + " = " + value;
+  if (difference.kind == Difference::Kind::presence)
+    return (value == kNone ? "without " : "with ") + difference.name;
   if (value != kNone) return "with " + value;
   return difference.values.size() == 2 ? "without " + difference.values[1 - run]
                                        : "without further commands";
@@ -175,7 +182,11 @@ void add_differences(const Runs& runs, const Labs& labs, Overview& overview) {
     for (const Difference& difference : differences) parts.push_back(label_from(difference, run));
     std::string label = strings::join(parts, ", ");
     if (label.size() > kLongestLabel && parts.size() > 1) label = parts.front() + ", and more";
-    if (label.size() <= kLongestLabel) overview.runs[run].label = label;
+    if (label.size() > kLongestLabel) continue;
+    overview.runs[run].label = label;
+    overview.runs[run].condition = differences.front().kind == Difference::Kind::value
+                                       ? "With " + label
+                                       : strings::capitalize(label);
   }
 }
 

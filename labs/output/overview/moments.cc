@@ -4,7 +4,6 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
-#include "labs/output/charts/marks/action_marks.h"
 #include "labs/output/overview/parts.h"
 #include "labs/text/strings.h"
 
@@ -24,10 +23,8 @@ class Chronicle {
   Chronicle(const timeline::Timeline& line, const Overview& overview)
       : line_(line), time_(overview.time), step_(overview.step) {}
 
-  std::vector<Happening> write() {
-    charts::ActionLog log;
-    log.catch_up(line_);
-    for (const charts::Action& action : log.actions()) add(action.at, action.label(), true);
+  std::vector<Happening> write(const RunLane& lane) {
+    for (const charts::Action& action : lane.actions) add(action.at, action.label(), true);
     const outcome::Outcome all = line_.account().between(time_.from, time_.to);
     add_outages(all);
     add_leaders();
@@ -130,7 +127,8 @@ void add_moments(const Runs& runs, Overview& overview) {
   std::vector<Moment>& moments = overview.moments;
   std::set<core::Time> commands{overview.time.to};
   for (std::size_t run = 0; run < runs.size(); ++run) {
-    std::vector<Happening> happenings = Chronicle(*runs[run]->line, overview).write();
+    std::vector<Happening> happenings =
+        Chronicle(*runs[run]->line, overview).write(overview.runs[run].lane);
     happenings.resize(std::min(happenings.size(), kMostMoments / runs.size() + 2));
     for (const Happening& happening : happenings) {
       if (happening.was_done) commands.insert(happening.at);

@@ -29,17 +29,16 @@ void set_time(const Runs& runs, core::Time from, core::Time until, Overview& ove
         strings::format_seconds(overview.time.length(), 1) + ".");
 }
 
-RunCard make_card(const compare::Run& run, const charts::TimeRange& time) {
+RunCard make_card(const compare::Run& run, std::size_t index, const charts::TimeRange& time) {
   const record::RunHeader& header = run.recording->header();
   RunCard card{.name = run.name,
                .label = run.name,
+               .condition = "In run " + run_letter(index),
                .origin = "Lab " + header.lab + ", seed " + std::to_string(header.seed) + ", " +
                          header.world + ", " + header.program,
                .summary = outcome::summarize(run.line->account(), time.from, time.to)};
   for (const std::string& setting : header.settings) card.origin += ", " + setting;
-  charts::FaultTracker faults;
-  faults.catch_up(*run.line);
-  card.faults = faults.bands(*run.line, {time, 0, 1000}, time.to);
+  card.lane = lane_of(*run.line, time);
   return card;
 }
 
@@ -47,15 +46,6 @@ RunCard make_card(const compare::Run& run, const charts::TimeRange& time) {
 std::string instead_of(const FigureRow& row, std::size_t run, std::size_t other) {
   return strings::replace_all(row.figure.clause, "@", row.text(run)) + " instead of " +
          row.text(other);
-}
-
-// "With breakers = all", "In run B"
-std::string setting_of(const Overview& overview, std::size_t run) {
-  const RunCard& card = overview.runs[run];
-  if (card.label == card.name) return "In run " + run_letter(run);
-  return card.label.starts_with("without ") || card.label.starts_with("with ")
-             ? strings::capitalize(card.label)
-             : "With " + card.label;
 }
 
 // The gravest figure that differs decides. Whatever speaks against the winner is said too.
@@ -67,12 +57,12 @@ void write_comparison(Overview& overview) {
                             : "Users saw no difference between the runs";
     if (decisive == nullptr) return;
     const auto [run, other] = rivals_in(*decisive);
-    overview.lead.push_back("The systems differ inside, though. " + setting_of(overview, run) +
+    overview.lead.push_back("The systems differ inside, though. " + overview.runs[run].condition +
                             ", " + instead_of(*decisive, run, other) + ".");
     return;
   }
   const std::size_t winner = rivals_in(*decisive).first, loser = rivals_in(*decisive).second;
-  overview.headline = setting_of(overview, winner) + ", " + instead_of(*decisive, winner, loser);
+  overview.headline = overview.runs[winner].condition + ", " + instead_of(*decisive, winner, loser);
   overview.lead.push_back("For users, " + run_letter(winner) + " is " +
                           (overview.runs.size() == 2
                                ? "better than " + run_letter(loser)
@@ -113,6 +103,18 @@ const FigureRow* decisive_row(const Overview& overview) {
     for (const FigureRow& row : *rows)
       if (row.differs) return &row;
   return nullptr;
+}
+
+RunLane lane_of(const timeline::Timeline& line, const charts::TimeRange& time) {
+  charts::FaultTracker faults;
+  faults.catch_up(line);
+  charts::ActionLog log;
+  log.catch_up(line);
+  RunLane lane{faults.bands(line, {time, 0, 1000}, time.to), log.actions()};
+  std::erase_if(lane.actions, [&](const charts::Action& action) {
+    return action.at < time.from || action.at >= time.to;
+  });
+  return lane;
 }
 
 std::string run_letter(std::size_t run) { return std::string(1, static_cast<char>('A' + run)); }
@@ -186,7 +188,7 @@ Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
   Labs labs;
   for (const auto& run : runs) {
     labs.push_back(lab_of(run->recording->header()));
-    overview.runs.push_back(make_card(*run, overview.time));
+    overview.runs.push_back(make_card(*run, overview.runs.size(), overview.time));
   }
   if (labs.front() && !labs.front()->title.empty()) overview.title = labs.front()->title;
   if (std::ranges::any_of(runs, [](const auto& run) { return run->recording->is_restored(); }))

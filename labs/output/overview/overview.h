@@ -9,6 +9,7 @@
 #include "labs/analysis/compare/luck.h"
 #include "labs/analysis/compare/user_figures.h"
 #include "labs/engine/outcome/summary.h"
+#include "labs/output/charts/marks/action_marks.h"
 #include "labs/output/charts/marks/fault_tracker.h"
 #include "labs/output/diagram/system_graph.h"
 
@@ -16,20 +17,30 @@ namespace overview {
 
 using Runs = std::vector<std::shared_ptr<const compare::Run>>;
 
+// What was done to a run, and for how long it had faults.
+struct RunLane {
+  std::vector<charts::FaultBand> faults;
+  std::vector<charts::Action> actions;
+};
+
 struct RunCard {
-  std::string name;    // Its file's, or the one that a person has given it.
-  std::string label;   // What sets it apart from the others: "breakers = all". Otherwise its name.
-  std::string origin;  // Its lab, seed, world and program.
+  std::string name;   // Its file's, or the one that a person has given it.
+  std::string label;  // What sets it apart from the others: "breakers = all". Otherwise its name.
+  std::string condition;  // That as the start of a sentence: "With breakers = all", "In run B".
+  std::string origin;     // Its lab, seed, world and program.
   outcome::Summary summary{};
-  std::vector<charts::FaultBand> faults{};
+  RunLane lane{};
   std::vector<diagram::Sketch> sketches{};  // By moment. Empty if this program cannot read its lab.
 };
 
 // One thing in which the set-up of the runs differs.
 struct Difference {
-  std::string name;                 // "orders.to.payment.breakers", "Commands"
+  enum class Kind : std::uint8_t { value, presence, commands };
+
+  std::string name;                 // "breakers from orders to payment", "commands"
   std::vector<std::string> values;  // By run.
   std::string help{};
+  Kind kind{};
 };
 
 struct FigureRow {
@@ -84,6 +95,7 @@ compare::Luck try_other_seeds(const Runs& runs, const Overview& overview, unsign
 // Adds what they say to the figures and to the lead: whether a difference holds, or whether one run is typical.
 void add_luck(Overview& overview, const compare::Luck& luck);
 
+RunLane lane_of(const timeline::Timeline& line, const charts::TimeRange& time);
 std::string run_letter(std::size_t run);
 // RFC 4180: one row for each difference and each figure, with its unit.
 std::string overview_csv(const Overview& overview);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/text/strings.h"
+
 namespace overview {
 namespace {
 
@@ -10,47 +12,69 @@ using charts::Area;
 using charts::Font;
 using charts::Painter;
 
-constexpr float kTitleHeight = 22, kFaultRow = 15, kCurvesHeight = 96, kAxisHeight = 24,
-                kAxisWidth = 56;
+constexpr float kTitleHeight = 22, kCurvesHeight = 96, kAxisHeight = 24, kAxisWidth = 56;
 
-// If all runs have had the same faults at the same times, one row tells them.
-std::size_t count_fault_rows(const Overview& overview) {
-  const auto is_alike = [](const charts::FaultBand& a, const charts::FaultBand& b) {
-    return a.text == b.text && a.from == b.from && a.to == b.to;
+// If the same was done to all runs at the same times, one lane tells it.
+std::size_t count_lanes(const Overview& overview) {
+  const RunLane& first = overview.runs.front().lane;
+  const auto span = [](const charts::FaultBand& fault) { return std::pair(fault.from, fault.to); };
+  const auto deed = [](const charts::Action& action) {
+    return std::pair(action.at, action.label());
   };
-  const std::vector<charts::FaultBand>& first = overview.runs.front().faults;
   const bool are_alike = std::ranges::all_of(overview.runs, [&](const RunCard& run) {
-    return std::ranges::equal(run.faults, first, is_alike);
+    return std::ranges::equal(run.lane.faults, first.faults, {}, span, span) &&
+           std::ranges::equal(run.lane.actions, first.actions, {}, deed, deed);
   });
-  return are_alike ? (first.empty() ? 0 : 1) : overview.runs.size();
+  if (!are_alike) return overview.runs.size();
+  return first.faults.empty() && first.actions.empty() ? 0 : 1;
 }
 
-// A bar for each stretch with a fault, and above it the first fault of that stretch.
-void paint_faults(Painter& p, const Overview& overview, const charts::TimeAxis& time, float top,
-                  const Area& curves) {
-  const std::size_t rows = count_fault_rows(overview);
-  for (std::size_t row = 0; row < rows; ++row, top += p.px(kFaultRow)) {
-    const charts::Color color = rows == 1 ? p.theme.bad : run_color(p.theme, row);
-    std::vector<charts::FaultBand> faults = overview.runs[row].faults;
-    std::ranges::stable_sort(faults, {}, &charts::FaultBand::from);
-    if (rows > 1) p.text({time.left - p.px(8), top}, run_letter(row), color, Font::small, 1);
-    float shaded_until = time.left, written_until = time.left;
-    for (const charts::FaultBand& fault : faults) {
-      const float left = std::max(time.left, time.x(fault.from)),
-                  right = std::max(left + 1, time.x(std::min(fault.to, time.shown.to)));
-      const float from = std::max(left, std::exchange(shaded_until, std::max(shaded_until, right)));
-      if (from < right)
-        p.rect({from, top + p.px(kFaultRow - 2), right,
-                rows == 1 ? curves.bottom : top + p.px(kFaultRow)},
-               charts::faded(color, rows == 1 ? 0.1f : 0.8f));
-      const std::string text =
-          diagram::fit_text(p, fault.text, time.right - time.left, Font::small);
-      const float width = p.measure_text(text).x, x = std::min(left, time.right - width);
-      if (x < written_until) continue;
-      p.text({x, top - p.px(1)}, text, color);
-      written_until = x + width + p.px(10);
-    }
+// From left to right, without overlaps.
+std::vector<std::pair<float, float>> stretches_with_faults(const RunLane& lane,
+                                                           const charts::TimeAxis& time) {
+  std::vector<charts::FaultBand> faults = lane.faults;
+  std::ranges::stable_sort(faults, {}, &charts::FaultBand::from);
+  std::vector<std::pair<float, float>> stretches;
+  for (const charts::FaultBand& fault : faults) {
+    if (fault.to < time.shown.from || fault.from > time.shown.to) continue;
+    const float left = std::max(time.left, time.x(fault.from)),
+                right = std::max(left + 1, time.x(std::min(fault.to, time.shown.to)));
+    if (stretches.empty() || left > stretches.back().second) stretches.emplace_back(left, right);
+    else stretches.back().second = std::max(stretches.back().second, right);
   }
+  return stretches;
+}
+
+// Faults that all runs share also shade the curves, unless that would shade nearly everything.
+void paint_lanes(Painter& p, const Overview& overview, const charts::TimeAxis& time, float top,
+                 const Area& curves) {
+  const std::size_t lanes = count_lanes(overview);
+  if (lanes == 1) {
+    const RunLane& lane = overview.runs.front().lane;
+    for (const auto& [left, right] : stretches_with_faults(lane, time))
+      if (right - left < 0.85f * (time.right - time.left))
+        p.rect({left, top + p.px(kLaneHeight), right, curves.bottom},
+               charts::faded(p.theme.bad, 0.1f));
+    return paint_lane(p, lane, time, top, lane.faults.empty() ? p.theme.muted : p.theme.bad);
+  }
+  for (std::size_t run = 0; run < lanes; ++run, top += p.px(kLaneHeight)) {
+    p.text({time.left - p.px(8), top}, run_letter(run), run_color(p.theme, run), Font::small, 1);
+    paint_lane(p, overview.runs[run].lane, time, top, run_color(p.theme, run));
+  }
+}
+
+bool has_unit_on_axis(const Plot& plot) {
+  return plot.unit == "percent" || plot.unit == "ms" || plot.unit == "bytes" || plot.unit.empty();
+}
+
+// "Elections per second", and not "Elections (elections/s)".
+std::string title_with_unit(const Plot& plot) {
+  const bool is_rate = plot.unit.ends_with("/s");
+  const std::string noun = plot.unit.substr(0, plot.unit.size() - (is_rate ? 2 : 0));
+  if (has_unit_on_axis(plot)) return plot.title;
+  if (strings::to_lower(plot.title).find(noun) == std::string::npos)
+    return plot.title + " (" + plot.unit + ")";
+  return plot.title + (is_rate ? " per second" : "");
 }
 
 charts::ValueAxis paint_axes(Painter& p, const Plot& plot, const charts::TimeAxis& time,
@@ -64,13 +88,13 @@ charts::ValueAxis paint_axes(Painter& p, const Plot& plot, const charts::TimeAxi
       charts::value_scale(least, greatest > least ? greatest : 1, false, true, 3);
   scale.axis.top = curves.top;
   scale.axis.bottom = curves.bottom;
-  const bool is_short_unit = plot.unit == "percent" || plot.unit == "ms" || plot.unit == "bytes";
   for (const charts::ValueTick& tick : scale.ticks) {
     const float y = std::floor(scale.axis.y(tick.value));
     p.rect({curves.left, y, curves.right, y + 1}, p.theme.line);
     p.text({curves.left - p.px(8), y - p.px(7)},
-           is_short_unit && tick.value != 0 ? compare::text_with_unit(tick.value, plot.unit)
-                                            : tick.text,
+           has_unit_on_axis(plot) && tick.value != 0
+               ? compare::text_with_unit(tick.value, plot.unit)
+               : tick.text,
            p.theme.muted, Font::small, 1);
   }
   for (const charts::TimeTick& tick : charts::time_ticks(
@@ -105,23 +129,39 @@ diagram::Layout lay_out_sketch(const Painter& painter, const diagram::Sketch& sk
       {std::min(width, across * 1.25f), 0});
 }
 
+void paint_lane(Painter& p, const RunLane& lane, const charts::TimeAxis& time, float top,
+                charts::Color color) {
+  const float bottom = top + p.px(kLaneHeight);
+  for (const auto& [left, right] : stretches_with_faults(lane, time))
+    p.rect({left, bottom - p.px(2), right, bottom}, charts::faded(color, 0.8f));
+  float written_until = time.left - 1;
+  for (const charts::Action& action : lane.actions) {
+    const float x = std::floor(time.x(action.at));
+    if (x < time.left - 1 || x > time.right) continue;
+    p.rect({x, bottom - p.px(5), x + p.px(1.5f), bottom}, color);
+    const std::string text =
+        diagram::fit_text(p, action.label(), time.right - time.left, Font::small);
+    const float width = p.measure_text(text).x, left = std::min(x + p.px(4), time.right - width);
+    if (left < written_until) continue;
+    p.text({left, top - p.px(1)}, text, color);
+    written_until = left + width + p.px(10);
+  }
+}
+
 float plot_height(const Overview& overview) {
-  return kTitleHeight + kFaultRow * static_cast<float>(count_fault_rows(overview)) + 6 +
+  return kTitleHeight + kLaneHeight * static_cast<float>(count_lanes(overview)) + 6 +
          kCurvesHeight + kAxisHeight;
 }
 
 void paint_plot(Painter& p, const Overview& overview, const Plot& plot, const Area& area,
                 std::optional<core::Time> cursor) {
-  const bool has_unit_on_axis =
-      plot.unit == "percent" || plot.unit == "ms" || plot.unit == "bytes" || plot.unit.empty();
   p.text({area.left, area.top},
-         diagram::fit_text(p, plot.title + (has_unit_on_axis ? "" : " (" + plot.unit + ")"),
-                           area.right - area.left, Font::strong),
+         diagram::fit_text(p, title_with_unit(plot), area.right - area.left, Font::strong),
          p.theme.text, Font::strong);
   const Area curves{area.left + p.px(kAxisWidth), area.bottom - p.px(kAxisHeight + kCurvesHeight),
                     area.right - p.px(14), area.bottom - p.px(kAxisHeight)};
   const charts::TimeAxis time{overview.time, curves.left, curves.right};
-  paint_faults(p, overview, time, area.top + p.px(kTitleHeight), curves);
+  paint_lanes(p, overview, time, area.top + p.px(kTitleHeight), curves);
   const charts::ValueAxis values = paint_axes(p, plot, time, curves);
   if (cursor)
     p.dotted_vertical_line(time.x(*cursor), curves.top, curves.bottom, p.theme.strong_line);

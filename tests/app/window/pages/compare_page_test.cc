@@ -63,7 +63,7 @@ TEST(ComparePanel, ItsOverviewTellsWhatDiffersAndWhatHappenedInEachRun) {
   Compared3 three;
   three.tester.click("choice:Overview");
   for (const char* part :
-       {"The runs differ in 3 things", "covers only the first 2.0 s", "Heartbeat of raft.",
+       {"The runs differ in 3 things", "covers only the first 2.0 s", "heartbeat of raft  ",
         "happened:Crashed S1", "happened:Cut off S", "figure:Requests that failed"})
     EXPECT_NE(three.tester.all().find(part), std::string::npos) << part << three.tester.all();
   save_picture(three.stage, "compare-overview");

@@ -77,8 +77,9 @@ TEST(Overview, EachRunHasItsOwnFaultsAndAnUnfairComparisonSaysSo) {
   const Overview two =
       make_overview({run_for(recipe_for("raft-elections", 1, 4s, {{1s, "crash S1"}})),
                      run_for(recipe_for("raft-elections", 2, 3s, {{2s, "slow S2 50ms"}}))});
-  EXPECT_EQ(two.runs[0].faults.at(0).text, "S1 is down");
-  EXPECT_EQ(two.runs[1].faults.at(0).text, "slow S2 50ms");
+  EXPECT_EQ(two.runs[0].lane.faults.at(0).text, "S1 is down");
+  EXPECT_EQ(two.runs[0].lane.actions.at(0).label(), "Crashed S1");
+  EXPECT_EQ(two.runs[1].lane.faults.at(0).text, "slow S2 50ms");
   EXPECT_TRUE(has(exports::comparison_html(two), "The runs differ in 2 things"));
   EXPECT_TRUE(has(two.caveats.at(0), "only the first 3.0 s"));
 }
