@@ -111,6 +111,7 @@ RunLane lane_of(const timeline::Timeline& line, const charts::TimeRange& time) {
   charts::ActionLog log;
   log.catch_up(line);
   RunLane lane{faults.bands(line, {time, 0, 1000}, time.to), log.actions()};
+  for (charts::FaultBand& fault : lane.faults) fault.to = std::min(fault.to, time.to);
   std::erase_if(lane.actions, [&](const charts::Action& action) {
     return action.at < time.from || action.at >= time.to;
   });

@@ -8,6 +8,7 @@
 #include "app/window/widgets/event_text.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/outcome/account.h"
+#include "labs/output/overview/paint.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -43,11 +44,14 @@ bool shows_dashboard(const RunView& view) {
          steps[std::min(view.status.guide.step, steps.size() - 1)].show.plots.size() > 2;
 }
 
+}  // namespace
+
 // Without the scrubber below it, as in a comparison or an exported picture, a wide list has to say
 // itself what was done.
-float lane_labels_height() { return region_max().x - region_min().x > px(900) ? px(16) : 0; }
-
-}  // namespace
+float PlotsPanel::lane_labels_height() const {
+  if (!hues.empty()) return px(overview::kLaneHeight * static_cast<float>(hues.size()) + 4);
+  return region_max().x - region_min().x > px(900) ? px(16) : 0;
+}
 
 Color health_color(outcome::Health health) {
   if (health == outcome::Health::normal) return theme().accent;
@@ -130,6 +134,7 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
     area.left =
         std::max(area.left, std::floor(least.x + px(22) + row_names_width(view, plot, metrics_)));
   set_time_area(frame, area);
+  if (!hues.empty()) return frame;  // No run's marks stand for all.
   frame.bands = faults_.bands(view.line, frame.time, view.end);
   frame.marks = merge_marks_into_glyphs(view.line.marks(), frame.time, px(3));
   return frame;
@@ -138,6 +143,7 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
 void PlotsPanel::set_time_area(FrameContext& frame, const Area& area) {
   frame.area = area;
   frame.time = {visible_range(frame.selection), area.left, std::max(area.left + 8, area.right)};
+  if (!hues.empty()) return;
   frame.action_marks =
       charts::place_marks(log_.actions(), frame.time, px(is_compact_ ? 14 : kActionDotDistance));
 }
@@ -256,9 +262,25 @@ void PlotsPanel::draw_time_axis(FrameContext& frame) {
     add_test_probe("range", {left, lane.top}, {right, lane.bottom});
   }
   list.PopClipRect();
-  if (lane_labels_height() > 0)
+  if (!hues.empty()) draw_lanes_of_runs(frame, lane.bottom);
+  else if (lane_labels_height() > 0)
     paint_action_labels(list, frame.view.line, log_.actions(), frame.action_marks, frame.time,
                         lane.bottom + px(2));
+}
+
+void PlotsPanel::draw_lanes_of_runs(FrameContext& frame, float top) {
+  DrawListPainter painter(*ImGui::GetWindowDrawList());
+  for (std::size_t s = 0; s < frame.sources.size(); ++s, top += px(overview::kLaneHeight)) {
+    const PlotSource& source = frame.sources[s];
+    const auto [lane, is_new] = lanes_.try_emplace(source.line->unique_id());
+    if (is_new) lane->second = overview::lane_of(*source.line, {core::kStart, source.line->end()});
+    TimeAxis time = frame.time;
+    time.shown = {time.shown.from - source.shift, time.shown.to - source.shift};
+    const Color color = overview::run_color(theme(), hues[s]);
+    painter.text({time.left - px(8), top}, overview::run_letter(hues[s]), color,
+                 charts::Font::small, 1);
+    overview::paint_lane(painter, lane->second, time, top, color);
+  }
 }
 
 void PlotsPanel::draw_lane_marks(FrameContext& frame, const Area& lane, bool hovered) {

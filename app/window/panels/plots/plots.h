@@ -2,6 +2,7 @@
 // the plots are a list, or stand side by side in a wide and low region. The wheel zooms at the cursor, a drag pans, a click seeks, and
 // Ctrl+drag marks a range.
 #pragma once
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/plot/paint.h"
 #include "labs/output/charts/dashboard/dashboard.h"
+#include "labs/output/overview/overview.h"
 
 namespace window {
 
@@ -66,6 +68,7 @@ struct PlotsPanel {
   void set_time_area(FrameContext& frame, const Area& area);
   void draw_header(FrameContext& frame);
   void draw_time_axis(FrameContext& frame);
+  void draw_lanes_of_runs(FrameContext& frame, float top);
   void draw_lane_marks(FrameContext& frame, const Area& lane, bool hovered);
   void draw_list(FrameContext& frame);
   void draw_time_markers(FrameContext& frame);  // Draws the marks that span all plots.
@@ -113,6 +116,7 @@ struct PlotsPanel {
   void handle_wheel(FrameContext& frame);
   void draw_add_menu(FrameContext& frame);  // Defined in menus.cc
   void draw_menu(FrameContext& frame);
+  float lane_labels_height() const;
   bool is_single() const { return !single_title_.empty(); }
   std::string empty_list_text() const;
   bool is_customized() { return by_hand_ = true; }
@@ -129,6 +133,8 @@ struct PlotsPanel {
   ColumnCache columns_;
   FaultTracker faults_;
   charts::ActionLog log_;
+  std::map<std::uint64_t, overview::RunLane>
+      lanes_;         // In a comparison, by the ID of each run's timeline.
   float scroll_ = 0;  // Wheel scrolling to apply in the next frame.
 
   enum class Drag : std::uint8_t { none, press, pan, moment, range } drag_ = Drag::none;

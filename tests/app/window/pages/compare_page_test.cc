@@ -69,6 +69,12 @@ TEST(ComparePanel, ItsOverviewTellsWhatDiffersAndWhatHappenedInEachRun) {
   save_picture(three.stage, "compare-overview");
 }
 
+TEST(ComparePanel, AllMetricsMarkWhatWasDoneInEachRun) {
+  Compared3 three;
+  for (const char* label : {"text:Cut off S", "text:Crashed S1"})
+    EXPECT_TRUE(program::has(three.tester.all(), label)) << label << three.tester.all();
+}
+
 TEST(ComparePanel, TheHeadlineIsRewrittenTriedWithOtherSeedsAndExported) {
   Compared3 three;
   const std::string home = std::getenv("HOME") != nullptr ? std::getenv("HOME") : "";
