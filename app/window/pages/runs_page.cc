@@ -74,14 +74,15 @@ void RunsPage::draw(const std::vector<library::RunEntry>& runs, const LibrarySta
     draw_rows(runs, columns, actions);
     ImGui::EndChild();
   }
-  if (has_overview) draw_overview(runs, state, room - height - ImGui::GetStyle().ItemSpacing.y);
+  if (has_overview)
+    draw_overview(runs, state, room - height - ImGui::GetStyle().ItemSpacing.y, actions);
   draw_footer(runs, state, actions);
   handle_keys(runs, actions);
 }
 
 // Of the highlighted run, or else of the first. A large one is read only on request.
 void RunsPage::draw_overview(const std::vector<library::RunEntry>& runs, const LibraryStatus& state,
-                             float height) {
+                             float height, ActionQueue& actions) {
   constexpr std::uint64_t kReadAtOnce = 20'000'000;
   const auto highlighted = std::ranges::find(runs, current_, &library::RunEntry::path);
   const library::RunEntry& run = highlighted != runs.end() ? *highlighted : runs[rows_.front()];
@@ -106,6 +107,9 @@ void RunsPage::draw_overview(const std::vector<library::RunEntry>& runs, const L
   if (overview_) {
     ImGui::SameLine(0, px(16));
     overview_->draw_luck_button();
+    ImGui::SameLine(0, px(8));
+    if (button("Show in the live plots", {}, "As faint curves under those of the open run"))
+      actions.enqueue(ToggleEarlierRun{run.path});
     overview_->draw();
   } else if (!run.trouble.empty())
     paragraph("It cannot be opened: " + run.trouble + ".", theme().warn);

@@ -38,7 +38,7 @@ struct RunsPage {
   };
   void draw_header(const std::vector<library::RunEntry>& runs, ActionQueue& actions);
   void draw_overview(const std::vector<library::RunEntry>& runs, const LibraryStatus& state,
-                     float height);
+                     float height, ActionQueue& actions);
   void draw_column_titles(const std::vector<PlacedColumn>& columns);
   void draw_rows(const std::vector<library::RunEntry>& runs,
                  const std::vector<PlacedColumn>& columns, ActionQueue& actions);

@@ -180,6 +180,11 @@ void add_lab_actions(ActionList& list, const RunView* v) {
                   group,
                   {{kI, true}},
                   OpenDialog{"what if"}});
+  list.push_back({"Show the previous run in the plots",
+                  "As faint curves under those of this run.",
+                  group,
+                  {},
+                  ToggleEarlierRun{}});
   list.push_back({"Many runs: sweep, or search for bugs",
                   "On this machine, with Slurm, or over ssh.",
                   group,

@@ -246,6 +246,12 @@ void Player::update_branch_names() {
                          {},
                          std::max(forked, current_branch().session->forked_at())});
   }
+  if (earlier_) overlays_.push_back(*earlier_);
+}
+
+void Player::set_earlier_run(std::optional<OverlaidRun> run) {
+  earlier_ = std::move(run);
+  update_branch_names();
 }
 
 RunView Player::view() const {

@@ -43,6 +43,8 @@ class Player {
   const session::Session* replaced_session() const {
     return current_branch().before.empty() ? nullptr : current_branch().before.back().session.get();
   }
+  // It lies under the plots of every branch. The caller keeps its timeline alive.
+  void set_earlier_run(std::optional<OverlaidRun> run);
   const session::Session& session() const { return *current_branch().session; }
 
  private:
@@ -116,6 +118,7 @@ class Player {
   std::vector<Branch> branches_;
   std::vector<BranchInfo> names_;
   std::vector<OverlaidRun> overlays_;
+  std::optional<OverlaidRun> earlier_;
   std::size_t current_ = 0;
   core::Time at_{};
   // The time a live world should have reached; max: wherever it is.

@@ -44,7 +44,8 @@ bool would_reveal_cause(const WindowAction& action) {
                  },
                  [](const ExportRun&) { return true; }, [](const CompareRuns&) { return true; },
                  [](const RunWhatIf&) { return true; }, [](const ShrinkRun&) { return true; },
-                 [](const RunAgain&) { return true; }, [](const auto&) { return false; }},
+                 [](const RunAgain&) { return true; }, [](const ToggleEarlierRun&) { return true; },
+                 [](const auto&) { return false; }},
       action);
 }
 
@@ -70,8 +71,8 @@ Shell::~Shell() {
 }
 
 bool Shell::busy() const {
-  return (run_.player() && run_.player()->busy()) || toast_.visible() || !actions_.all().empty() ||
-         library_.job_status() || closer_.busy() || pages_.busy() || dialogs_.busy() ||
+  return run_.busy() || toast_.visible() || !actions_.all().empty() || library_.job_status() ||
+         closer_.busy() || pages_.busy() || dialogs_.busy() ||
          launcher_.pending_path() != nullptr || rerun_.busy();
 }
 
@@ -253,6 +254,7 @@ void Shell::handle_action(const WindowAction& action) {
                  [&](const CompareRuns& w) {
                    w.paths.empty() ? pages_.compare_current_run() : pages_.compare_files(w.paths);
                  },
+                 [&](const ToggleEarlierRun& w) { pages_.toggle_earlier_run(w.path); },
                  [&](const DismissCrashReport&) { pages_.dismiss_crash_report(); },
                  [&](const OpenDialog& w) { open_dialog(w.dialog); },
                  [&](const ExportRun& w) { dialogs_.open_export(w.path); },

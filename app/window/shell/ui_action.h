@@ -161,6 +161,10 @@ struct OpenExternally {  // A file or folder, in the program that the desktop ha
 struct CompareRuns {
   std::vector<std::string> paths;  // None: the current run and the one that it is most like.
 };
+// Lays a run under the plots of the current one, or takes it away again.
+struct ToggleEarlierRun {
+  std::string path{};  // Empty: the one that it is most like. Otherwise it is always laid.
+};
 struct RunWhatIf {
   compare::WhatIf what;
 };                    // Re-runs the current run with one change, and compares the two.
@@ -237,10 +241,11 @@ using LibraryAction = std::variant<DeleteLab, RestoreLab, RenameRun, SetRunNote,
 using WindowAction =
     std::variant<RecordAnswer, RecordHint, RecordReview, OpenExternally, OpenLab, StartChallenge,
                  OpenRun, OpenDesign, ResumeLastRun, DismissCrashReport, ExportRun, CompareRuns,
-                 RunWhatIf, RunAgain, ShrinkRun, RestartLab, GoToPage, ShowPanel, OpenDialog,
-                 ShowToast, CopyText, CopyCommands, FocusEventFilter, NextMatch, SaveScreenshot,
-                 ZoomTime, PanTime, FitTime, ClearSelection, SelectNode, AddPlot, SetScale,
-                 SetTheme, ToggleFullScreen, ToggleAllPanels, OpenReference, OpenEvidence, Quit>;
+                 ToggleEarlierRun, RunWhatIf, RunAgain, ShrinkRun, RestartLab, GoToPage, ShowPanel,
+                 OpenDialog, ShowToast, CopyText, CopyCommands, FocusEventFilter, NextMatch,
+                 SaveScreenshot, ZoomTime, PanTime, FitTime, ClearSelection, SelectNode, AddPlot,
+                 SetScale, SetTheme, ToggleFullScreen, ToggleAllPanels, OpenReference, OpenEvidence,
+                 Quit>;
 
 template <class... Groups>
 struct VariantConcat;

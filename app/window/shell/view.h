@@ -19,8 +19,9 @@ namespace window {
 struct OverlaidRun {
   const timeline::Timeline* line = nullptr;
   std::string name;
-  core::Duration shift{};  // Added to its times, when runs are aligned by an event.
-  core::Time from{};       // Where it diverges from the current run.
+  core::Duration shift{};   // Added to its times, when runs are aligned by an event.
+  core::Time from{};        // Where it diverges from the current run.
+  bool is_earlier = false;  // It is no branch, and only lies under the current run.
 };
 
 struct BranchInfo {

@@ -8,6 +8,8 @@
 namespace charts {
 namespace {
 
+constexpr float kFaint = 0.55f;
+
 Color band_color(const Theme& theme, FaultBand::Kind kind) {
   switch (kind) {
     case FaultBand::Kind::cut:
@@ -92,7 +94,7 @@ void paint_fills(Painter& p, const PlotChart& chart, const ValueAxis& values) {
     p.fill_ribbon(ribbon, faded(line_color(p.theme, to, chart.hues), 0.16f));
   };
   for (const PlotLine& line : lines) {
-    if (line.source == 0) continue;
+    if (line.source == 0 || chart.sources[line.source].is_faint) continue;
     const auto first = std::find_if(lines.begin(), lines.end(), [&](const PlotLine& other) {
       return other.source == 0 && other.name == line.name;
     });
@@ -125,12 +127,26 @@ ValueAxis lane_of(const Painter& p, const PlotChart& chart, const PlotLine& line
   return values;
 }
 
+void paint_faint_series(Painter& p, const PlotChart& chart, const ValueAxis& axis) {
+  Polyline polyline;
+  for (const PlotLine& line : chart.data.lines) {
+    if (!chart.sources[line.source].is_faint || is_hidden(line, chart.sources, chart.hidden))
+      continue;
+    const ScopedGroup group(p, "faint curve", [&] { return line.name; });
+    build_polyline(line, chart.time, lane_of(p, chart, line, axis), polyline);
+    p.polyline(polyline,
+               faded(chart.data.looks == 1 ? p.theme.muted : color_in(p, chart, line), kFaint),
+               p.px(1.6f));
+  }
+}
+
 void paint_series(Painter& p, const PlotChart& chart, const ValueAxis& axis) {
   Ribbon ribbon;
   Polyline polyline;
   for (const PlotLine& line : chart.data.lines) {
     const ValueAxis values = lane_of(p, chart, line, axis);
-    if (is_hidden(line, chart.sources, chart.hidden)) continue;
+    if (chart.sources[line.source].is_faint || is_hidden(line, chart.sources, chart.hidden))
+      continue;
     if (std::all_of(line.cells.begin(), line.cells.end(),
                     [](const Bucket& cell) { return std::isnan(cell.last); }))
       continue;
@@ -177,6 +193,7 @@ void paint_plot(Painter& p, const PlotChart& chart) {
   if (chart.shade_below && data.looks == 1) paint_areas_below(p, chart, scale.axis);
   paint_fills(p, chart, scale.axis);
   paint_mark_lines(p, *chart.sources.front().line, chart.marks, area);
+  paint_faint_series(p, chart, scale.axis);
   paint_series(p, chart, scale.axis);
   p.pop_clip();
 }

@@ -17,6 +17,7 @@ struct PlotSource {
   core::Duration shift{};  // Added to its times.
   core::Time from{};  // Not drawn before this plot time, because it was identical to the first run.
   core::Time quiet_until{};  // The run is known up to here, though its last event may be earlier.
+  bool is_faint = false;     // An earlier run, which only lies under the first.
 };
 
 struct PlotLine {

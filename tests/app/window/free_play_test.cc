@@ -104,6 +104,26 @@ TEST_F(FreePlay, AServiceShowsItsStepsAndWhichOfThemFails) {
       until([&] { return all().find("attempts \u00b7 breaker open") != std::string::npos; }));
 }
 
+TEST_F(FreePlay, ThePreviousRunLiesUnderThePlotsUntilItIsTakenAway) {
+  const auto toggle = [&] {
+    click("button:+ plot");
+    click("row:earlier run");
+  };
+  want(OpenLab{"shop", {}, false, {}});
+  want(Play{true});
+  ASSERT_TRUE(
+      until([&] { return shell().player()->view().at > core::kStart + std::chrono::seconds(3); }));
+  want(SetNodeCount{"cache", 1});
+  toggle();
+  EXPECT_TRUE(until([&] { return sees("legend:Cache hit rate:earlier"); })) << all();
+  want(RestartLab{false});
+  want(Play{true});
+  EXPECT_TRUE(until([&] { return sees("legend:Cache hit rate:earlier"); })) << all();
+  save_picture(window().stage(), "earlier-run");
+  toggle();
+  EXPECT_FALSE(sees("legend:Cache hit rate:earlier"));
+}
+
 TEST_F(FreePlay, TheColumnStaysWhenItsGroupGetsMoreNodes) {
   want(Play{false});
   select_group("cache");

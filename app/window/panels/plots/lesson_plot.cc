@@ -17,8 +17,8 @@ void PlotsPanel::simplify_for_lesson(PlotData& data) {
       charts::bridge_gaps(line.cells, 2);
       charts::bridge_gaps(line.trend, 2);
     }
-  if (data.lines.size() == 1) {
-    data.lines[0].look = 0;
+  if (std::ranges::count(data.lines, 0u, &PlotLine::source) == 1) {
+    for (PlotLine& line : data.lines) line.look = 0;
     data.looks = 1;
   }
   if ((data.unit == "percent" || data.unit == "ms") && data.least >= 0) data.from_zero = true;

@@ -53,13 +53,19 @@ void PlotsPanel::draw_add_menu(FrameContext& frame) {
   }
   const float width = px(380);
   // A low panel is at the bottom of the window, so its list opens upward.
-  const float height = px(400);
+  const float height = px(432);
   const float top = is_compact_ ? std::max(0.0f, region_max().y - height) : region_min().y + px(44);
   ImGui::SetNextWindowPos({region_max().x - px(is_compact_ ? 44 : 12), top}, ImGuiCond_Appearing,
                           {1, 0});
   ImGui::SetNextWindowSize({width, 0});
   if (!ImGui::BeginPopup("add plot")) return;
   const float inner = ImGui::GetContentRegionAvail().x;
+  const bool has_earlier = std::ranges::any_of(frame.view.overlays, &OverlaidRun::is_earlier);
+  if (hues.empty() &&
+      draw_menu_row("earlier run", "The previous run, as faint curves", "", inner, has_earlier)) {
+    frame.actions.enqueue(ToggleEarlierRun{});
+    ImGui::CloseCurrentPopup();
+  }
   if (ImGui::IsWindowAppearing()) focus_next_field();
   text_field("metric", search_, "Find a metric", inner);
   // Enter selects the result once only one is left.

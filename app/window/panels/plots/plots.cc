@@ -123,7 +123,8 @@ PlotsPanel::FrameContext PlotsPanel::begin_frame(const RunView& view, Selection&
     frame.sources[0].quiet_until = view.end;
   for (const OverlaidRun& overlay : view.overlays)
     if (overlay.line != nullptr)
-      frame.sources.push_back({overlay.line, overlay.name, overlay.shift, overlay.from});
+      frame.sources.push_back(
+          {overlay.line, overlay.name, overlay.shift, overlay.from, {}, overlay.is_earlier});
   if (hovers_) frame.at = hovered_;
   if (is_compact_) return frame;
   const ImVec2 least = region_min(), greatest = region_max();

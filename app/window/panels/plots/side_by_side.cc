@@ -97,19 +97,22 @@ void PlotsPanel::draw_compact_metric(FrameContext& frame, std::size_t i, const A
   const auto figure = charts::plot_figure(frame.view.line, plot_state.spec, metrics_, frame.view.at)
                           .value_or(charts::PlotFigure{headline_value(frame, plot_state), {}});
   draw_title(frame, i, data.title, figure.value, data.help, health_color(figure.health));
-  const bool is_one_line = data.lines.size() == 1;
+  const bool is_one_line = std::ranges::count(data.lines, 0u, &PlotLine::source) == 1;
   draw_curves(frame, i, is_one_line ? health_color(figure.health) : 0);
   show_values_tooltip(frame, plot_state);
   // An axis that does not begin at zero has a longer label.
   const float axis_label =
       px(data.from_zero && !plot_state.spec.log ? kAxisLabel : 1.7f * kAxisLabel);
-  if (!is_one_line || !plot_state.hidden.empty())
+  if (data.lines.size() != 1 || !plot_state.hidden.empty())
     draw_compact_legend(frame, plot_state, {frame.area.left + axis_label, frame.area.top - px(19)});
 }
 
 // On one line. The values are left out if room is short, and the tooltip has all entries.
 void PlotsPanel::draw_compact_legend(FrameContext& frame, PlotState& plot_state, ImVec2 at) {
   std::vector<LegendItem> entries = legend_items(frame, plot_state);
+  // The title names a single line, and only other runs need an entry.
+  if (entries.size() > 1 && plot_state.folded.looks == 1 && plot_state.hidden.empty())
+    entries.erase(entries.begin());
   for (LegendItem& entry : entries) entry.marker = kNoMarker;
   const auto total_width = [&] {
     float width = 0;

@@ -275,7 +275,8 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
   const record::NameId name = charts::series_id(frame.view.line, plot_state.spec);
   const auto& range = frame.selection.range;
   // Under the mouse, and among several runs, a line tells the value of one piece.
-  const bool is_at_present = frame.at == frame.view.at && frame.sources.size() == 1;
+  const bool is_at_present =
+      frame.at == frame.view.at && (frame.sources.size() == 1 || frame.sources[1].is_faint);
   std::vector<LegendItem> entries;
   for (const PlotLine& line : folded.lines) {
     if (line.source > 0) continue;
@@ -312,6 +313,10 @@ std::vector<PlotsPanel::LegendItem> PlotsPanel::legend_items(const FrameContext&
         count == 1 || !hues.empty() ? charts::line_color(theme(), *only, hues) : series_color(7),
         s,
         kNoMarker};
+    if (frame.sources[s].is_faint) {
+      entry.color = faded(theme().muted, 0.5f);
+      entry.source = 0;
+    }
     if (count == 1 && s > 0)
       entry.value =
           value_text_at(folded, *only, frame.sources[s],

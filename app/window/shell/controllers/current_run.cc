@@ -20,6 +20,8 @@ constexpr auto kIncidentSpan = std::chrono::seconds(40);
 }  // namespace
 
 void CurrentRun::open(std::unique_ptr<session::Session> session, const std::string& loaded_path) {
+  if (player_ && player_->session().config().lab.name != session->config().lab.name)
+    hide_earlier_run();
   player_.reset();
   workbench.clear_state();
   workbench.free_play = session->config().lab.steps.empty();
@@ -41,9 +43,48 @@ void CurrentRun::open(std::unique_ptr<session::Session> session, const std::stri
   context_.actions.enqueue(StopAtViolation{context_.preferences.stop_at_violation});
   context_.actions.enqueue(SetRunFileSizeLimit{context_.preferences.run_limit});
   loaded_path_ = loaded_path;
+  give_earlier_run_to_player();
+}
+
+void CurrentRun::show_earlier_run(library::Comparison::RunSource source) {
+  hide_earlier_run();
+  reading_ = std::make_unique<library::BackgroundTask<std::shared_ptr<compare::Run>>>(
+      [source = std::move(source)](library::Task& task) {
+        return compare::read_run(source.path, source.name, &task.cancelled(),
+                                 task.progress_callback(), source.recording);
+      },
+      context_.platform.wake);
+}
+
+void CurrentRun::hide_earlier_run() {
+  reading_.reset();
+  if (player_) player_->set_earlier_run(std::nullopt);
+  if (earlier_) context_.closer.close_later(std::exchange(earlier_, nullptr));
+}
+
+void CurrentRun::poll_earlier_run() {
+  if (!reading_ || !reading_->done()) return;
+  const std::shared_ptr<compare::Run> read = reading_->result() ? *reading_->result() : nullptr;
+  reading_.reset();
+  if (!read) return;
+  if (!read->trouble.empty())
+    return context_.actions.enqueue(
+        ShowToast{"Cannot show " + read->name + ": " + read->trouble, true});
+  earlier_ = read;
+  give_earlier_run_to_player();
+  context_.actions.enqueue(
+      ShowToast{"The faint curves are those of \u201c" + read->name + "\u201d."});
+}
+
+// It would give away the answer to a challenge.
+void CurrentRun::give_earlier_run_to_player() {
+  if (earlier_ && !player_->session().config().challenge)
+    player_->set_earlier_run(
+        OverlaidRun{.line = earlier_->line.get(), .name = "earlier", .is_earlier = true});
 }
 
 void CurrentRun::close() {
+  hide_earlier_run();
   player_.reset();
   workbench.clear_state();
   selection = {};
@@ -55,6 +96,7 @@ std::optional<RunView> CurrentRun::view() const {
 
 void CurrentRun::begin_frame(double seconds) {
   if (!player_) return;
+  poll_earlier_run();
   // A lesson that is folded away must not slow the run down for its goals.
   const bool skips_lesson = workbench.free_play && !player_->session().config().lab.steps.empty();
   const bool slows_down = context_.preferences.slow_down && !skips_lesson;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "app/library/comparison.h"
 #include "app/window/shell/controllers/shell_context.h"
 #include "app/window/shell/player.h"
 #include "app/window/shell/workbench.h"
@@ -22,6 +23,13 @@ class CurrentRun {
   std::optional<RunView> view() const;
   const std::string& path() const { return path_; }
   const std::string& loaded_path() const { return loaded_path_; }
+
+  bool busy() const { return (player_ && player_->busy()) || reading_; }
+
+  // An earlier run stays under the plots until another lab is opened.
+  bool has_earlier_run() const { return earlier_ || reading_; }
+  void show_earlier_run(library::Comparison::RunSource source);
+  void hide_earlier_run();
 
   void begin_frame(double seconds);
   void end_frame();  // Call after the frame's actions.
@@ -43,8 +51,12 @@ class CurrentRun {
  private:
   void save_plot_layout();
   void update_path();
+  void poll_earlier_run();
+  void give_earlier_run_to_player();
 
   const ShellContext context_;
+  std::unique_ptr<library::BackgroundTask<std::shared_ptr<compare::Run>>> reading_;
+  std::shared_ptr<compare::Run> earlier_;
   std::unique_ptr<Player> player_;
   std::string path_;          // The current run's file; empty if it has none.
   std::string loaded_path_;   // The run last opened from a file.

@@ -106,6 +106,9 @@ void Pages::show_sweep(const SweepFolder& sweep) {
   page_ = Page::runs;
 }
 
+constexpr const char* kNoOtherRun =
+    "This lab has no other run yet. Try What if, or choose two runs under Runs.";
+
 void Pages::compare_files(const std::vector<std::string>& paths) {
   std::vector<library::Comparison::RunSource> runs;
   for (const auto& path : paths) runs.push_back({path, context_.library.display_name(path)});
@@ -121,24 +124,41 @@ void Pages::compare_current_run() {
     return library::Comparison::RunSource{session.config().path, view.branches[branch].name,
                                           session.shared_recording()};
   };
-  if (const session::Session* const before = run_.player()->replaced_session()) {
-    const library::Comparison::RunSource after = source(view.branch);
-    return show_comparison(
-        {{before->config().path, "before the change", before->shared_recording()},
-         {after.path, "after the change", after.recording}},
-        ComparePage::Align::start);
-  }
-  if (view.branches.size() > 1) {
+  const bool was_changed = run_.player()->replaced_session() != nullptr;
+  if (view.branches.size() > 1 && !was_changed) {
     const std::size_t other =
         view.branch == 0 ? view.branches.size() - 1 : view.branches[view.branch].parent;
     return show_comparison({source(other), source(view.branch)}, ComparePage::Align::parting);
   }
+  const auto previous = previous_run();
+  if (!previous) return context_.actions.enqueue(ShowToast{kNoOtherRun});
+  show_comparison(
+      {*previous,
+       {run_.path(), was_changed ? "after the change" : "this run", source(view.branch).recording}},
+      ComparePage::Align::start);
+}
+
+std::optional<library::Comparison::RunSource> Pages::previous_run() const {
+  using Source = library::Comparison::RunSource;
+  if (const session::Session* const before = run_.player()->replaced_session())
+    return Source{before->config().path, "before the change", before->shared_recording()};
   for (const library::RunEntry& run : context_.library.runs())
-    if (run.lab == view.lab.name && run.path != run_.path() && run.trouble.empty())
-      return show_comparison({{run.path, run.name}, {run_.path(), "this run", source(0).recording}},
-                             ComparePage::Align::start);
-  context_.actions.enqueue(
-      ShowToast{"This lab has no other run yet. Try What if, or choose two runs under Runs."});
+    if (run.lab == run_.player()->view().lab.name && run.path != run_.path() && run.trouble.empty())
+      return Source{run.path, run.name};
+  return std::nullopt;
+}
+
+void Pages::toggle_earlier_run(const std::string& path) {
+  if (!run_.player())
+    return context_.actions.enqueue(
+        ShowToast{"Open a lab first. This run can then lie under its plots."});
+  if (!path.empty()) {
+    run_.show_earlier_run({path, context_.library.display_name(path)});
+    return go_to(Page::workbench);
+  }
+  if (run_.has_earlier_run()) return run_.hide_earlier_run();
+  if (const auto previous = previous_run()) run_.show_earlier_run(*previous);
+  else context_.actions.enqueue(ShowToast{kNoOtherRun});
 }
 
 void Pages::show_comparison(std::vector<library::Comparison::RunSource> runs,

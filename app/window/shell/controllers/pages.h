@@ -46,6 +46,7 @@ class Pages {
   void show_evidence_bar(const review::Evidence& run, Page origin);
   void show_sweep(const SweepFolder& sweep);
   void compare_current_run();
+  void toggle_earlier_run(const std::string& path);
   void compare_files(const std::vector<std::string>& paths);
   void show_comparison(std::vector<library::Comparison::RunSource> runs,
                        ComparePage::Align alignment);
@@ -64,6 +65,8 @@ class Pages {
   const std::unique_ptr<DesignPage> design;
 
  private:
+  // The run that a change of the system has replaced, or else the latest other one of the lab.
+  std::optional<library::Comparison::RunSource> previous_run() const;
   struct EvidenceBar {
     std::string caption;
     Page origin;
