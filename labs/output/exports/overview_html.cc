@@ -33,19 +33,20 @@ constexpr std::string_view kOverviewStyle =
     "(max-width:480px){.wide{display:none}.narrow{display:block}h1{font-size:1.35rem}}"
     "@media print{.slider input{display:none}}";
 
-constexpr std::string_view kSliderScript = R"js(<script>
-const slider = document.getElementById("moment");
-function show(moment) {
+// It ends the element whose moments it shows.
+constexpr std::string_view kSliderScript = R"js(<script>{
+const scope = document.currentScript.parentElement, slider = scope.querySelector(".slider input");
+const show = function(moment) {
   slider.value = moment;
-  for (const each of document.querySelectorAll("[data-moment]")) {
+  for (const each of scope.querySelectorAll("[data-moment]")) {
     if (each.tagName === "TR") each.classList.toggle("now", each.dataset.moment === moment);
     else each.hidden = each.dataset.moment !== moment;
   }
-}
+};
 slider.hidden = slider.max === "0";
 slider.addEventListener("input", function() { show(slider.value); });
-for (const row of document.querySelectorAll("tr[data-moment]")) row.addEventListener("click", function() { show(row.dataset.moment); });
-</script>
+for (const row of scope.querySelectorAll("tr[data-moment]")) row.addEventListener("click", function() { show(row.dataset.moment); });
+}</script>
 )js";
 
 // What stands between backticks is a command.
@@ -87,6 +88,13 @@ class OverviewPage {
     out_ += "</div></div>\n";
     out_ += kSliderScript;
     return std::move(out_);
+  }
+
+  std::string render_moments() {
+    put_cards();
+    put_slider();
+    put_moments(false);
+    return element("section", "", out_ + std::string(kSliderScript)) + "\n";
   }
 
  private:
@@ -147,7 +155,7 @@ class OverviewPage {
 
   void put_slider() {
     out_ +=
-        "<div class=\"slider\"><input type=\"range\" id=\"moment\" hidden=\"\" aria-label=\"The "
+        "<div class=\"slider\"><input type=\"range\" hidden=\"\" aria-label=\"The "
         "moment that the diagram shows\" min=\"0\" max=\"" +
         std::to_string(overview_.moments.size() - 1) + "\" value=\"" +
         std::to_string(overview_.worst_moment) + "\"/>\n";
@@ -213,9 +221,9 @@ class OverviewPage {
               "\n";
   }
 
-  void put_moments() {
+  void put_moments(bool has_heading = true) {
     if (overview_.moments.size() == 1) return;
-    out_ += "<h2>What happened</h2>\n<table>";
+    out_ += has_heading ? "<h2>What happened</h2>\n<table>" : "<table>";
     for (std::size_t i = 0; i < overview_.moments.size(); ++i) {
       const overview::Moment& moment = overview_.moments[i];
       out_ += "<tr class=\"moment" + std::string(i == overview_.worst_moment ? " now" : "") +
@@ -249,6 +257,12 @@ class OverviewPage {
 }  // namespace
 
 std::string overview_html(const Overview& overview) { return OverviewPage(overview).render(); }
+
+std::string moments_html(const Overview& overview) {
+  return OverviewPage(overview).render_moments();
+}
+
+std::string_view overview_style() { return kOverviewStyle; }
 
 std::string comparison_html(const Overview& overview) {
   std::string html = overview_html(overview) + "<h2>Each run by itself</h2>\n";

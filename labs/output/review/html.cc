@@ -1,8 +1,11 @@
-// A review as one page without scripts. Each figure links to a card that offers its run as a file.
+// A review as one page that needs no network. Each figure links to a card that offers its run as a file.
 #include <cctype>
 
+#include "labs/engine/record/run_file.h"
+#include "labs/engine/replay/record_recipe.h"
 #include "labs/output/diagram/system_graph.h"
 #include "labs/output/exports/html_page.h"
+#include "labs/output/exports/overview_html.h"
 #include "labs/output/exports/svg.h"
 #include "labs/output/review/load_plot.h"
 #include "labs/output/review/writers.h"
@@ -14,6 +17,7 @@ namespace reports {
 namespace {
 
 constexpr float kHtmlPlotHeight = 360;
+constexpr core::Duration kCalmBefore = std::chrono::seconds(5);
 constexpr std::string_view kReviewStyle = R"(
 h1~h1{margin-top:4rem}th{font-weight:400}pre{overflow:auto}details{margin-top:1rem}
 a{color:inherit}td a{text-decoration:underline dotted var(--rule)}td a:hover{text-decoration:underline}
@@ -22,6 +26,7 @@ a{color:inherit}td a{text-decoration:underline dotted var(--rule)}td a:hover{tex
 .matrix td+td:not(:empty){background:color-mix(in srgb,currentColor 12%,transparent)}
 .run{display:none;position:fixed;inset:8vh 12vw;overflow:auto;padding:0 2rem 1rem;
 background:var(--ground);border-radius:10px;box-shadow:0 0 0 100vmax #0009}.run:target{display:block}
+@media print{.matrix td,.matrix th{min-width:0}}
 )";
 
 std::string escape_html(std::string_view text) {
@@ -49,10 +54,21 @@ std::string download_link(const std::string& name, std::string_view content) {
   return link + "\">Download " + name + "</a>";
 }
 
+// The first of the faults that do the most harm, or else the highest load. Null if nothing was run.
+const review::Evidence* gravest_run(const review::Report& report) {
+  const review::FaultResult* gravest = nullptr;
+  for (const review::FaultResult& fault : report.faults)
+    if (!fault.run.empty() && (gravest == nullptr || fault.harm > gravest->harm)) gravest = &fault;
+  if (gravest != nullptr) return &gravest->run;
+  const std::vector<review::LoadPoint>& curve = report.load.curve;
+  return curve.empty() || curve.back().run.empty() ? nullptr : &curve.back().run;
+}
+
 class ReviewPage {
  public:
   ReviewPage(const std::string& title, RunIndex& runs) : runs_(runs) {
-    exports::put_page_head(out_, title, kReviewStyle);
+    exports::put_page_head(out_, title,
+                           std::string(exports::overview_style()) + std::string(kReviewStyle));
   }
 
   void put_comparison(const Reviewed& first, const Reviewed& second) {
@@ -79,6 +95,7 @@ class ReviewPage {
     put_plot(load_plot(reviewed));
     if (!report.faults.empty()) put_element("h2", "If this fails, what do users notice?");
     for (const Table& table : fault_matrices(report)) put_table(table, "matrix");
+    put_gravest_run(report);
     for (const Table& table : details) put_table(table);
     put_table(assumptions_table(reviewed.design.assumptions));
     out_ += "<details><summary>The design</summary><p>" +
@@ -121,7 +138,28 @@ class ReviewPage {
     exports::SvgPainter svg("The system");
     const float height = diagram::paint_system(svg, system, {kMargin, kMargin},
                                                exports::kPictureWidth - 2 * kMargin);
-    out_ += svg.to_document(height + 2 * kMargin, false);
+    out_ += "<div class=\"scroll\">" + svg.to_document(height + 2 * kMargin, false) + "</div>";
+  }
+
+  // A review keeps only the inputs of its runs, so this one is repeated.
+  void put_gravest_run(const review::Report& report) {
+    const review::Evidence* const evidence = gravest_run(report);
+    if (evidence == nullptr) return;
+    put_element("h2", evidence->title + ", step by step");
+    try {
+      const auto ignore = [](double) {};
+      const auto run = compare::run_from_recording(
+          replay::record_recipe(review::recipe_of(*evidence, ""), "", ignore).recording, "",
+          ignore);
+      const overview::Overview told =
+          overview::make_overview({run}, std::max(core::kStart, evidence->focus - kCalmBefore));
+      out_ +=
+          "<p>" + sentence_html(told.headline) + ". " + link(*evidence, "Get this run.") + "</p>\n";
+      put_element("p", scale_note(*evidence));
+      out_ += exports::moments_html(told);
+    } catch (const record::StoreError& error) {
+      put_element("p", std::string("It could not be repeated: ") + error.what());
+    }
   }
 
   void put_plot(const LoadPlot& plot) {
@@ -135,7 +173,7 @@ class ReviewPage {
           link(cell.run, "<circle r=\"9\" opacity=\"0\" cx=\"" + strings::format_fixed(at.x, 0) +
                              "\" cy=\"" + strings::format_fixed(at.y, 0) + "\"><title>" +
                              escape_html(cell.text) + "</title></circle>");
-    out_ += svg.to_document(kHtmlPlotHeight, false);
+    out_ += "<div class=\"scroll\">" + svg.to_document(kHtmlPlotHeight, false) + "</div>";
     out_.insert(out_.rfind("</svg>"), links);
   }
 

@@ -171,14 +171,14 @@ TEST(KilledRun, HasItsTablesUpToItsLastEvent) {
 
 // The page is loaded with one more script, which moves the slider and then writes down what is visible.
 constexpr const char* kProbe = R"(<script>
-const seen = [];
+const seen = [], slider = document.querySelector(".slider input");
 for (let i = 0; i <= slider.max; i++) {
   slider.value = i;
   slider.dispatchEvent(new Event("input"));
   seen.push([...document.querySelectorAll(".card svg")].filter(svg => svg.getBoundingClientRect().width > 0).map(svg => svg.textContent).join());
 }
 const texts = [...document.querySelectorAll(".card text, .columns text")].map(text => text.getBoundingClientRect().height).filter(height => height > 0);
-document.title = `width ${innerWidth}, overflow ${document.documentElement.scrollWidth > innerWidth}, pictures ${new Set(seen).size > 2}, ` +
+document.title = `width ${innerWidth}, overflow ${document.documentElement.scrollWidth > innerWidth}, pictures ${new Set(seen).size >= STATES}, ` +
                  `legible ${Math.min(...texts) >= 9}, fetched ${performance.getEntriesByType("resource").length}`;
 parent.postMessage(document.title, "*");
 </script></body>)";
@@ -186,6 +186,11 @@ parent.postMessage(document.title, "*");
 TEST_F(TwoRuns, TheirReportsWorkInChromiumOnAPhoneOnADesktopAndOnPaper) {
   ASSERT_EQ(faultline({"compare", "a.run", "b.run", "--out", "two.html"}, here).code, 0);
   ASSERT_EQ(faultline({"export", "a.run", "--format", "html", "--out", "one.html"}, here).code, 0);
+  ASSERT_LE(faultline({"review", source_path("tests/app/one-service.md"), "--quick", "--html",
+                       "review.html"},
+                      here)
+                .code,
+            2);
   const auto chromium = [&](const std::string& task, const std::string& page) {
     return program::run({"chromium", "--headless", "--no-sandbox", "--disable-gpu",
                          "--disable-background-networking", "--disable-component-update",
@@ -193,9 +198,12 @@ TEST_F(TwoRuns, TheirReportsWorkInChromiumOnAPhoneOnADesktopAndOnPaper) {
                          "--user-data-dir=" + (folder / "profile"), task,
                          "file://" + (folder / page)});
   };
-  for (const std::string page : {"one.html", "two.html"}) {
+  for (const std::string page : {"one.html", "two.html", "review.html"}) {
+    // The design's one service is either up or down.
+    const std::string probe =
+        strings::replace_all(kProbe, "STATES", page == "review.html" ? "2" : "3");
     folder.file("probed.html",
-                strings::replace_all(program::text_of(folder / page), "</body>", kProbe));
+                strings::replace_all(program::text_of(folder / page), "</body>", probe));
     // Chromium's own window cannot be as narrow as a phone.
     folder.file(
         "frames.html",
@@ -212,7 +220,8 @@ TEST_F(TwoRuns, TheirReportsWorkInChromiumOnAPhoneOnADesktopAndOnPaper) {
     std::smatch pages;
     ASSERT_TRUE(pdf.starts_with("%PDF") &&
                 std::regex_search(pdf, pages, std::regex(R"(/Type /Pages\s+/Count (\d+))")));
-    EXPECT_LE(std::stoi(pages[1]), 4) << "only one of its diagrams is printed";
+    EXPECT_LE(std::stoi(pages[1]), page == "review.html" ? 8 : 4)
+        << "only one of its diagrams is printed";
   }
 }
 
