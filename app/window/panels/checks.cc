@@ -117,7 +117,8 @@ Color ChecksPanel::tab_status_color(const RunView& view) const {
     any_passed = any_passed || promise.state == InvariantRow::State::holds ||
                  promise.state == InvariantRow::State::later;
   }
-  if (line_ != view.line.unique_id()) return theme().faint;
+  // Plain tables hold no operations that could be checked.
+  if (line_ != view.line.unique_id() || view.run.is_restored()) return theme().faint;
   for (const CheckResult& finding : findings_)
     if (finding.answer == check::Verdict::Answer::broken) return theme().bad;
   // No client has done anything.
