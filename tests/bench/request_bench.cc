@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/run_store.h"
 #include "labs/engine/world/simulated.h"
 #include "labs/guide/lab_state.h"
@@ -29,7 +30,7 @@ group = [
 constexpr int kPathRequests = 40'000;
 
 // CPU seconds per request. Without a path, it is not recorded.
-double request_cost(int rate, const std::string& path = "") {
+double request_cost(int rate, const std::string& path = "", bool has_tables = true) {
   world::System system = guide::parse_system_toml(kRequestPath, catalog::kind_resolver());
   guide::apply_settings(system, {"users.mix.reads=0.9", "service.time=2ms", "users.rate=1"});
   world::SimulatedWorld world(system, 1);
@@ -41,7 +42,9 @@ double request_cost(int rate, const std::string& path = "") {
   record::Recording recording(header);
   std::optional<record::RunStore> store;
   if (!path.empty()) {
-    store.emplace(recording, path, record::RunStore::Options{.write_only = true});
+    record::RunStore::Options options{.write_only = true};
+    if (has_tables) options.tables = outcome::make_table_builder;
+    store.emplace(recording, path, options);
     world.add_listener(&recording);
   }
   world.run_for(std::chrono::seconds(1));  // The routing tables arrive.
@@ -70,13 +73,20 @@ void requests_bench(Report& report) {
 }
 
 void record_bench(Report& report) {
-  double plain = 1, recorded = 1, bytes = 0;
-  for (int round = 0; round < scaled(3); ++round) {
+  double plain = 1, recorded = 1, bytes = 0, only_blocks = 1, block_bytes = 0;
+  for (int round = 0; round < scaled(4); ++round) {
     const Scratch scratch;
     plain = std::min(plain, request_cost(5'000));
-    recorded = std::min(recorded, request_cost(5'000, scratch.path + "/run"));
-    bytes = static_cast<double>(std::filesystem::file_size(scratch.path + "/run"));
+    // The first recording of a round costs more, so they take turns.
+    for (const bool has_tables : {round % 2 == 0, round % 2 != 0}) {
+      const std::string path = scratch.path + (has_tables ? "/run" : "/blocks");
+      double& least = has_tables ? recorded : only_blocks;
+      least = std::min(least, request_cost(5'000, path, has_tables));
+      (has_tables ? bytes : block_bytes) = static_cast<double>(std::filesystem::file_size(path));
+    }
   }
+  report.add({"with plain tables / without, in CPU time", recorded / only_blocks, "", "<= 1.1"});
+  report.add({"with plain tables / without, in bytes", bytes / block_bytes, "", "<= 2"});
   report.add({"a recorded request", recorded * 1e6, "us", ""});
   report.add({"recorded / not recorded, per CPU second", plain / recorded, "", ">= 0.6"});
   report.add({"run file", bytes / kPathRequests, "bytes/request", "<= 1000"});
