@@ -93,8 +93,9 @@ std::string commands_table_text(const RunComparison& compared, bool show_all) {
     row.push_back(escape_line(given.command));
   }
   if (rows.size() == 1)
-    return same == 0
-               ? "no commands were given\n"
+    return same == 0 ? "no commands were given\n"
+           : same == 1
+               ? "the same command at the same time\n"
                : "the same " + strings::format_integer(same) + " commands at the same times\n";
   return format_table(rows);
 }

@@ -29,6 +29,18 @@ UserFigure failed_share(const std::string& endpoint, const outcome::Requests& re
           .is_detail = !endpoint.empty()};
 }
 
+// To be refused at once is better than to wait in vain, and not to know what has happened.
+UserFigure unanswered_share(const outcome::Requests& requests) {
+  const double ended = std::max(1.0, static_cast<double>(requests.ended()));
+  return {.name = "Failed without any answer",
+          .unit = "percent",
+          .clause = "@ of requests waited in vain for an answer",
+          .value = 100 * static_cast<double>(requests.unknown) / ended,
+          .noise = failed_share("", requests).noise,
+          .is_detail = true,
+          .topic = UserFigure::Topic::unanswered};
+}
+
 void add_latency(const std::string& endpoint, const outcome::Requests& requests, double share,
                  std::vector<UserFigure>& figures) {
   const std::string which = share == 0.5 ? "median" : "p99";
@@ -101,6 +113,7 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
     for (const outcome::Endpoint& endpoint : all.endpoints)
       if (has_several) figures.push_back(failed_share(endpoint.name, endpoint.requests));
     figures.push_back({"Length of outages", "ms", "outages lasted @", outage_ms, kNoiseOfOutageMs});
+    figures.push_back(unanswered_share(all.all));
   }
   for (const outcome::Subscription& subscription : all.subscriptions)
     add_subscription(account, all, subscription, figures);

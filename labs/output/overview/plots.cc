@@ -67,6 +67,16 @@ class PlotMaker {
           }));
   }
 
+  void add_unanswered(std::vector<Plot>& plots) const {
+    if (!decides(compare::UserFigure::Topic::unanswered)) return;
+    plots.push_back(requests_plot(
+        "", "Failed without any answer", "percent", [](const outcome::Requests& requests) {
+          return requests.ended() == 0 ? kNoValue
+                                       : 100 * static_cast<double>(requests.unknown) /
+                                             static_cast<double>(requests.ended());
+        }));
+  }
+
   void add_throughput(std::vector<Plot>& plots) const {
     if (!decides(compare::UserFigure::Topic::throughput)) return;
     Plot plot = requests_plot("", "Requests answered", "/s", [](const outcome::Requests& requests) {
@@ -241,6 +251,7 @@ void add_plots(const Runs& runs, const Labs& labs, Overview& overview) {
   const double enough = runs.size() > 1 ? 0.2 : 0.4;
   const PlotMaker maker(runs, overview);
   maker.add_success(overview.plots);
+  maker.add_unanswered(overview.plots);
   maker.add_throughput(overview.plots);
   maker.add_latency_and_backlog(overview.plots);
   std::size_t plots = 0;

@@ -107,6 +107,14 @@ TEST(Overview, AShortSpikeIsADifferenceAndTheHeadlinesFigureHasAPlot) {
   EXPECT_EQ(two.plots.at(0).title, "Latency of answers, p99");
 }
 
+TEST(Overview, FailingFastIsBetterThanWaitingInVain) {
+  const auto run = [](const std::vector<std::string>& settings) {
+    return run_for(recipe_for("shop", 1, 7s, {{1s, "delay payment 400ms"}}, settings));
+  };
+  const Overview two = make_overview({run({}), run({"orders.to.payment.breakers=off"})});
+  EXPECT_EQ(row_named(two, "Failed without any answer").best, 0u);
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
