@@ -154,6 +154,10 @@ void add_moments(const Runs& runs, Overview& overview) {
   const bool has_worst = std::ranges::any_of(overview.runs, [](const RunCard& run) {
     return run.summary.health != outcome::Health::normal;
   });
+  if (!moments.empty())
+    if (const core::Time before = std::ranges::min(moments, {}, &Moment::at).at - kTogether;
+        before > overview.time.from + 1s)
+      moments.push_back({before, "Before anything happened", in_all, before});
   const std::string shown_first = has_worst ? "The worst moment" : "The end";
   if (has_worst) moments.push_back({worst, shown_first, in_all, worst});
   moments.push_back({end, "The end", in_all, end});

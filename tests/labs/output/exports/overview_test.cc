@@ -33,7 +33,8 @@ TEST(Overview, OfOneRunTellsWhoSufferedForHowLongAndAfterWhat) {
     EXPECT_EQ(frame.health == outcome::Health::failing, frame.name == "payment") << frame.name;
   for (const diagram::Frame& frame : one.runs[0].sketches.back().frames)
     EXPECT_EQ(frame.health, outcome::Health::normal) << frame.name;
-  EXPECT_EQ(one.moments.front().text, "Added 400 ms of delay at payment");
+  EXPECT_EQ(one.moments.front().text, "Before anything happened");
+  EXPECT_EQ(one.moments.at(1).text, "Added 400 ms of delay at payment");
   EXPECT_EQ(one.plots.front().title, "Checkout: success");
 }
 
