@@ -123,8 +123,8 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
     if (group.kind == nullptr) return;
     if (!view.status.attempt) draw_node_count(view, group, actions);
     draw_list(view, *node, sort_settings(*group.kind), actions);
-    const DrawnSteps steps =
-        draw_running_handlers(view, node->group, tracker_.settings_at(view)[node->id - 1]);
+    const DrawnSteps steps = draw_running_handlers(
+        view, node->group, tracker_.settings_at(view)[node->id - 1], insides_);
     draw_connection_links(view, *node, steps, selection);
     if (const world::Group* const declared = view.lab.system.find(node->group);
         declared != nullptr && declared->kind->calls_interfaces())

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "app/window/panels/insides/insides_cache.h"
 #include "app/window/panels/settings/controls.h"
 #include "app/window/panels/settings/setting_list.h"
 #include "app/window/panels/settings/values.h"
@@ -37,6 +38,7 @@ struct SettingsPanel {
   void draw_world_settings(const RunView& view, ActionQueue& actions);
 
   SettingsTracker tracker_;
+  InsidesCache insides_;
   ActiveEdit holding_;
   SettingList list_;
   std::string listed_;      // The group and the connection that `list_` shows.

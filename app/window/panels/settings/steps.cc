@@ -1,6 +1,7 @@
 #include "app/window/panels/settings/steps.h"
 
 #include "app/window/pages/canvas/handler_edits.h"
+#include "app/window/panels/topology/build_drawing.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/output/charts/key_figure.h"
@@ -15,7 +16,7 @@ constexpr float kParallelIndent = 18;
 
 // "timeout 300 ms · 2 attempts · breaker closed"
 std::string describe_connection(const NodeSettings& settings, const std::string& callee,
-                                bool is_breaker_open) {
+                                core::BreakerViewState breaker) {
   const auto value_of = [&](const char* name) {
     const auto found = settings.find(world::connection_prefix(callee) + name);
     return found == settings.end() ? "" : found->second;
@@ -26,14 +27,28 @@ std::string describe_connection(const NodeSettings& settings, const std::string&
   if (std::uint64_t attempts = 0; core::parse(value_of("retry.attempts"), attempts) && attempts > 1)
     parts.push_back(strings::format_integer(attempts, "attempt"));
   if (const std::string breakers = value_of("breakers"); !breakers.empty() && breakers != "off")
-    parts.emplace_back(is_breaker_open ? "breaker open" : "breaker closed");
+    parts.push_back(breaker_text(breaker));
   return strings::join(parts, " \u00b7 ");
+}
+
+// As on the line between them.
+core::BreakerViewState worst_breaker(const RunView& view, InsidesCache& insides,
+                                     const std::string& caller, const std::string& callee) {
+  core::BreakerViewState worst{};
+  for (const record::NodeInfo& node : view.run.header().nodes) {
+    if (node.group != caller || !view.moment.nodes[node.id - 1].spell.up) continue;
+    for (const core::BreakerView& breaker : insides.picture(view, node).switches)
+      if (const record::NodeInfo* const to = view.run.node(breaker.to);
+          to != nullptr && to->group == callee)
+        worst = std::max(worst, breaker.state);
+  }
+  return worst;
 }
 
 // The outcome counts calls by group, so all steps that call one group share its figures.
 void draw_running_action(const outcome::Outcome& recent, const std::string& group,
                          const NodeSettings& settings, const handlers::Action& action,
-                         std::size_t step, std::size_t place) {
+                         core::BreakerViewState breaker, std::size_t step, std::size_t place) {
   const outcome::Connection* const calls = recent.find_connection(group, action.group);
   const outcome::Connection* worst = recent.find_connection(group, action.via);
   if (worst == nullptr || (calls != nullptr && calls->failed_share() >= worst->failed_share()))
@@ -44,8 +59,7 @@ void draw_running_action(const outcome::Outcome& recent, const std::string& grou
   const auto ms = calls == nullptr ? std::nullopt : calls->mean_answer_ms();
   draw_action_text(action, step, place,
                    {.time = ms ? charts::figure_text(*ms, "ms") : "",
-                    .connection = describe_connection(settings, action.group,
-                                                      calls != nullptr && calls->is_breaker_open)});
+                    .connection = describe_connection(settings, action.group, breaker)});
   if (color == 0) return;
   paragraph(
       charts::figure_text(100 * failed, "percent") + " of calls to " + worst->callee + " fail",
@@ -77,7 +91,7 @@ void draw_action_text(const handlers::Action& action, std::size_t step, std::siz
 }
 
 DrawnSteps draw_running_handlers(const RunView& view, const std::string& group,
-                                 const NodeSettings& settings) {
+                                 const NodeSettings& settings, InsidesCache& insides) {
   DrawnSteps drawn;
   if (view.is_open_incident()) return drawn;
   const outcome::Outcome& recent = view.line.recent_outcome(view.at);
@@ -92,7 +106,8 @@ DrawnSteps draw_running_handlers(const RunView& view, const std::string& group,
       for (std::size_t place = 0; place < steps[step].size(); ++place) {
         const handlers::Action& action = steps[step][place];
         if (place > 0) ImGui::Indent(px(kParallelIndent));
-        draw_running_action(recent, group, settings, action, step, place);
+        draw_running_action(recent, group, settings, action,
+                            worst_breaker(view, insides, group, action.group), step, place);
         if (place > 0) ImGui::Unindent(px(kParallelIndent));
         if (!settings.contains(world::connection_prefix(action.group) + "timeout")) continue;
         drawn.callees.insert(action.group);

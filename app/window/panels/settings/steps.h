@@ -2,6 +2,7 @@
 #pragma once
 #include <set>
 
+#include "app/window/panels/insides/insides_cache.h"
 #include "app/window/panels/settings/values.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -23,6 +24,6 @@ struct DrawnSteps {
 };
 // What the nodes of this group do now. A step whose calls fail stands out.
 DrawnSteps draw_running_handlers(const RunView& view, const std::string& group,
-                                 const NodeSettings& settings);
+                                 const NodeSettings& settings, InsidesCache& insides);
 
 }  // namespace window

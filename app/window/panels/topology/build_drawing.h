@@ -25,6 +25,7 @@ void add_nodes(const RunView& view, const Selection& selection, const ClusterLay
 void add_links(const RunView& view, const Selection& selection, const ClusterLayout& places,
                const Viewport& lens, Drawing& out);
 // For a system, after the nodes: first its lines, and then its frames, whose health depends on them.
+std::string breaker_text(core::BreakerViewState state);  // "breaker half open"
 void add_connections(const RunView& view, const Selection& selection, const ClusterLayout& places,
                      const Viewport& lens, Drawing& out);
 void add_frames(const RunView& view, const Selection& selection, const ClusterLayout& places,

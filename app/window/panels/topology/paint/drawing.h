@@ -156,8 +156,8 @@ struct DrawnConnection : diagram::Line {
   std::size_t caller = 0, callee = 0;  // Frames.
   double rate = 0, retries = 0;        // Per second.
   double failed_share = 0;
-  bool is_breaker_open = false;
-  bool has_link_fault = false;  // Then its callee is not to blame for failures.
+  core::BreakerViewState breaker{};  // The worst of its callers' breakers.
+  bool has_link_fault = false;       // Then its callee is not to blame for failures.
   std::string label{};
   // What it carries, with rates: a gateway's routes or, between regions, the connections, the busiest first.
   std::vector<std::pair<std::string, double>> carried{};

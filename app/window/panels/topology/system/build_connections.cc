@@ -178,7 +178,7 @@ class ConnectionBuilder {
       drawn.rate = recent_.per_second(calls->calls);
       drawn.retries = recent_.per_second(calls->retries);
       drawn.failed_share = calls->failed_share();
-      drawn.is_breaker_open = calls->is_breaker_open;
+      if (calls->is_breaker_open) drawn.breaker = core::BreakerViewState::open;
     } else {
       add_messages(counts, drawn);
     }
@@ -261,7 +261,8 @@ class ConnectionBuilder {
   static void judge_calls(DrawnConnection& drawn) {
     drawn.health = outcome::health_of(drawn.failed_share);
     // A breaker is a state of this very moment, and its failures enter the stretch only with the next tick.
-    if (drawn.is_breaker_open) drawn.health = std::max(drawn.health, Health::degraded);
+    if (drawn.breaker == core::BreakerViewState::open)
+      drawn.health = std::max(drawn.health, Health::degraded);
   }
 
   // Retries get a second line, if they are many.
@@ -351,7 +352,25 @@ class ConnectionBuilder {
   std::set<std::pair<core::NodeId, core::NodeId>> busy_links_;  // Within frames; lower ID first.
 };
 
+// The outcome knows only whether a breaker is open, and not on which line between regions or cells.
+void add_breakers_of_nodes(const ClusterLayout& places, Drawing& out) {
+  for (std::size_t site = 0; site < places.sites.size(); ++site)
+    for (const core::BreakerView& breaker : out.nodes[site].switches) {
+      if (breaker.to - 1 >= places.site_of.size()) continue;
+      const std::size_t frame = places.sites[site].frame;
+      const FrameLine* const line = places.line_between(frame, places.site_for(breaker.to).frame);
+      if (line == nullptr || line->to == frame) continue;
+      core::BreakerViewState& worst =
+          out.connections[static_cast<std::size_t>(line - places.lines.data())].breaker;
+      worst = std::max(worst, breaker.state);
+    }
+}
+
 }  // namespace
+
+std::string breaker_text(core::BreakerViewState state) {
+  return "breaker " + strings::replace_all(std::string(core::name_of(state)), "_", " ");
+}
 
 void add_connections(const RunView& view, const Selection& selection, const ClusterLayout& places,
                      const Viewport& lens, Drawing& out) {
@@ -366,6 +385,7 @@ void add_connections(const RunView& view, const Selection& selection, const Clus
          places.line_between(places.site_for(selection.link_from).frame,
                              places.site_for(selection.link_to).frame) == &places.lines[i]);
   }
+  add_breakers_of_nodes(places, out);
   for (DrawnLink& link : out.links) link.is_busy = builder.is_busy(link);
 }
 

@@ -99,7 +99,7 @@ class FrameBuilder {
       if (line.has_link_fault) continue;
       incoming_ = std::max(incoming_, line.health);
       failed_rate_ += line.rate * line.failed_share;
-      is_shielded_ = is_shielded_ || line.is_breaker_open;
+      breaker_ = std::max(breaker_, line.breaker);
     }
   }
 
@@ -449,7 +449,7 @@ class FrameBuilder {
   }
 
   std::string failing_calls_text() const {
-    if (is_shielded_) return "breaker blocks calls";
+    if (breaker_ != core::BreakerViewState::closed) return breaker_text(breaker_);
     return failed_rate_ < 0.5
                ? "calls to it fail"
                : "fails " + strings::format_count(std::round(failed_rate_)) + " calls/s";
@@ -481,7 +481,7 @@ class FrameBuilder {
   const world::Group& declared_;
   Health incoming_ = Health::normal, outgoing_ = Health::normal;  // The worst of its lines.
   bool is_called_ = false;
-  bool is_shielded_ = false;  // A breaker keeps calls from it.
+  core::BreakerViewState breaker_{};  // The worst of those before it.
   double served_rate_ = 0, failed_rate_ = 0;
   std::map<std::uint64_t, Shard> shards_;
   std::string shard_noun_ = "shard";

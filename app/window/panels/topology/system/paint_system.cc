@@ -214,7 +214,7 @@ void paint_frames_and_lines(ImDrawList& list, const Drawing& drawing, HitResult 
     // The chip of an open breaker takes the middle.
     if (!line.label.empty())
       paint_line_label(list, line.label, health_color(line.health, theme().muted), line, drawing,
-                       line.is_breaker_open ? 0.25f : 0.5f);
+                       line.breaker != core::BreakerViewState::closed ? 0.25f : 0.5f);
     const Point middle = line.at(0.5f);
     add_test_probe(
         "line:" + drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,

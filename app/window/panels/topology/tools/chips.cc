@@ -1,5 +1,6 @@
 #include "app/window/panels/topology/tools/chips.h"
 
+#include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/regions/region_state.h"
 #include "app/window/widgets/text_space.h"
 #include "app/window/widgets/widgets.h"
@@ -99,14 +100,11 @@ struct Guards {
   void add(const core::AdmissionLimit& other) {
     if (!is_full()) limit = other;
   }
-  // A chip that is wider than the gap between two frames would be pushed onto another line.
-  void add_chips(const std::string& owner, const Box& anchor, std::vector<Chip>& chips,
-                 bool is_cramped = false) const {
-    const std::string noun = is_cramped ? "" : "breaker ";
-    if (breaker == core::BreakerViewState::open)
-      chips.push_back({owner, noun + "open", Health::failing, anchor});
-    if (breaker == core::BreakerViewState::half_open)
-      chips.push_back({owner, noun + "half open", Health::degraded, anchor});
+  void add_chips(const std::string& owner, const Box& anchor, std::vector<Chip>& chips) const {
+    if (breaker != core::BreakerViewState::closed)
+      chips.push_back({owner, breaker_text(breaker),
+                       breaker == core::BreakerViewState::open ? Health::failing : Health::degraded,
+                       anchor});
     if (limit)
       chips.push_back(
           {owner, limit_text(*limit), is_full() ? Health::failing : Health::normal, anchor});
@@ -127,7 +125,12 @@ void add_guard_chips(const ClusterLayout& places, const Drawing& drawing, std::s
   const bool is_first_to_callee =
       &*std::ranges::find(drawing.connections, line.callee, &DrawnConnection::callee) == &line;
   Guards guards;
-  if (line.is_breaker_open) guards.breaker = core::BreakerViewState::open;
+  // In a narrow gap, a chip would lie on other lines too. The card at the arrow's tip then says it.
+  const DrawnFrame& callee = drawing.frames[line.callee];
+  if (std::abs(line.b.x - line.a.x) >= px(100) || callee.is_open ||
+      callee.box.height() < px(diagram::kStripHeight - 1) ||
+      callee.status != breaker_text(line.breaker))
+    guards.breaker = line.breaker;
   for (std::size_t site = 0; site < places.sites.size(); ++site) {
     const std::size_t frame = places.sites[site].frame;
     const auto is_on_line = [&](core::NodeId to) {
@@ -135,13 +138,11 @@ void add_guard_chips(const ClusterLayout& places, const Drawing& drawing, std::s
       return to <= places.site_of.size() && frame != line.callee &&
              places.line_between(frame, places.site_for(to).frame) == &places.lines[index];
     };
-    for (const core::BreakerView& view : drawing.nodes[site].switches)
-      if (view.to != core::kNobody && is_on_line(view.to)) guards.add(view);
     for (const core::AdmissionLimit& limit : drawing.nodes[site].gates)
       if (is_on_line(limit.to)) guards.add(limit);
   }
   guards.add_chips(drawing.frames[line.caller].name + ">" + drawing.frames[line.callee].name,
-                   point_box(line.at(0.5f)), chips, distance(line.a, line.b) < px(90));
+                   point_box(line.at(0.5f)), chips);
 }
 
 Point nearest_in(const Box& box, Point to) {
