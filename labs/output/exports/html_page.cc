@@ -22,7 +22,7 @@ constexpr std::string_view kPageStyle =
     "@media "
     "print{body{margin:0;max-width:none;font-size:11px}h2{break-after:avoid}svg,tr{break-inside:"
     "avoid}.scroll "
-    "svg{min-width:0}}";
+    "svg{min-width:0;max-height:88vh}}";
 
 void put_page_style(std::string& out, std::string_view more_css) {
   const auto put = [&](const charts::Theme& theme) {

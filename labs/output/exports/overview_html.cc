@@ -31,7 +31,8 @@ constexpr std::string_view kOverviewStyle =
     ".slider input{width:100%;margin:.4rem 0}.moment{cursor:pointer}.now td{font-weight:600}"
     ".narrow{display:none}@media screen and "
     "(max-width:480px){.wide{display:none}.narrow{display:block}h1{font-size:1.35rem}}"
-    "@media print{.slider input{display:none}}";
+    "@media print{.slider input{display:none}.columns{grid-template-columns:1fr 1fr;gap:0 "
+    "1.5rem}h1{font-size:1.3rem}}";
 
 // It ends the element whose moments it shows.
 constexpr std::string_view kSliderScript = R"js(<script>{
@@ -113,7 +114,8 @@ class OverviewPage {
                     prose(overview_.title) + ": " + what +
                         " in Faultline, a lab for distributed systems") +
             "\n";
-    out_ += element("h1", "", prose(overview_.headline)) + "\n";
+    out_ +=
+        element("h1", "", strings::replace_all(prose(overview_.headline), " %", "&#160;%")) + "\n";
     out_ += element("p", "lead", prose(strings::join(overview_.lead, " "))) + "\n";
     for (const std::string& caveat : overview_.caveats)
       out_ += element("p", "warn", prose(caveat)) + "\n";
