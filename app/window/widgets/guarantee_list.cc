@@ -49,6 +49,7 @@ void draw_guarantee_list(const core::Offer& offer) {
     std::erase(reason, '`');
     paragraph(reason, theme().muted, ui().fonts.small);
     ImGui::Unindent(px(20));
+    gap(3);
   }
 }
 

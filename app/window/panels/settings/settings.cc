@@ -125,6 +125,9 @@ void SettingsPanel::draw(const RunView& view, Selection& selection, ActionQueue&
     draw_list(view, *node, sort_settings(*group.kind), actions);
     const DrawnSteps steps = draw_running_handlers(
         view, node->group, tracker_.settings_at(view)[node->id - 1], insides_);
+    if (!steps.callees.empty() && !view.status.attempt &&
+        flat_button("Edit the steps", "Add, change or remove steps and endpoints"))
+      actions.enqueue(OpenDialog{"edit"});
     draw_connection_links(view, *node, steps, selection);
     if (const world::Group* const declared = view.lab.system.find(node->group);
         declared != nullptr && declared->kind->calls_interfaces())

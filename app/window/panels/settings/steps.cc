@@ -83,8 +83,17 @@ bool is_step_clicked(const std::string& callee) {
 void draw_action_text(const handlers::Action& action, std::size_t step, std::size_t place,
                       const RunningAction& running) {
   const std::string number = place == 0 ? std::to_string(step + 1) + "  " : "and, in parallel: ";
-  paragraph(number + describe_action(action), theme().text);
-  std::vector<std::string> notes{running.time.empty() ? "" : "takes " + running.time,
+  const std::string title = number + describe_action(action);
+  const ImVec2 at = ImGui::GetCursorScreenPos();
+  const float width = ImGui::GetContentRegionAvail().x;
+  paragraph(title, theme().text);
+  // The times form a column, where the title leaves room for it.
+  const bool has_room =
+      text_size(title).x + text_size(running.time, ui().fonts.small_mono).x + px(8) <= width;
+  if (has_room && !running.time.empty())
+    draw_text(*ImGui::GetWindowDrawList(), {at.x + width, at.y + px(1)}, running.time,
+              theme().muted, ui().fonts.small_mono, 1);
+  std::vector<std::string> notes{has_room || running.time.empty() ? "" : "takes " + running.time,
                                  running.connection, describe_options(action)};
   std::erase(notes, "");
   if (!notes.empty()) paragraph(strings::join(notes, " \u00b7 "), theme().muted, ui().fonts.small);

@@ -255,7 +255,7 @@ class ConnectionBuilder {
     for (const outcome::Connection& calls : recent_.connections)
       busiest = std::max(busiest, recent_.per_second(calls.calls));
     const double widest = std::clamp(2 * std::log10(busiest), kThinnest, kThickest);
-    return static_cast<float>(std::lerp(kThinnest, widest, std::sqrt(rate / busiest)));
+    return static_cast<float>(std::lerp(kThinnest, widest, std::pow(rate / busiest, 0.75)));
   }
 
   static void judge_calls(DrawnConnection& drawn) {
