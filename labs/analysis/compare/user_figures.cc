@@ -141,14 +141,17 @@ std::vector<UserFigure> promise_figures(const record::Recording& run, const guid
   if (!model || history.operations().empty()) return {};
   std::vector<UserFigure> figures;
   for (const check::Promise promise : promises) {
-    const auto answer = check::check_promise(history, promise, *model,
-                                             {.time = std::chrono::seconds(2), .smallest = false})
-                            .answer;
+    const check::Verdict verdict = check::check_promise(
+        history, promise, *model, {.time = std::chrono::seconds(2), .smallest = false});
     const std::string name = "\u201c" + core::text(promise) + "\u201d";
-    if (answer != check::Verdict::Answer::unknown)
-      figures.push_back({"The guarantee " + name, std::string(kKept),
-                         "the guarantee " + name + " was @",
-                         answer == check::Verdict::Answer::kept ? 1.0 : 0.0, kAnyCount, true});
+    if (verdict.answer == check::Verdict::Answer::unknown) continue;
+    figures.push_back({.name = "The guarantee " + name,
+                       .unit = std::string(kKept),
+                       .clause = "the guarantee " + name + " was @",
+                       .value = verdict.answer == check::Verdict::Answer::kept ? 1.0 : 0.0,
+                       .noise = kAnyCount,
+                       .is_higher_better = true,
+                       .why = verdict.reason});
   }
   return figures;
 } catch (const check::BadHistory&) {

@@ -23,6 +23,7 @@ struct UserFigure {
   bool is_higher_better = false;
   bool is_detail = false;  // It is about one endpoint or one subscriber.
   Topic topic{};
+  std::string why{};  // A promise was broken.
 };
 
 // The gravest first.

@@ -145,9 +145,11 @@ class Narrator {
         say(strings::format_integer(each.doubled, "message") + " reached " + each.subscriber +
             " more than once.");
     }
-    if (summary_.details.size() == before && all_.violations.empty() && all_.all.offered() > 0)
-      say("No node reported a lost write or a broken guarantee" +
+    if (summary_.details.size() == before && all_.violations.empty() && all_.all.offered() > 0) {
+      summary_.all_clear = before;
+      say("No node noticed a lost write or a broken invariant" +
           std::string(all_.subscriptions.empty() ? "." : ", and no message was lost."));
+    }
     if (all_.all.unknown > 0)
       say(strings::format_integer(all_.all.unknown) +
           " of the failed requests got no answer, and may have taken effect.");

@@ -1,6 +1,7 @@
 // A whole run, or a long stretch of it, in a few sentences: who was affected, for how long, after what, and whether
 // anything was lost. `run`, `show`, the Runs page, comparisons and reports all open with it.
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,8 @@ struct Summary {
   // "100 % of checkout requests failed for 12 s, from 8.0 s to 20.0 s, after `delay payment 400ms`."
   std::string verdict;
   std::vector<std::string> details{};  // Whole sentences.
+  // The detail which says that no node has noticed a loss. A check of what clients saw may know better.
+  std::optional<std::size_t> all_clear{};
   Health health{};
   core::Time worst{};  // When Account::recent() looks worst; the end, if nothing went wrong.
 };

@@ -42,6 +42,17 @@ RunCard make_card(const compare::Run& run, std::size_t index, const charts::Time
   return card;
 }
 
+// It is graver than anything else that the summary says.
+void tell_broken_promise(const compare::UserFigure& promise, outcome::Summary& summary) {
+  constexpr std::size_t kLongestReason = 300;
+  if (const auto all_clear = std::exchange(summary.all_clear, std::nullopt))
+    summary.details.erase(summary.details.begin() + static_cast<std::ptrdiff_t>(*all_clear));
+  summary.details.insert(summary.details.begin(),
+                         std::exchange(summary.verdict, promise.name + " was broken."));
+  if (!promise.why.empty())
+    summary.details.insert(summary.details.begin(), strings::truncate(promise.why, kLongestReason));
+}
+
 // "7 % of requests failed instead of 64 %"
 std::string instead_of(const FigureRow& row, std::size_t run, std::size_t other) {
   return strings::replace_all(row.figure.clause, "@", row.text(run)) + " instead of " +
@@ -168,6 +179,8 @@ void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
             rows.begin() + static_cast<std::ptrdiff_t>(next),
             {figure, std::vector(runs.size(), std::numeric_limits<double>::quiet_NaN())});
       row->values[run] = figure.value;
+      if (figure.unit == compare::kKept && figure.value == 0)
+        tell_broken_promise(figure, overview.runs[run].summary);
       row->figure.noise = std::min(row->figure.noise, figure.noise);
       next = static_cast<std::size_t>(row - rows.begin()) + 1;
     }
@@ -208,9 +221,6 @@ Overview make_overview(const Runs& runs, core::Time from, core::Time until) {
     overview.headline = overview.runs.front().summary.verdict;
     overview.lead = overview.runs.front().summary.details;
     if (overview.headline.ends_with('.')) overview.headline.pop_back();
-    for (const FigureRow& row : overview.user_figures)
-      if (row.figure.unit == compare::kKept && row.values.front() == 0)
-        overview.lead.insert(overview.lead.begin(), row.figure.name + " was broken.");
   }
   return overview;
 }

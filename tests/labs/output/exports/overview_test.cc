@@ -94,7 +94,9 @@ TEST(Overview, APromiseOfTheLabOutweighsSpeed) {
   EXPECT_TRUE(has(two.headline, "= serializable, the guarantee ") &&
               two.headline.ends_with(" was kept instead of broken"))
       << two.headline;
-  EXPECT_TRUE(make_overview({run("read-committed")}).lead.at(0).ends_with(" was broken."));
+  const Overview one = make_overview({run("read-committed")});
+  EXPECT_TRUE(one.headline.ends_with(" was broken")) << one.headline;
+  EXPECT_FALSE(has(strings::join(one.lead, " "), "No node noticed"));
 }
 
 TEST(Overview, AShortSpikeIsADifferenceAndTheHeadlinesFigureHasAPlot) {
