@@ -94,10 +94,10 @@ void OverviewView::poll_luck() {
 void OverviewView::draw_headline() {
   if (draft_) {
     if (std::exchange(needs_focus_, false)) focus_next_field();
-    text_field("headline", *draft_, "What do these runs show?");
+    text_field("headline", *draft_, "Leave it empty for the generated headline");
     if (ImGui::IsItemDeactivated()) {
-      if (!key_pressed(kEscape, false) && !strings::trim(*draft_).empty())
-        overview.headline = *draft_;
+      if (!key_pressed(kEscape, false))
+        overview.headline = strings::trim(*draft_).empty() ? generated_headline_ : *draft_;
       draft_.reset();
     }
   } else {

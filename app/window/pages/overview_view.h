@@ -12,6 +12,7 @@ class OverviewView {
   // Of runs that have all been read. `wake` requests a frame.
   OverviewView(const library::Comparison& read, std::function<void()> wake)
       : overview(*read.overview()),
+        generated_headline_(overview.headline),
         runs_(read.readable_runs()),
         wake_(std::move(wake)),
         moment_(overview.worst_moment) {}
@@ -34,6 +35,7 @@ class OverviewView {
 
   void poll_luck();
 
+  std::string generated_headline_;
   overview::Runs runs_;
   std::function<void()> wake_;
   std::unique_ptr<library::BackgroundTask<compare::Luck>> luck_;

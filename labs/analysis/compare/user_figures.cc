@@ -26,7 +26,8 @@ UserFigure failed_share(const std::string& endpoint, const outcome::Requests& re
           .clause = "@ of " + outcome::requests_noun(endpoint) + " failed",
           .value = 100 * requests.failed_share(),
           .noise = 100 * kFewFailures / std::max(100.0, static_cast<double>(requests.ended())),
-          .is_detail = !endpoint.empty()};
+          .is_detail = !endpoint.empty(),
+          .topic = UserFigure::Topic::failures};
 }
 
 // To be refused at once is better than to wait in vain, and not to know what has happened.
@@ -54,12 +55,12 @@ void add_latency(const std::string& endpoint, const outcome::Requests& requests,
 
 // A short spike is lost in the figures of a long run. One second is largely chance, so only twice the value counts.
 void add_slowest_second(const outcome::Account& account, core::Time from, core::Time end,
-                        std::vector<UserFigure>& figures) {
+                        const outcome::Requests& all, std::vector<UserFigure>& figures) {
   constexpr std::uint64_t kEnoughAnswers = 10;
   constexpr core::Duration kSecond = std::chrono::seconds(1);
   from = std::min(end,
                   std::max(from, core::kStart + 2 * kSecond));  // The first elections are no spike.
-  std::optional<double> slowest;
+  std::optional<double> slowest = all.percentile_ms(0.99);  // Also where seconds have few answers.
   for (const outcome::Requests& second :
        account.series("", from, kSecond, static_cast<std::size_t>((end - from) / kSecond)))
     if (second.answered() >= kEnoughAnswers)
@@ -112,7 +113,8 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
     figures.push_back(failed_share("", all.all));
     for (const outcome::Endpoint& endpoint : all.endpoints)
       if (has_several) figures.push_back(failed_share(endpoint.name, endpoint.requests));
-    figures.push_back({"Length of outages", "ms", "outages lasted @", outage_ms, kNoiseOfOutageMs});
+    figures.push_back({"Time in which requests failed", "ms", "requests failed for @", outage_ms,
+                       kNoiseOfOutageMs});
     figures.push_back(unanswered_share(all.all));
   }
   for (const outcome::Subscription& subscription : all.subscriptions)
@@ -128,7 +130,7 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
   for (const outcome::Endpoint& endpoint : all.endpoints)
     if (has_several) add_latency(endpoint.name, endpoint.requests, 0.99, figures);
   add_latency("", all.all, 0.5, figures);
-  add_slowest_second(account, from, end, figures);
+  add_slowest_second(account, from, end, all.all, figures);
   return figures;
 }
 

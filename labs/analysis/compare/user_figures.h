@@ -13,7 +13,7 @@ namespace compare {
 inline constexpr std::string_view kKept = "kept";
 
 struct UserFigure {
-  enum class Topic : std::uint8_t { other, unanswered, latency, throughput };
+  enum class Topic : std::uint8_t { other, failures, unanswered, latency, throughput };
 
   std::string name;    // "Checkout: failed"
   std::string unit;    // `percent`, `ms`, `/s`, kKept, or empty for a count.

@@ -22,10 +22,9 @@ std::string setting_in_words(const std::string& name) {
   const std::vector<std::string_view> parts = strings::split(name, '.');
   if (parts.size() < 2) return name;
   const bool is_connection = parts.size() > 3 && parts[1] == "to";
-  const std::string words = strings::replace_all(
-      strings::join(std::vector<std::string>(parts.begin() + (is_connection ? 3 : 1), parts.end()),
-                    " "),
-      "_", " ");
+  std::vector<std::string> own(parts.begin() + (is_connection ? 3 : 1), parts.end());
+  own.erase(std::unique(own.begin(), own.end()), own.end());  // `budget.budget`
+  const std::string words = strings::replace_all(strings::join(own, " "), "_", " ");
   if (!is_connection) return words + " of " + std::string(parts[0]);
   return words + " from " + std::string(parts[0]) + " to " + std::string(parts[2]);
 }
@@ -85,14 +84,14 @@ void add_settings(const std::vector<compare::InputRow>& inputs, const Labs& labs
   }
 }
 
-// Each run's commands that not all runs have.
+// Each run's commands that not all runs have. One at the very end has had no effect.
 Difference differing_commands(const Runs& runs, core::Time until, bool& differ_in_time) {
   constexpr std::size_t kMostNamed = 3;
   constexpr core::Duration kSameTime = std::chrono::milliseconds(100);
   std::map<std::string, std::vector<std::vector<core::Time>>> times;  // By command, then by run.
   for (std::size_t run = 0; run < runs.size(); ++run)
     for (const compare::TimedCommand& given : runs[run]->commands)
-      if (given.at < until &&
+      if (given.at + kSameTime < until &&
           !std::holds_alternative<world::MarkCommand>(world::parse_command(given.command)))
         times.try_emplace(given.command, runs.size()).first->second[run].push_back(given.at);
   std::vector<std::map<core::Time, std::string>> own(runs.size());

@@ -25,7 +25,7 @@ std::string judge_difference(FigureRow& row, const compare::FigureOverSeeds& see
   row.luck = (is_real ? "holds: " : "may be luck: ") + wins;
   const std::string how = row.best ? "better" : is_higher ? "higher" : "lower";
   std::string sentence = (is_real ? "That is not luck: " : "That may be luck: ") + run_letter(run) +
-                         " was " + how + " with " + wins + " other seeds";
+                         " was " + how + " with " + wins + " other random seeds";
   return sentence + ", on average " + text_with_unit(duel.mean, row.figure.unit) + " against " +
          text_with_unit(duel.other_mean, row.figure.unit) + ".";
 }
@@ -77,7 +77,9 @@ void add_luck(Overview& overview, const compare::Luck& luck) {
   if (verdict.empty())
     verdict = is_comparison ? "There is no difference that other seeds could confirm."
                             : "This run is typical: ten other seeds give much the same figures.";
-  overview.lead.push_back(verdict);
+  // In a comparison it belongs to the first sentence, and not to what qualifies that.
+  const bool follows_first = is_comparison && decisive_row(overview) != nullptr;
+  overview.lead.insert(follows_first ? overview.lead.begin() + 1 : overview.lead.end(), verdict);
   if (luck.with_refusals > 0)
     overview.caveats.push_back(
         "In " + count_of(luck.with_refusals, overview.runs.size() * compare::kLuckSeeds) +

@@ -105,10 +105,11 @@ class Chronicle {
   std::map<std::string, int> times_told_;
 };
 
-// The run in which users fared worst decides when that was.
-core::Time worst_time(const Overview& overview) {
-  const auto failed = std::ranges::find_if(
-      overview.user_figures, [](const FigureRow& row) { return row.figure.unit == "percent"; });
+// The run in which users fared worst decides when the worst moment was.
+std::size_t worst_run(const Overview& overview) {
+  const auto failed = std::ranges::find_if(overview.user_figures, [](const FigureRow& row) {
+    return row.figure.topic == compare::UserFigure::Topic::failures;
+  });
   std::size_t worst = 0;
   const auto harm = [&](std::size_t run) {
     return std::pair(overview.runs[run].summary.health,
@@ -116,7 +117,7 @@ core::Time worst_time(const Overview& overview) {
   };
   for (std::size_t run = 1; run < overview.runs.size(); ++run)
     if (harm(run) > harm(worst)) worst = run;
-  return overview.runs[worst].summary.worst;
+  return worst;
 }
 
 }  // namespace
@@ -149,7 +150,7 @@ void add_moments(const Runs& runs, Overview& overview) {
     moment.pictured =
         std::min(moment.at + kUntilSeen, *commands.upper_bound(moment.at) - core::Duration(1));
   const core::Time end = overview.time.to - core::Duration(1),
-                   worst = std::min(worst_time(overview), end);
+                   worst = std::min(overview.runs[worst_run(overview)].summary.worst, end);
   const std::vector<bool> in_all(runs.size(), true);
   const bool has_worst = std::ranges::any_of(overview.runs, [](const RunCard& run) {
     return run.summary.health != outcome::Health::normal;
@@ -159,7 +160,10 @@ void add_moments(const Runs& runs, Overview& overview) {
         before > overview.time.from + 1s)
       moments.push_back({before, "Before anything happened", in_all, before});
   const std::string shown_first = has_worst ? "The worst moment" : "The end";
-  if (has_worst) moments.push_back({worst, shown_first, in_all, worst});
+  std::vector<bool> is_worst;
+  for (const RunCard& run : overview.runs)
+    is_worst.push_back(std::chrono::abs(std::min(run.summary.worst, end) - worst) <= kTogether);
+  if (has_worst) moments.push_back({worst, shown_first, is_worst, worst});
   moments.push_back({end, "The end", in_all, end});
   std::ranges::stable_sort(moments, {}, &Moment::at);
   overview.worst_moment = static_cast<std::size_t>(

@@ -59,6 +59,36 @@ std::string instead_of(const FigureRow& row, std::size_t run, std::size_t other)
          row.text(other);
 }
 
+const FigureRow* first_row_about(const Overview& overview, compare::UserFigure::Topic topic) {
+  const auto row = std::ranges::find(overview.user_figures, topic,
+                                     [](const FigureRow& each) { return each.figure.topic; });
+  return row == overview.user_figures.end() ? nullptr : &*row;
+}
+
+// The gravest figure in which another run beats the winner. A run that fails far more often answers only the easy
+// requests, so its latency is no merit.
+const FigureRow* price_of(const Overview& overview, std::size_t winner) {
+  using Topic = compare::UserFigure::Topic;
+  constexpr double kFarMorePercent = 25;
+  const FigureRow* const failed = first_row_about(overview, Topic::failures);
+  for (const FigureRow& row : overview.user_figures) {
+    if (!row.best ||
+        !compare::differ_noticeably(row.values[winner], row.values[*row.best], row.figure.noise))
+      continue;
+    if (row.figure.topic != Topic::latency || failed == nullptr ||
+        failed->values[*row.best] < failed->values[winner] + kFarMorePercent)
+      return &row;
+  }
+  return nullptr;
+}
+
+// A small gain must not hide that all runs are in trouble.
+void tell_shared_failures(Overview& overview) {
+  const FigureRow* const failed = first_row_about(overview, compare::UserFigure::Topic::failures);
+  if (failed == nullptr || failed->differs || !(std::ranges::min(failed->values) >= 1)) return;
+  overview.lead.push_back("In each run, about " + failed->text(0) + " of requests failed.");
+}
+
 // The gravest figure that differs decides. Whatever speaks against the winner is said too.
 void write_comparison(Overview& overview) {
   const FigureRow* const decisive = decisive_row(overview);
@@ -66,26 +96,24 @@ void write_comparison(Overview& overview) {
     overview.headline = overview.differences.empty()
                             ? "The runs have the same set-up, and users saw no difference"
                             : "Users saw no difference between the runs";
-    if (decisive == nullptr) return;
+    if (decisive == nullptr) return tell_shared_failures(overview);
     const auto [run, other] = rivals_in(*decisive);
     overview.lead.push_back("The systems differ inside, though. " + overview.runs[run].condition +
                             ", " + instead_of(*decisive, run, other) + ".");
-    return;
+    return tell_shared_failures(overview);
   }
   const std::size_t winner = rivals_in(*decisive).first, loser = rivals_in(*decisive).second;
   overview.headline = overview.runs[winner].condition + ", " + instead_of(*decisive, winner, loser);
-  overview.lead.push_back("For users, " + run_letter(winner) + " is " +
+  overview.lead.push_back("Over all " + strings::format_seconds(overview.time.length(), 1) + ", " +
+                          run_letter(winner) + " is " +
                           (overview.runs.size() == 2
-                               ? "better than " + run_letter(loser)
-                               : "the best, and " + run_letter(loser) + " the worst") +
+                               ? "better for users than " + run_letter(loser)
+                               : "the best for users, and " + run_letter(loser) + " the worst") +
                           ".");
-  const auto against = std::ranges::find_if(overview.user_figures, [&](const FigureRow& row) {
-    return row.best &&
-           compare::differ_noticeably(row.values[winner], row.values[*row.best], row.figure.noise);
-  });
-  if (against != overview.user_figures.end())
+  if (const FigureRow* const price = price_of(overview, winner))
     overview.lead.push_back("It has a price: in " + run_letter(winner) + ", " +
-                            instead_of(*against, winner, *against->best) + ".");
+                            instead_of(*price, winner, *price->best) + ".");
+  tell_shared_failures(overview);
 }
 
 }  // namespace

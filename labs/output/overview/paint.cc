@@ -135,12 +135,16 @@ void paint_lane(Painter& p, const RunLane& lane, const charts::TimeAxis& time, f
   for (const auto& [left, right] : stretches_with_faults(lane, time))
     p.rect({left, bottom - p.px(2), right, bottom}, charts::faded(color, 0.8f));
   float written_until = time.left - 1;
-  for (const charts::Action& action : lane.actions) {
+  for (std::size_t i = 0; i < lane.actions.size(); ++i) {
+    const charts::Action& action = lane.actions[i];
     const float x = std::floor(time.x(action.at));
     if (x < time.left - 1 || x > time.right) continue;
     p.rect({x, bottom - p.px(5), x + p.px(1.5f), bottom}, color);
-    const std::string text =
-        diagram::fit_text(p, action.label(), time.right - time.left, Font::small);
+    // A label gives way to the next one, if something of it is left.
+    const float to_next =
+        i + 1 < lane.actions.size() ? time.x(lane.actions[i + 1].at) - x - p.px(10) : 0;
+    const float room = std::min(time.right - time.left, to_next >= p.px(70) ? to_next : time.right);
+    const std::string text = diagram::fit_text(p, action.label(), room, Font::small);
     const float width = p.measure_text(text).x, left = std::min(x + p.px(4), time.right - width);
     if (left < written_until) continue;
     p.text({left, top - p.px(1)}, text, color);

@@ -11,12 +11,20 @@ namespace {
 
 using outcome::Health;
 
+// The stretch that the stage shows, but a request that looked overdue then may have been answered after all.
+outcome::Outcome in_hindsight(const outcome::Account& account, core::Time at) {
+  outcome::Outcome recent = account.recent(at);
+  const outcome::Outcome settled = account.between(recent.from, recent.until);
+  recent.user_groups = settled.user_groups;
+  return recent;
+}
+
 class SketchMaker {
  public:
   SketchMaker(const timeline::Timeline& line, const diagram::SystemGraph& graph, core::Time at)
       : line_(line),
         graph_(graph),
-        recent_(line.account().recent(at)),
+        recent_(in_hindsight(line.account(), at)),
         nodes_(line.snapshot_at(at)) {}
 
   diagram::Sketch make() const {

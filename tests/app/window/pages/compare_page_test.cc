@@ -96,7 +96,7 @@ TEST(ComparePanel, TheHeadlineIsRewrittenTriedWithOtherSeedsAndExported) {
   EXPECT_TRUE(said[1].text.ends_with("-comparison-2.html")) << said[1].text;
   const std::string html = program::text_of(said[0].text.substr(said[0].text.find('/')));
   EXPECT_TRUE(program::has(html, "<h1>Cuts hurt</h1>"));
-  EXPECT_TRUE(program::has(html, "other seeds"));
+  EXPECT_TRUE(program::has(html, "other random seeds"));
 }
 
 TEST(ComparePanel, ShowsAMetricsReadableNameBesideItsIdentifier) {

@@ -116,6 +116,7 @@ TEST(Overview, FailingFastIsBetterThanWaitingInVain) {
   };
   const Overview two = make_overview({run({}), run({"orders.to.payment.breakers=off"})});
   EXPECT_EQ(row_named(two, "Failed without any answer").best, 0u);
+  EXPECT_TRUE(two.lead.back().starts_with("In each run, about ")) << two.lead.back();
 }
 
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
@@ -123,13 +124,13 @@ TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
     const Runs runs{run_for(a), run_for(b)};
     Overview two = make_overview(runs);
     add_luck(two, try_other_seeds(runs, two, 2, compare::kNobody));
-    return two.lead.back();
+    return strings::join(two.lead, " ");
   };
   const auto raft = [](std::uint64_t seed, const compare::Commands& commands) {
     return recipe_for("raft-elections", seed, 3s, commands);
   };
   const std::string real = verdict(raft(1, {}), raft(1, {{1s, "delay all 20ms"}}));
-  EXPECT_TRUE(real.starts_with("That is not luck: A was better with 10 of 10")) << real;
+  EXPECT_TRUE(has(real, "than B. That is not luck: A was better with 10 of 10")) << real;
   int flukes = 0;
   for (std::uint64_t seed = 2; seed < 6; ++seed) {
     const std::string chance =
