@@ -206,8 +206,11 @@ std::string setting_label(std::string_view name) {
 
 bool matches_setting_search(std::string_view haystack, std::string_view part) {
   const auto low = [](char c) { return c == '_' ? ' ' : strings::to_lower(c); };
-  return std::search(haystack.begin(), haystack.end(), part.begin(), part.end(),
-                     [&](char a, char b) { return low(a) == low(b); }) != haystack.end();
+  return std::ranges::all_of(strings::split(part, ' '), [&](std::string_view word) {
+    return word.empty() ||
+           std::search(haystack.begin(), haystack.end(), word.begin(), word.end(),
+                       [&](char a, char b) { return low(a) == low(b); }) != haystack.end();
+  });
 }
 
 std::string setting_section_label(std::string_view name) {
