@@ -269,6 +269,11 @@ class OutcomeTables {
   std::map<core::Time, core::Time> unsettled_;  // By their start: when they are due to be written.
 };
 
+bool is_only_traffic(EventKind kind) {
+  return kind == EventKind::metric || kind == EventKind::send || kind == EventKind::deliver ||
+         kind == EventKind::timer || kind == EventKind::show;
+}
+
 class TableBuilder final : public record::TableSource {
  public:
   explicit TableBuilder(const record::Recording& run)
@@ -283,12 +288,16 @@ class TableBuilder final : public record::TableSource {
   void add_rows(std::size_t until, Extent extent, Rows& rows) override {
     for (const std::size_t names = run_.names(); names_ < names; ++names_)
       account_.on_name(names_, run_.name(names_));
+    core::Time now = account_.now();
     run_.visit(row_, until, [&](const record::Event& event, core::BytesView body) {
       if (event.at >= interval_ + kTableInterval) close_interval(event.at, rows);
-      account_.on_event(event, body);
+      // The account's tables are about requests and topics, and most events are neither.
+      if (!is_only_traffic(event.kind)) account_.on_event(event, body);
       on_event(event, body, rows);
+      now = event.at;
       ++row_;
     });
+    account_.advance_time(now);
     if (extent == Extent::settled) return;
     samples_.add_interval(interval_, rows);
     outcomes_.add_subscriptions(interval_, rows);
