@@ -137,6 +137,20 @@ std::string connection_sentence(const Outcome& outcome, const Connection& connec
   return "Calls" + from + (node != nullptr ? node->name : connection.callee) + " fail.";
 }
 
+// A pool of several groups has no connection, and a reason names it after its first group, which may be the healthy one.
+std::string overload_elsewhere_in_pool(const Outcome& outcome, const std::string& reason) {
+  bool blames_pool = false;
+  std::string clause;
+  for (const NodeLoad& node : outcome.nodes) {
+    if (std::ranges::count(outcome.connections, node.group, &Connection::callee) > 0) continue;
+    const bool is_blamed = blames(reason, node.group);
+    if (is_blamed && node.is_overloaded()) return "";
+    blames_pool = blames_pool || is_blamed;
+    if (node.is_overloaded() && clause.empty()) clause = overload_clause(outcome, node.group);
+  }
+  return blames_pool ? clause : "";
+}
+
 // Why the calls of this group fail. `requests` tell what their users were told, if anything.
 std::string cause_sentence(const Outcome& outcome, const std::string& group,
                            const Requests& requests) {
@@ -155,6 +169,8 @@ std::string cause_sentence(const Outcome& outcome, const std::string& group,
     if (connection.is_breaker_open) return connection_sentence(outcome, connection);
     if (blamed == nullptr || connection.failed > blamed->failed) blamed = &connection;
   }
+  if (const std::string other = overload_elsewhere_in_pool(outcome, reason); !other.empty())
+    return other + ".";
   if (blamed == nullptr) return reason.empty() ? "" : reason_clause(reason) + ".";
   // The reason is as old as its request, and the breaker may have closed since.
   if (reason.ends_with(serving::kBreakerIsOpen)) return connection_sentence(outcome, *blamed, true);

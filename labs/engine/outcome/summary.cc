@@ -83,7 +83,7 @@ class Narrator {
       const Requests requests = requests_in(outage);
       const bool is_everything =
           outage.affected.size() > 1 && outage.affected.size() == all_.endpoints.size();
-      const std::string subject = is_everything ? "all requests" : requests_to(outage.affected);
+      const std::string subject = is_everything ? "the requests" : requests_to(outage.affected);
       is_handful = requests.failed < 10;
       if (is_handful)
         sentence = strings::format_integer(requests.failed) + " of " +

@@ -38,6 +38,12 @@ TEST(Overview, OfOneRunTellsWhoSufferedForHowLongAndAfterWhat) {
   EXPECT_EQ(one.plots.front().title, "Checkout: success");
 }
 
+TEST(Overview, BlamesThePartOfAPoolThatFails) {
+  const Overview one = make_overview(
+      {run_for(recipe_for("balancers-and-a-slow-server", 1, 8s, {{2s, "set old.time=200ms"}}))});
+  EXPECT_TRUE(one.lead.at(0).ends_with(". Old is overloaded.")) << one.lead.at(0);
+}
+
 TEST(Overview, OfAHealthyRunRaisesNoAlarm) {
   const Overview one = make_overview({run_for(recipe_for("shop", 1, 3s))});
   EXPECT_TRUE(one.headline.starts_with("None of the ")) << one.headline;
