@@ -137,7 +137,8 @@ struct RunButton {
   const char* menu = nullptr;
   UiAction action{};
   bool enabled = true;
-  float width() const { return text_size(label).x + px(20); }
+  bool has_arrow = menu != nullptr;
+  float width() const { return text_size(label).x + px(has_arrow ? 44 : 20); }
 };
 
 std::vector<RunButton> run_buttons(const RunView& view) {
@@ -166,18 +167,35 @@ std::vector<RunButton> run_buttons(const RunView& view) {
   return buttons;
 }
 
+// At the end of the last button.
+void paint_menu_arrow() {
+  const ImVec2 tip{ImGui::GetItemRectMax().x - px(12),
+                   (ImGui::GetItemRectMin().y + ImGui::GetItemRectMax().y) / 2 + px(3)};
+  ImGui::GetWindowDrawList()->AddTriangleFilled({tip.x - px(4), tip.y - px(5)},
+                                                {tip.x + px(4), tip.y - px(5)}, tip, theme().muted);
+}
+
 // Ends at `right`. Those that do not fit after `left` go into a menu.
 void draw_run_buttons(const RunView& view, ActionQueue& actions, float left, float right) {
-  const std::vector<RunButton> buttons = run_buttons(view);
+  std::vector<RunButton> buttons = run_buttons(view);
   const float space = px(4), more = ImGui::GetFrameHeight();
   std::size_t shown = buttons.size();
-  float width = 0;
-  for (const RunButton& item : buttons) width += item.width() + space;
+  const auto total_width = [&] {
+    float sum = 0;
+    for (const RunButton& item : buttons) sum += item.width() + space;
+    return sum;
+  };
+  // The arrows give way before any button does.
+  if (total_width() > right - left)
+    for (RunButton& item : buttons) item.has_arrow = false;
+  float width = total_width();
   if (width > right - left) width += more + space;
   while (shown > 0 && width > right - left) width -= buttons[--shown].width() + space;
   const char* menu = nullptr;
   const auto draw = [&](const RunButton& item, float wide) {
-    if (!button(item.label, {.enabled = item.enabled, .width = wide}, item.tip)) return false;
+    const bool is_pressed = button(item.label, {.enabled = item.enabled, .width = wide}, item.tip);
+    if (item.has_arrow) paint_menu_arrow();
+    if (!is_pressed) return false;
     menu = item.menu;
     if (menu == nullptr) actions.enqueue(item.action);
     return true;

@@ -137,7 +137,8 @@ struct DrawnShard {
   Box box;
   std::uint64_t id = 0;
   std::string name, rate, state;     // "range 2", "900/s", "140 waiting"
-  std::optional<float> utilization;  // Of the node that serves it.
+  std::optional<float> utilization;  // Of the node that serves it,
+  std::string load;                  // and that in words.
   Health health = Health::normal;
   core::NodeId leader = core::kNobody;
 };

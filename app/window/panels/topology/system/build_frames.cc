@@ -59,6 +59,8 @@ std::string request_mix(const outcome::Outcome& recent, float width) {
     const std::string longer = mix + (mix.empty() ? "" : ", ") +
                                charts::figure_text(100 * share, "percent") + " " + endpoint->name;
     const std::string rest = endpoint == endpoints.back() ? "" : kAndMore;
+    if (mix.empty() && text_size(longer + ", 00 % other", ui().fonts.small).x > width)
+      return share > 0.5 ? "mostly " + endpoint->name : "";
     if (text_size(longer + rest, ui().fonts.small).x > width)
       return mix.empty() ? "" : mix + kAndMore;
     mix = longer;
@@ -371,6 +373,7 @@ class FrameBuilder {
       tile.state = busy_text(*utilization) + " busy";
       tile.health = *utilization > kFull ? Health::degraded : Health::normal;
     }
+    tile.load = tile.state;
     if (const DrawnNode& leader = drawn_node(shard.leader); !leader.trouble.empty())
       tile.health = std::max(tile.health, health_of_problem(leader));
     if (const std::uint64_t shed = recent_.nodes[shard.leader - 1].shed; shed > 0)

@@ -39,8 +39,13 @@ void paint_shard(ImDrawList& list, const DrawnShard& shard, bool is_hovered) {
   const Color state_color = health_color(shard.health, theme().muted);
   draw_text(list, {left, top}, shard.name, theme().text, font);
   const float room = right - left - text_size(shard.name, font).x - px(6);
-  draw_text(list, {right, top},
-            ellipsize_to_width(shows_problem ? shard.state : shard.rate, room, font),
+  std::string figures = shows_problem ? shard.state : shard.rate;
+  // A problem has taken the line that explains the bar.
+  if (const std::string both = shard.load + " \u00b7 " + shard.rate;
+      is_high && shard.utilization && !shard.rate.empty() && shard.load != shard.state &&
+      text_size(both, font).x <= room)
+    figures = both;
+  draw_text(list, {right, top}, ellipsize_to_width(figures, room, font),
             shows_problem ? state_color : theme().text, font, 1);
   if (!is_high) return;
   const float low = box.greatest.y - px(20), state_width = text_size(shard.state, font).x;
