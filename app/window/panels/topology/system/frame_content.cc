@@ -3,6 +3,7 @@
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/output/diagram/shapes.h"
+#include "labs/text/strings.h"
 
 namespace window {
 namespace {
@@ -50,7 +51,11 @@ float framed_node_radius(FrameStyle style) { return style == FrameStyle::spaciou
 
 std::string companion_label(const ClusterLayout& places, const GroupPart& companion) {
   const std::size_t count = companion.nodes.size();
-  return places.groups[companion.group].kind + (count > 1 ? " \u00d7" + std::to_string(count) : "");
+  constexpr std::size_t kLongestTitle = 16;
+  const std::string& kind = places.groups[companion.group].kind;
+  const std::string_view title = catalog::find_kind(kind)->descriptor.title;
+  return (title.size() <= kLongestTitle ? strings::to_lower(title) : kind) +
+         (count > 1 ? " \u00d7" + std::to_string(count) : "");
 }
 
 FrameContent::FrameContent(const ClusterLayout& places, const Nodes& nodes, GroupFrame frame)
