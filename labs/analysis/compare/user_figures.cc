@@ -66,7 +66,7 @@ void add_slowest_second(const outcome::Account& account, core::Time from, core::
     if (second.answered() >= kEnoughAnswers)
       slowest = std::max(slowest, second.percentile_ms(0.99));
   if (slowest)
-    figures.push_back({"Latency in the slowest second, p99", "ms",
+    figures.push_back({"Slowest second after start-up, p99", "ms",
                        "the p99 latency in the slowest second was @", *slowest,
                        std::max(kNoiseMs, *slowest), false, true, UserFigure::Topic::latency});
 }
@@ -113,7 +113,7 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
     figures.push_back(failed_share("", all.all));
     for (const outcome::Endpoint& endpoint : all.endpoints)
       if (has_several) figures.push_back(failed_share(endpoint.name, endpoint.requests));
-    figures.push_back({"Time in which requests failed", "ms", "requests failed for @", outage_ms,
+    figures.push_back({"Time with repeated failures", "ms", "failures went on for @", outage_ms,
                        kNoiseOfOutageMs});
     figures.push_back(unanswered_share(all.all));
   }

@@ -37,7 +37,7 @@ class Narrator {
         outages_(outages_of(all_, end_)) {}
 
   Summary tell() {
-    constexpr std::size_t kMostOutages = 4;
+    constexpr std::size_t kMostOutages = 4, kFewOverdue = 10;
     std::vector<Outage> told = outages_;
     std::ranges::stable_sort(told, std::greater{},
                              [&](const Outage& outage) { return requests_in(outage).failed; });
@@ -53,6 +53,9 @@ class Narrator {
       say("There were " + strings::format_integer(outages_.size() - told.size(), "smaller outage") +
           " too.");
     tell_totals();
+    if (const std::uint64_t overdue = account_.recent(end_).all.overdue; overdue >= kFewOverdue)
+      say("At the end, " + strings::format_integer(overdue, "request") +
+          " had waited unusually long for an answer.");
     tell_losses();
     return summary_;
   }

@@ -50,8 +50,9 @@ class Chronicle {
               ? "Messages for " + names
               : strings::capitalize(outcome::requests_noun(is_everything ? "" : names));
       add(outage.from, subject + (outage.is_backlog ? " began to pile up" : " began to fail"));
+      // The worst moment may be as late as the tick after the last failure.
       if (outage.is_over)
-        add(outage.until,
+        add(outage.until + outcome::kTick + 1ns,
             subject + (outage.is_backlog ? " were on time again" : " succeeded again"));
     }
   }
@@ -93,8 +94,7 @@ class Chronicle {
           see(at + step / 2,
               "The breaker from " + connection.caller + " to " + connection.callee + " opened");
       for (const outcome::NodeLoad& node : stretch.nodes)
-        if (node.is_overloaded())
-          see(at + step / 2, "The group " + node.group + " became overloaded");
+        if (node.is_overloaded()) see(at + step / 2, "Overload began at " + node.group);
     }
   }
 

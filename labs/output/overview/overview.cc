@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 
 #include "labs/analysis/compare/table.h"
 #include "labs/engine/catalog/labs.h"
@@ -65,21 +66,36 @@ const FigureRow* first_row_about(const Overview& overview, compare::UserFigure::
   return row == overview.user_figures.end() ? nullptr : &*row;
 }
 
-// The gravest figure in which another run beats the winner. A run that fails far more often answers only the easy
-// requests, so its latency is no merit.
-const FigureRow* price_of(const Overview& overview, std::size_t winner) {
+// A run that fails far more often than another answers only the easy requests, so its latency is no merit.
+void discount_latency_of_failing_runs(Overview& overview) {
   using Topic = compare::UserFigure::Topic;
   constexpr double kFarMorePercent = 25;
   const FigureRow* const failed = first_row_about(overview, Topic::failures);
-  for (const FigureRow& row : overview.user_figures) {
-    if (!row.best ||
-        !compare::differ_noticeably(row.values[winner], row.values[*row.best], row.figure.noise))
-      continue;
-    if (row.figure.topic != Topic::latency || failed == nullptr ||
-        failed->values[*row.best] < failed->values[winner] + kFarMorePercent)
-      return &row;
-  }
-  return nullptr;
+  if (failed == nullptr || !failed->best) return;
+  for (FigureRow& row : overview.user_figures)
+    if (row.figure.topic == Topic::latency && row.best &&
+        failed->values[*row.best] >= failed->values[*failed->best] + kFarMorePercent)
+      row.best.reset();
+}
+
+// The gravest figures in which another run beats the winner, each of another topic.
+std::vector<std::string> prices_of(const Overview& overview, std::size_t winner) {
+  constexpr std::size_t kMostPrices = 3;
+  std::vector<std::string> prices;
+  std::set<compare::UserFigure::Topic> told;
+  for (const FigureRow& row : overview.user_figures)
+    if (row.best && prices.size() < kMostPrices &&
+        compare::differ_noticeably(row.values[winner], row.values[*row.best], row.figure.noise) &&
+        told.insert(row.figure.topic).second)
+      prices.push_back(instead_of(row, winner, *row.best));
+  return prices;
+}
+
+// A comma between two numbers would make them a list.
+std::string under_condition(const RunCard& run, const std::string& clause) {
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  return run.condition +
+         (is_digit(run.condition.back()) && is_digit(clause.front()) ? ": " : ", ") + clause;
 }
 
 // A small gain must not hide that all runs are in trouble.
@@ -95,7 +111,7 @@ void write_comparison(Overview& overview) {
   if (std::ranges::none_of(overview.user_figures, &FigureRow::differs)) {
     overview.headline = overview.differences.empty()
                             ? "The runs have the same set-up, and users saw no difference"
-                            : "Users saw no difference between the runs";
+                            : "Users saw no clear difference between the runs";
     if (decisive == nullptr) return tell_shared_failures(overview);
     const auto [run, other] = rivals_in(*decisive);
     overview.lead.push_back("The systems differ inside, though. " + overview.runs[run].condition +
@@ -103,16 +119,16 @@ void write_comparison(Overview& overview) {
     return tell_shared_failures(overview);
   }
   const std::size_t winner = rivals_in(*decisive).first, loser = rivals_in(*decisive).second;
-  overview.headline = overview.runs[winner].condition + ", " + instead_of(*decisive, winner, loser);
+  overview.headline = under_condition(overview.runs[winner], instead_of(*decisive, winner, loser));
   overview.lead.push_back("Over all " + strings::format_seconds(overview.time.length(), 1) + ", " +
                           run_letter(winner) + " is " +
                           (overview.runs.size() == 2
                                ? "better for users than " + run_letter(loser)
                                : "the best for users, and " + run_letter(loser) + " the worst") +
                           ".");
-  if (const FigureRow* const price = price_of(overview, winner))
+  if (const std::vector<std::string> prices = prices_of(overview, winner); !prices.empty())
     overview.lead.push_back("It has a price: in " + run_letter(winner) + ", " +
-                            instead_of(*price, winner, *price->best) + ".");
+                            strings::join(prices, "; ") + ".");
   tell_shared_failures(overview);
 }
 
@@ -151,8 +167,9 @@ RunLane lane_of(const timeline::Timeline& line, const charts::TimeRange& time) {
   log.catch_up(line);
   RunLane lane{faults.bands(line, {time, 0, 1000}, time.to), log.actions()};
   for (charts::FaultBand& fault : lane.faults) fault.to = std::min(fault.to, time.to);
+  // What is done at the very end has no effect to be seen.
   std::erase_if(lane.actions, [&](const charts::Action& action) {
-    return action.at < time.from || action.at >= time.to;
+    return action.at < time.from || action.at + outcome::kTick >= time.to;
   });
   return lane;
 }
@@ -219,6 +236,7 @@ void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
   for (FigureRow& row : rows)
     judge(row, row.figure.is_higher_better ? core::BetterDirection::higher
                                            : core::BetterDirection::lower);
+  discount_latency_of_failing_runs(overview);
   for (std::size_t i = rows.size(); i-- > 0 && rows.size() > kMostRows;)
     if (!rows[i].differs && rows[i].figure.is_detail)
       rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(i));

@@ -111,7 +111,7 @@ TEST(Overview, AShortSpikeIsADifferenceAndTheHeadlinesFigureHasAPlot) {
   };
   const Overview two =
       make_overview({run({}), run({{9s, "pause gateway"}, {9s + 150ms, "resume gateway"}})});
-  EXPECT_TRUE(row_named(two, "Latency in the slowest second, p99").differs);
+  EXPECT_TRUE(row_named(two, "Slowest second after start-up, p99").differs);
   EXPECT_TRUE(has(two.headline, "latency")) << two.headline;
   EXPECT_EQ(two.plots.at(0).title, "Latency of answers, p99");
 }
@@ -123,6 +123,16 @@ TEST(Overview, FailingFastIsBetterThanWaitingInVain) {
   const Overview two = make_overview({run({}), run({"orders.to.payment.breakers=off"})});
   EXPECT_EQ(row_named(two, "Failed without any answer").best, 0u);
   EXPECT_TRUE(two.lead.back().starts_with("In each run, about ")) << two.lead.back();
+}
+
+TEST(Overview, ARunThatStopsAnsweringEarnsNoMeritForItsLatency) {
+  const Overview two = make_overview(
+      {run_for(recipe_for("shop", 1, 4s, {{2s, "delay gateway 30ms"}})),
+       run_for(recipe_for("shop", 1, 4s, {{1s, "crash gateway"}}, {"users.deadline=300ms"}))});
+  const FigureRow& latency = row_named(two, "Latency of answers, median");
+  EXPECT_LT(latency.values[1], latency.values[0]);
+  EXPECT_FALSE(latency.best);
+  EXPECT_FALSE(has(strings::join(two.lead, " "), "price"));
 }
 
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
