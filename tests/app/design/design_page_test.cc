@@ -181,8 +181,10 @@ TEST(DesignJourney, EditsOutliveTheWindowAndAreExported) {
 
   d.press("button:Export");
   d.fill("field:export folder", d.data("out"));
-  for (const std::string form : {"The design", "The report as HTML", "The report as JSON"})
+  for (const std::string form : {"The design", "The report as HTML", "The report as JSON"}) {
     d.press("button:" + form);
+    ASSERT_TRUE(d.until([&] { return program::has(d.all(), "Written to"); })) << d.all();
+  }
   for (const std::string ending : {".md", ".html", ".json"})
     EXPECT_TRUE(program::has(program::text_of(d.data("out/one-service" + ending)), "count = 3"));
   d.press("button:Close");

@@ -12,7 +12,7 @@ namespace window {
 class DesignPage {
  public:
   DesignPage(const std::string& folder, std::function<void()> wake, ActionQueue& actions)
-      : work(folder, std::move(wake), actions), actions_(actions) {}
+      : work(folder, wake, actions), actions_(actions), files_(std::move(wake)) {}
 
   void draw_header();  // In the top bar, after the place tabs.
   void draw();

@@ -10,6 +10,19 @@
 #include "labs/output/review/writers.h"
 
 namespace window {
+namespace {
+
+// It never replaces a file. Returns the path. Throws library::StorageError.
+std::string write_new_file(const std::string& typed_folder, const std::string& title,
+                           const char* ending, const std::string& content) {
+  const std::string folder = library::expand_home(typed_folder);
+  library::make_folder(folder);
+  const std::string path = library::unused_path(folder, file_stem_of(title), ending);
+  exports::write_file(path, content);
+  return path;
+}
+
+}  // namespace
 
 void DesignFileDialog::open(Purpose purpose) {
   purpose_ = purpose;
@@ -23,6 +36,7 @@ void DesignFileDialog::open(Purpose purpose) {
 }
 
 void DesignFileDialog::draw(DesignFrame& frame) {
+  poll_report();
   if (std::exchange(opens_, false)) ImGui::OpenPopup("design file");
   const ImVec2 screen = ImGui::GetIO().DisplaySize;
   ImGui::SetNextWindowPos({screen.x / 2, screen.y * 0.14f}, 0, {0.5f, 0});
@@ -69,19 +83,21 @@ bool DesignFileDialog::draw_export(DesignFrame& frame) {
   ImGui::SameLine(0, px(8));
   if (button("Browse", {.width = px(80)})) chooser_.open(folder_);
   const DesignWork& work = frame.work;
-  const ButtonStyle report{.enabled = work.is_open() && work.review()->latest() != nullptr};
+  const ButtonStyle report{.enabled =
+                               !report_ && work.is_open() && work.review()->latest() != nullptr};
   reports::RunIndex runs;
   if (button("The design", {}, "A file for faultline review, also in CI"))
     write(work.title(), ".md", work.text());
   same_line_if_room(button_width("The report as HTML"));
   if (button("The report as HTML", report, "One page, with the run behind every figure"))
-    write(work.title(), ".html", reports::review_html(work.results(), runs));
+    start_report(work);
   same_line_if_room(button_width("The report as JSON"));
   if (button("The report as JSON", report))
     write(work.title(), ".json", reports::review_json(work.results(), runs));
   if (work.busy())
     paragraph("The review is still running: a report would be partial.", theme().warn);
   gap();
+  if (report_) paragraph("Writing the report\u2026", theme().muted);
   if (!path_.empty()) {
     paragraph("Written to " + path_, theme().good);
     if (button("Open it")) frame.actions.enqueue(OpenExternally{path_});
@@ -90,16 +106,28 @@ bool DesignFileDialog::draw_export(DesignFrame& frame) {
   return button("Close");
 }
 
-// It never replaces a file.
+void DesignFileDialog::start_report(const DesignWork& work) {
+  path_ = error_ = "";
+  report_ = std::make_unique<library::BackgroundTask<std::string>>(
+      [results = work.results(), folder = folder_, title = work.title()](library::Task&) {
+        reports::RunIndex runs;
+        return write_new_file(folder, title, ".html", reports::review_html(results, runs));
+      },
+      wake_);
+}
+
+void DesignFileDialog::poll_report() {
+  if (!report_ || !report_->done()) return;
+  if (report_->result() != nullptr) path_ = *report_->result();
+  else error_ = report_->error();
+  report_.reset();
+}
+
 void DesignFileDialog::write(const std::string& title, const char* ending,
                              const std::string& content) {
   path_ = error_ = "";
   try {
-    const std::string folder = library::expand_home(folder_);
-    library::make_folder(folder);
-    const std::string path = library::unused_path(folder, file_stem_of(title), ending);
-    exports::write_file(path, content);
-    path_ = path;
+    path_ = write_new_file(folder_, title, ending, content);
   } catch (const library::StorageError& why) {
     error_ = why.what();
   }
