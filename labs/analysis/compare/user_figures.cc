@@ -57,12 +57,14 @@ void add_latency(const std::string& endpoint, const outcome::Requests& requests,
 void add_slowest_second(const outcome::Account& account, core::Time from, core::Time end,
                         const outcome::Requests& all, std::vector<UserFigure>& figures) {
   constexpr std::uint64_t kEnoughAnswers = 10;
+  constexpr std::int64_t kMostSeconds = 10'000;  // A longer run is looked at in longer steps.
   constexpr core::Duration kSecond = std::chrono::seconds(1);
   from = std::min(end,
                   std::max(from, core::kStart + 2 * kSecond));  // The first elections are no spike.
   std::optional<double> slowest = all.percentile_ms(0.99);  // Also where seconds have few answers.
+  const core::Duration step = kSecond * (1 + (end - from) / kSecond / kMostSeconds);
   for (const outcome::Requests& second :
-       account.series("", from, kSecond, static_cast<std::size_t>((end - from) / kSecond)))
+       account.series("", from, step, static_cast<std::size_t>((end - from) / step)))
     if (second.answered() >= kEnoughAnswers)
       slowest = std::max(slowest, second.percentile_ms(0.99));
   if (slowest)
@@ -144,7 +146,8 @@ std::vector<UserFigure> promise_figures(const record::Recording& run, const guid
   std::vector<UserFigure> figures;
   for (const check::Promise promise : promises) {
     const check::Verdict verdict = check::check_promise(
-        history, promise, *model, {.time = std::chrono::seconds(2), .smallest = false});
+        history, promise, *model,
+        {.time = std::chrono::seconds(2), .bytes = 256 << 20, .smallest = false});
     const std::string name = "\u201c" + core::text(promise) + "\u201d";
     if (verdict.answer == check::Verdict::Answer::unknown) continue;
     figures.push_back({.name = "The guarantee " + name,

@@ -135,6 +135,16 @@ TEST(Overview, ARunThatStopsAnsweringEarnsNoMeritForItsLatency) {
   EXPECT_FALSE(has(strings::join(two.lead, " "), "price"));
 }
 
+TEST(Overview, TheFiguresOfAVeryLongRunTakeLittleMemory) {
+  replay::Recipe recipe = recipe_for("raft-elections", 1, 1s);
+  replay::RecipeRunner runner(recipe);
+  outcome::Account account(runner.world().nodes(), {});
+  runner.world().add_listener(&account);
+  runner.advance_to(recipe.end, [] { return false; });
+  account.advance_time(core::kStart + 24h * 365 * 30);
+  EXPECT_FALSE(compare::user_figures(account, core::kStart, core::Time::max()).empty());
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
