@@ -15,7 +15,7 @@
 namespace compare {
 namespace {
 
-constexpr double kAnyCount = 0.5, kNoiseMs = 1, kNoiseOfOutageMs = 250;
+constexpr double kNoiseMs = 1, kNoiseOfOutageMs = 250;
 
 // `endpoint` is empty for all requests.
 UserFigure failed_share(const std::string& endpoint, const outcome::Requests& requests) {

@@ -12,6 +12,9 @@ namespace compare {
 // The unit of a promise: 1 if it was kept, and 0 if it was broken.
 inline constexpr std::string_view kKept = "kept";
 
+inline constexpr double kAnyCount =
+    0.5;  // The noise of a figure in which every single case counts.
+
 struct UserFigure {
   enum class Topic : std::uint8_t { other, failures, unanswered, latency, throughput };
 

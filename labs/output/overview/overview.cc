@@ -143,7 +143,8 @@ std::optional<guide::Lab> lab_of(const record::RunHeader& header) try {
 }
 
 std::pair<std::size_t, std::size_t> rivals_in(const FigureRow& row) {
-  const std::size_t first = row.best.value_or(row.values.size() - 1);
+  std::size_t first = row.best.value_or(row.values.size() - 1);
+  while (first > 0 && std::isnan(row.values[first])) --first;
   const auto distance = [&](std::size_t run) {
     return std::abs(row.values[run] - row.values[first]);
   };
@@ -230,9 +231,15 @@ void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
       next = static_cast<std::size_t>(row - rows.begin()) + 1;
     }
   }
-  std::erase_if(rows, [&](const FigureRow& row) {
+  const auto is_absent = [&](const FigureRow& row) {
     return row.figure.unit.empty() && std::ranges::count(row.values, 0) == std::ssize(runs);
-  });
+  };
+  std::ranges::copy_if(rows, std::back_inserter(overview.absent_mishaps), is_absent);
+  std::erase_if(rows, is_absent);
+  for (const FigureRow& row : rows)
+    if (row.figure.unit == compare::kKept &&
+        std::ranges::any_of(row.values, [](double value) { return std::isnan(value); }))
+      overview.caveats.push_back(row.figure.name + " could not be checked in every run.");
   for (FigureRow& row : rows)
     judge(row, row.figure.is_higher_better ? core::BetterDirection::higher
                                            : core::BetterDirection::lower);

@@ -80,7 +80,8 @@ struct Overview {
   std::vector<RunCard> runs{};
   std::vector<Difference> differences{};
   std::vector<FigureRow> user_figures{}, inner_figures{};
-  std::vector<Moment> moments{};  // In order. There is always one.
+  std::vector<FigureRow> absent_mishaps{};  // Counts that are zero in every run.
+  std::vector<Moment> moments{};            // In order. There is always one.
   std::size_t worst_moment = 0;
   std::size_t groups_left_out = 0;  // Of the sketches, because they were never in trouble.
   std::vector<Plot> plots{};        // Those that changed, or differ between the runs.

@@ -2,6 +2,7 @@
 #include "labs/output/overview/overview.h"
 
 #include "labs/output/exports/overview_html.h"
+#include "labs/output/overview/parts.h"
 #include "labs/text/strings.h"
 #include "tests/labs/analysis/compare/recipes.h"
 #include "tests/support/program.h"
@@ -143,6 +144,31 @@ TEST(Overview, TheFiguresOfAVeryLongRunTakeLittleMemory) {
   runner.advance_to(recipe.end, [] { return false; });
   account.advance_time(core::kStart + 24h * 365 * 30);
   EXPECT_FALSE(compare::user_figures(account, core::kStart, core::Time::max()).empty());
+}
+
+TEST(Overview, ARunIsNotTypicalIfItHasASpikeOrOtherSeedsLoseWrites) {
+  const Overview plain = make_overview({run_for(recipe_for("raft-elections", 1, 1s))});
+  const auto verdict = [](Overview one, const std::string& figure, std::vector<double> others) {
+    add_luck(one, {.figures = {{figure, {{std::move(others)}}}}});
+    return one.lead.back();
+  };
+  EXPECT_EQ(verdict(plain, "Acknowledged writes lost", {0, 7, 0}),
+            "Other seeds disagree: \u201cAcknowledged writes lost\u201d ranges from 0 to 7.");
+  EXPECT_TRUE(
+      verdict(plain, "Acknowledged writes lost", {0, 0}).starts_with("This run is typical"));
+  Overview spiked = plain;
+  spiked.user_figures = {{{.name = "Spike",
+                           .unit = "ms",
+                           .clause = "it was @",
+                           .noise = 2000,
+                           .topic = compare::UserFigure::Topic::latency},
+                          {2000}}};
+  EXPECT_TRUE(verdict(spiked, "Spike", {9, 10}).starts_with("This run is unusual"));
+}
+
+TEST(Overview, TheRivalsInARowHaveValues) {
+  const FigureRow row{{.name = "", .unit = "", .clause = ""}, {1, 9, std::nan("")}};
+  EXPECT_EQ(rivals_in(row), (std::pair<std::size_t, std::size_t>(1, 0)));
 }
 
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
