@@ -26,7 +26,11 @@ void PlotsPanel::simplify_for_lesson(PlotData& data) {
 
 std::string PlotsPanel::headline_value(const FrameContext& frame, const PlotState& plot_state) {
   const PlotData& data = plot_state.folded;
-  if (data.lines.size() != 1 || frame.sources.size() != 1 || !plot_state.hidden.empty()) return "";
+  // Beside other runs, a large plot has a legend with all values, and a compact one only with theirs.
+  const bool has_legend = frame.sources.size() != 1 && !is_compact_;
+  if (std::ranges::count(data.lines, 0u, &PlotLine::source) != 1 || has_legend ||
+      !plot_state.hidden.empty())
+    return "";
   const std::string value = legend_items(frame, plot_state).front().value;
   // A marked range has its own summary, and the title says what a counter counts.
   if (frame.selection.range || value.find_first_of("0123456789") == value.npos) return value;

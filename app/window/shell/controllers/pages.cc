@@ -152,6 +152,8 @@ void Pages::toggle_earlier_run(const std::string& path) {
   if (!run_.player())
     return context_.actions.enqueue(
         ShowToast{"Open a lab first. This run can then lie under its plots."});
+  if (run_.player()->session().config().challenge)
+    return context_.actions.enqueue(ShowToast{"An earlier run would give away this challenge."});
   if (!path.empty()) {
     run_.show_earlier_run({path, context_.library.display_name(path)});
     return go_to(Page::workbench);
