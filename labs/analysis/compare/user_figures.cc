@@ -91,6 +91,27 @@ void add_subscription(const outcome::Account& account, const outcome::Outcome& a
                      kNoiseOfOutageMs, false, true});
 }
 
+// Sets the value of each figure whose promise can be decided.
+void check_promises(const record::Recording& run, core::Time until,
+                    const std::vector<check::Promise>& promises,
+                    std::vector<UserFigure>& figures) try {
+  const check::History history = check::recorded_history(run, until);
+  const auto model = check::has_messages(history) ? check::Model::kv : check::find_model(history);
+  if (!model || history.operations().empty()) return;
+  for (std::size_t i = 0; i < promises.size(); ++i) {
+    const check::Verdict verdict = check::check_promise(
+        history, promises[i], *model,
+        {.time = std::chrono::seconds(2), .bytes = 256 << 20, .smallest = false});
+    if (verdict.answer == check::Verdict::Answer::unknown) continue;
+    figures[i].value = verdict.answer == check::Verdict::Answer::kept ? 1 : 0;
+    figures[i].why = verdict.reason;
+  }
+} catch (const check::BadHistory&) {
+  // Parts of the run are missing, so the remaining promises stay undecided.
+} catch (const core::Malformed&) {
+  // Likewise if it is damaged.
+}
+
 }  // namespace
 
 std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time from,
@@ -137,32 +158,20 @@ std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time
 }
 
 std::vector<UserFigure> promise_figures(const record::Recording& run, const guide::Lab& lab,
-                                        core::Time until) try {
-  const std::vector<check::Promise> promises = guide::mentioned_promises(lab);
-  if (promises.empty()) return {};
-  const check::History history = check::recorded_history(run, until);
-  const auto model = check::has_messages(history) ? check::Model::kv : check::find_model(history);
-  if (!model || history.operations().empty()) return {};
+                                        core::Time until) {
   std::vector<UserFigure> figures;
+  const std::vector<check::Promise> promises = guide::mentioned_promises(lab);
   for (const check::Promise promise : promises) {
-    const check::Verdict verdict = check::check_promise(
-        history, promise, *model,
-        {.time = std::chrono::seconds(2), .bytes = 256 << 20, .smallest = false});
     const std::string name = "\u201c" + core::text(promise) + "\u201d";
-    if (verdict.answer == check::Verdict::Answer::unknown) continue;
     figures.push_back({.name = "The guarantee " + name,
                        .unit = std::string(kKept),
                        .clause = "the guarantee " + name + " was @",
-                       .value = verdict.answer == check::Verdict::Answer::kept ? 1.0 : 0.0,
+                       .value = std::nan(""),
                        .noise = kAnyCount,
-                       .is_higher_better = true,
-                       .why = verdict.reason});
+                       .is_higher_better = true});
   }
+  if (!promises.empty()) check_promises(run, until, promises, figures);
   return figures;
-} catch (const check::BadHistory&) {
-  return {};
-} catch (const core::Malformed&) {
-  return {};
 }
 
 std::string text_with_unit(double value, std::string_view unit) {

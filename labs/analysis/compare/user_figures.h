@@ -32,7 +32,7 @@ struct UserFigure {
 // The gravest first.
 std::vector<UserFigure> user_figures(const outcome::Account& account, core::Time from,
                                      core::Time until);
-// Of the promises that the lab is about. One that cannot be decided within seconds is left out.
+// Of the promises that the lab is about. One that cannot be decided within seconds has the value NaN.
 std::vector<UserFigure> promise_figures(const record::Recording& run, const guide::Lab& lab,
                                         core::Time until);
 

@@ -239,7 +239,8 @@ void add_user_figures(const Runs& runs, const Labs& labs, Overview& overview) {
   for (const FigureRow& row : rows)
     if (row.figure.unit == compare::kKept &&
         std::ranges::any_of(row.values, [](double value) { return std::isnan(value); }))
-      overview.caveats.push_back(row.figure.name + " could not be checked in every run.");
+      overview.caveats.push_back(row.figure.name + " could not be checked" +
+                                 (runs.size() > 1 ? " in every run." : "."));
   for (FigureRow& row : rows)
     judge(row, row.figure.is_higher_better ? core::BetterDirection::higher
                                            : core::BetterDirection::lower);

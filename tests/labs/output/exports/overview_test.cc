@@ -171,6 +171,13 @@ TEST(Overview, TheRivalsInARowHaveValues) {
   EXPECT_EQ(rivals_in(row), (std::pair<std::size_t, std::size_t>(1, 0)));
 }
 
+TEST(Overview, AGuaranteeThatCouldNotBeCheckedIsNotPassedOver) {
+  const Overview idle =
+      make_overview({run_for(recipe_for("lost-update", 1, 1s, {}, {"clients.active=off"}))});
+  ASSERT_FALSE(idle.caveats.empty());
+  EXPECT_TRUE(idle.caveats[0].ends_with(" could not be checked.")) << idle.caveats[0];
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
