@@ -8,6 +8,7 @@
 #include "labs/engine/outcome/summary.h"
 #include "labs/guide/promises.h"
 #include "labs/text/format.h"
+#include "labs/text/singular.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
@@ -192,10 +193,8 @@ std::string text_with_unit(double value, std::string_view unit) {
   if (unit == "ms")
     return std::abs(value) >= 999.5 ? number(value / 1000) + " s" : number(value) + " ms";
   if (unit == "bytes") return strings::format_bytes(value);
-  if (number(value) == "1" && unit.ends_with("ies"))
-    return "1 " + std::string(unit.substr(0, unit.size() - 3)) + "y";
-  if (number(value) == "1" && unit.size() > 3 && unit.ends_with('s') && !unit.ends_with("/s"))
-    unit.remove_suffix(1);
+  if (number(value) == "1" && !unit.empty() && !unit.ends_with("/s"))
+    return "1 " + strings::singular(std::string(unit));
   return number(value) + (unit.empty() || unit.starts_with('/') ? "" : " ") + std::string(unit);
 }
 

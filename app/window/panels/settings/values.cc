@@ -9,6 +9,7 @@
 #include "labs/engine/world/node_selection.h"
 #include "labs/guide/system_toml.h"
 #include "labs/text/format.h"
+#include "labs/text/singular.h"
 #include "labs/text/strings.h"
 
 namespace window {
@@ -177,7 +178,8 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
     case Type::count:
       if (info.unit == "bytes") return bytes_text(number);
       return strings::format_count(number) +
-             (info.unit.empty() ? "" : " " + (number == 1 ? singular(info.unit) : info.unit));
+             (info.unit.empty() ? ""
+                                : " " + (number == 1 ? strings::singular(info.unit) : info.unit));
     case Type::real: {
       if (is_share(info)) return strings::format_percent(number);
       return strings::format_count(number) + (info.unit.empty() ? "" : " " + info.unit);
@@ -188,13 +190,6 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
       break;
   }
   return std::string(text);
-}
-
-std::string singular(std::string noun) {
-  if (noun.find_first_of(" /") != std::string::npos || noun.size() <= 3) return noun;
-  if (noun.ends_with("ies")) return noun.substr(0, noun.size() - 3) + "y";
-  if (noun.ends_with('s')) noun.pop_back();
-  return noun;
 }
 
 std::string setting_label(std::string_view name) {

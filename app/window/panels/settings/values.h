@@ -32,8 +32,6 @@ std::string format_setting_range(const core::SettingInfo& info, double low, doub
 std::string display_value(const core::SettingInfo& info, std::string_view text);
 // A value may be typed as it is displayed: `2 s`, or `30 %` and `30` for a share.
 std::string value_from_typed(const core::SettingInfo& info, std::string typed);
-// `servers` -> `server`, `entries` -> `entry`; other words are unchanged.
-std::string singular(std::string noun);
 // `flaw.commit_old_term` -> `commit old term`
 std::string setting_label(std::string_view name);
 // `to.db.timeout` -> `to \u00b7 db`: the part it belongs to; empty for top-level settings

@@ -6,6 +6,7 @@
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
 #include "labs/text/format.h"
+#include "labs/text/singular.h"
 
 namespace window {
 namespace {
@@ -171,12 +172,12 @@ void build_drawing(const RunView& view, const Selection& selection, const Cluste
   }
   for (const auto& group : places.groups) {
     if (group.clients) continue;
-    const std::string text = group.nodes.size() == 1     ? singular(group.name)
+    const std::string text = group.nodes.size() == 1     ? strings::singular(group.name)
                              : group.name.ends_with('s') ? group.name
                                                          : group.name + " nodes";
     out.title +=
         (out.title.empty() ? "" : " \u00b7 ") + std::to_string(group.nodes.size()) + " " + text;
-    if (group.kind != singular(group.name)) out.title += " (" + group.kind + ")";
+    if (group.kind != strings::singular(group.name)) out.title += " (" + group.kind + ")";
   }
 }
 

@@ -178,6 +178,13 @@ TEST(Overview, AGuaranteeThatCouldNotBeCheckedIsNotPassedOver) {
   EXPECT_TRUE(idle.caveats[0].ends_with(" could not be checked.")) << idle.caveats[0];
 }
 
+TEST(Overview, AUnitAgreesWithItsNumber) {
+  EXPECT_EQ(compare::text_with_unit(1, "entries"), "1 entry");
+  EXPECT_EQ(compare::text_with_unit(1, "batches"), "1 batch");
+  EXPECT_EQ(compare::text_with_unit(1, "calls/s"), "1 calls/s");
+  EXPECT_EQ(compare::text_with_unit(2, "batches"), "2 batches");
+}
+
 TEST(Overview, OtherSeedsConfirmARealDifferenceAndNotAChanceOne) {
   const auto verdict = [](const replay::Recipe& a, const replay::Recipe& b) {
     const Runs runs{run_for(a), run_for(b)};
