@@ -61,12 +61,25 @@ std::string describe_expected(const SettingInfo& info) {
     case Type::span:
       kind = "a range such as 150ms..300ms";
       break;
+    case Type::distribution:
+      kind = "a duration such as 5ms, or a distribution such as exponential(5ms),";
+      break;
   }
   if (!info.low.empty() && !info.high.empty())
     return kind + " between " + info.low + " and " + info.high;
   if (!info.low.empty()) return kind + " of at least " + info.low;
   if (!info.high.empty()) return kind + " of at most " + info.high;
   return kind;
+}
+
+// `: ` and what is wrong inside the brackets of a distribution, or nothing.
+std::string explain_distribution(const SettingLocation& place, std::string_view value) try {
+  if (place.type->type == SettingInfo::Type::distribution &&
+      value.find_first_of("(*") != value.npos)
+    static_cast<void>(Distribution(value));
+  return "";
+} catch (const BadDistribution& bad) {
+  return std::string(": ") + bad.what();
 }
 
 // Groups settings by part, even if nameless parts interleaved them. Parts keep their original
@@ -122,7 +135,7 @@ std::string set(const std::vector<SettingLocation>& places, void* settings, std:
     else
       error = std::string(wanted) + " takes " +
               describe_expected(make_setting_info(place, settings)) + ", not `" +
-              std::string(value) + "`";
+              std::string(value) + "`" + explain_distribution(place, value);
   }
   return error;
 }

@@ -41,6 +41,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/core/timing/distribution.h"
 
 namespace core {
 
@@ -57,7 +58,7 @@ using SettingTable = std::map<std::string, T>;
 
 // A declaration plus the information derived from its type, as hosts display it.
 struct SettingInfo {
-  enum class Type { toggle, count, real, duration, span, choice, text };
+  enum class Type { toggle, count, real, duration, span, distribution, choice, text };
   std::string name;
   Type type{};
   std::string low, high, unit, help;
@@ -112,6 +113,7 @@ constexpr SettingInfo::Type setting_type() {
   if constexpr (std::is_same_v<T, bool>) return Type::toggle;
   else if constexpr (std::is_same_v<T, Duration>) return Type::duration;
   else if constexpr (std::is_same_v<T, Span>) return Type::span;
+  else if constexpr (std::is_same_v<T, Distribution>) return Type::distribution;
   else if constexpr (std::is_floating_point_v<T>) return Type::real;
   else if constexpr (std::is_enum_v<T>) return Type::choice;
   else if constexpr (std::is_integral_v<T>) return Type::count;
@@ -122,6 +124,8 @@ template <class T>
 bool in_range(const T& v, const Setting& declared) {
   if constexpr (std::is_same_v<T, Span>) {
     return in_range(v.low, declared) && in_range(v.high, declared);
+  } else if constexpr (std::is_same_v<T, Distribution>) {
+    return in_range(v.mean(), declared);
   } else if constexpr (std::is_same_v<T, bool> || std::is_enum_v<T> ||
                        std::is_same_v<T, std::string>) {
     return true;

@@ -20,6 +20,8 @@
 
 namespace core {
 
+class Distribution;  // timing/distribution.h
+
 // Appends the text of values to a string.
 class TextWriter {
  public:
@@ -38,6 +40,7 @@ class TextWriter {
   void put(Duration v);
   void put(Time v) { put(v.time_since_epoch()); }
   void put(const Span& v);
+  void put(const std::same_as<Distribution> auto& v) { append(v.text()); }
   void put(const std::string& v);  // Quoted, with C's escapes.
   void put(const Bytes& v);        // Its size and its first bytes in hexadecimal.
   void put(const Packed& v) {

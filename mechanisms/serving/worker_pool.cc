@@ -54,16 +54,4 @@ WorkerPool::DispatchResult WorkerPool::begin_next(core::Time now) {
   return next;
 }
 
-core::Duration WorkerPool::draw(core::Rng& rng) const {
-  core::Duration took = settings_.time;
-  if (settings_.shape == ServiceTimeDistribution::uniform)
-    took = rng.between({}, 2 * settings_.time);
-  if (settings_.shape == ServiceTimeDistribution::exponential)
-    took = rng.exponential(settings_.time);
-  if (rng.chance(settings_.slow_share))
-    took = core::Duration(static_cast<core::Duration::rep>(static_cast<double>(took.count()) *
-                                                           settings_.slow_factor));
-  return took;
-}
-
 }  // namespace serving

@@ -1,7 +1,8 @@
 // A pool of workers with a queue. Overload is real here: a request waits if all workers are busy,
 // and is rejected if the queue is full. In Kendall's notation, A/S/c/K with K = workers + queue
 // (Kleinrock, Queueing Systems, volume 1, 1975). It handles tickets, not requests; request_queue.h
-// connects it to a node.
+// connects it to a node. A worker is a thread, and not a core: it limits how many requests are under
+// way, and how long their work takes is up to the node's machine.
 //
 // Guarantees
 //   1. No ticket starts while all workers are busy, and none waits while one is free.
@@ -22,33 +23,21 @@ namespace serving {
 
 using Ticket = std::uint64_t;
 
-enum class ServiceTimeDistribution : std::uint8_t { constant, uniform, exponential };
-constexpr auto names(ServiceTimeDistribution) {
-  return std::array<std::string_view, 3>{"constant", "uniform", "exponential"};
-}
-
 class WorkerPool {
  public:
   struct Settings {
     static constexpr bool kFlattenSettings = true;
     std::uint32_t workers = 8;
-    core::Duration time = std::chrono::milliseconds(1);
-    ServiceTimeDistribution shape = ServiceTimeDistribution::exponential;
-    double slow_share = 0;
-    double slow_factor = 10;
+    core::Distribution time = core::Distribution::exponential(std::chrono::milliseconds(1));
     bool drop_late = true;
     resilience::SheddingQueue::Settings queue;
-    FIELDS(Settings, workers, time, shape, slow_share, slow_factor, drop_late, queue)
+    FIELDS(Settings, workers, time, drop_late, queue)
     static constexpr auto kDeclared = std::array{
         core::Setting{"workers", "1", "10000", "workers", "How many requests it works on at once."},
-        core::Setting{"time", "0", "1h", "", "How long a worker needs for a request, in the mean."},
-        core::Setting{"shape", "", "", "",
-                      "How these times are distributed; uniform: from nothing to twice the mean."},
-        core::Setting{"slow_share", "0", "1", "", "Share of requests that take much longer,"},
-        core::Setting{"slow_factor", "1", "1000", "times", "and how much longer these take."},
+        core::Setting{"time", "0", "1h", "", "The CPU time of a request."},
         core::Setting{"drop_late", "", "", "", "Drop queued requests whose deadline has passed."}};
     core::LoadModel::Service service_model() const {
-      return {.workers = workers, .time = time, .slowdown = 1 + slow_share * (slow_factor - 1)};
+      return {.workers = workers, .time = time.mean()};
     }
   };
 
@@ -77,9 +66,6 @@ class WorkerPool {
   // Frees a worker, which takes the next ticket.
   DispatchResult release(core::Time now);
   DispatchResult begin_next(core::Time now);
-
-  // Draws a service time.
-  core::Duration draw(core::Rng& rng) const;
 
   std::size_t busy_count() const { return busy_; }
   std::size_t waiting_count() const { return queue_.size(); }

@@ -4,11 +4,32 @@
 
 namespace world {
 
+std::string parse_link_delay(std::string_view text, core::Duration& fixed,
+                             std::string& distribution) try {
+  if (text.find_first_not_of(' ') == text.npos) return "expected a duration such as 20ms";
+  core::Duration time{};
+  if (core::parse(text, time) && time < core::Duration{})
+    return "a delay cannot be negative: expected a duration such as 20ms, not `" +
+           std::string(text) + "`";
+  // How long a fixed delay may be is up to the caller.
+  const core::Distribution delay = time > core::Duration{} ? time : core::Distribution(text);
+  fixed = delay.fixed_part();
+  distribution = delay.random_part();
+  return "";
+} catch (const core::BadDistribution& why) {
+  return why.what();
+}
+
+std::string delay_text(core::Duration fixed, const std::string& distribution) {
+  if (distribution.empty()) return core::text(fixed);
+  return (fixed == core::Duration{} ? "" : core::text(fixed) + "+") + distribution;
+}
+
 Links::Links(std::uint64_t seed, std::size_t nodes, const LinkConfig& shape)
     : seed_(seed),
       shape_(shape),
       drawn_(shape.distribution),
-      plain_(shape.bandwidth == 0 && drawn_.empty()),
+      plain_(shape.bandwidth == 0 && drawn_.is_fixed()),
       by_sender_(nodes + 1) {}
 
 Links::Link& Links::add_link(core::NodeId from, core::NodeId to) {
@@ -51,7 +72,7 @@ void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& fau
       free_faults_.pop_back();
     }
   }
-  faults_[faulty] = {faults, DelayDistribution(faults.distribution)};
+  faults_[faulty] = {faults, core::Distribution(faults.distribution)};
 }
 
 // A message waits until earlier ones have left, and then takes size / bandwidth to transmit.

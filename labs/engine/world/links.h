@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "labs/engine/world/attacker/link_attack.h"
-#include "labs/engine/world/delay_distribution.h"
 #include "labs/engine/world/link_queues.h"
 #include "mechanisms/core/containers/hash_table.h"
 #include "mechanisms/core/fields.h"
@@ -15,6 +14,7 @@
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/core/timing/distribution.h"
 
 namespace world {
 
@@ -38,10 +38,16 @@ struct LinkConfig {
   core::Duration delay{};
   core::Duration jitter{};      // Added: uniform from 0 to this.
   std::uint64_t bandwidth = 0;  // Bytes per second; 0: unlimited.
-  // Also added: sampled for each message (delay_distribution.h); empty: none.
+  // Also added: sampled for each message (core/timing/distribution.h); empty: none.
   std::string distribution{};
   WideAreaConfig regions{};
 };
+
+// Parses a link's delay into a fixed time and a distribution added to it; either may be absent.
+// Returns an error message, or an empty string.
+std::string parse_link_delay(std::string_view text, core::Duration& fixed,
+                             std::string& distribution);
+std::string delay_text(core::Duration fixed, const std::string& distribution);
 
 // The faults of a link. A value of 0 or false disables each.
 struct LinkFaults {
@@ -123,7 +129,7 @@ class Links {
 
   struct FaultEntry {
     LinkFaults faults;
-    DelayDistribution drawn;  // Parsed from faults.distribution.
+    core::Distribution drawn;  // Parsed from faults.distribution.
   };
 
   Link& link_between(core::NodeId from, core::NodeId to) {
@@ -138,8 +144,8 @@ class Links {
 
   std::uint64_t seed_;
   LinkConfig shape_;
-  DelayDistribution drawn_;  // Parsed from shape_.distribution.
-  bool plain_;               // There is no bandwidth, no distribution, no location and no neighbor.
+  core::Distribution drawn_;  // Parsed from shape_.distribution.
+  bool plain_;  // There is no bandwidth, no distribution, no location and no neighbor.
   core::Locations locations_;
   std::vector<core::NodeId> neighbors_;  // By node. Empty: each has its own machine.
   std::vector<core::HashTable<Link>> by_sender_;

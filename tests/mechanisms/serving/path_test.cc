@@ -19,7 +19,6 @@ serving::ServiceSettings one_worker(core::Duration time, std::uint32_t queue = 1
   settings.requests.work.workers = 1;
   settings.requests.work.queue.length = queue;
   settings.requests.work.time = time;
-  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   return settings;
 }
 

@@ -25,7 +25,6 @@ serving::ServiceSettings backend(std::uint32_t workers, core::Duration time) {
   serving::ServiceSettings settings;
   settings.requests.work.workers = workers;
   settings.requests.work.time = time;
-  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   return settings;
 }
 
@@ -250,7 +249,6 @@ TEST(Proxy, CanBeTheBottleneckItself) {
   serving::ProxySettings settings;
   settings.requests.work.workers = 1;
   settings.requests.work.time = 10ms;
-  settings.requests.work.shape = serving::ServiceTimeDistribution::constant;
   World world;
   world.put<Proxy>(kFront, settings, {{kA, kB}});
   for (const auto id : {kA, kB}) world.put<Service>(id, backend(4, 10ms));

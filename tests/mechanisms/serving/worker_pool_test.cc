@@ -11,7 +11,6 @@
 namespace {
 
 using namespace std::chrono_literals;
-using serving::ServiceTimeDistribution;
 using serving::Ticket;
 using serving::WorkerPool;
 constexpr auto kUsual = resilience::Criticality::critical;
@@ -86,38 +85,6 @@ TEST(WorkerPool, AddedWorkersTakeWaitingRequests) {
   pool.set(with(1, 9));
   EXPECT_FALSE(pool.release(at(2s)).begins);
   EXPECT_EQ(pool.release(at(2s)).begins, 3u);
-}
-
-TEST(WorkerPool, ServiceTimesHaveTheirMeanAndShape) {
-  for (const auto shape : {ServiceTimeDistribution::constant, ServiceTimeDistribution::uniform,
-                           ServiceTimeDistribution::exponential}) {
-    WorkerPool::Settings settings;
-    settings.time = 10ms;
-    settings.shape = shape;
-    core::Rng rng(5);
-    double sum = 0, squares = 0;
-    for (int i = 0; i < 100000; ++i) {
-      const double ms = static_cast<double>(WorkerPool(settings).draw(rng).count()) / 1e6;
-      sum += ms;
-      squares += ms * ms;
-    }
-    const double mean = sum / 1e5, variance = squares / 1e5 - mean * mean;
-    EXPECT_NEAR(mean, 10, 0.15);
-    EXPECT_NEAR(variance,
-                shape == ServiceTimeDistribution::constant  ? 0
-                : shape == ServiceTimeDistribution::uniform ? 100.0 / 3
-                                                            : 100,
-                3);
-  }
-  WorkerPool::Settings slow;
-  slow.time = 10ms;
-  slow.shape = ServiceTimeDistribution::constant;
-  slow.slow_share = 0.1;
-  slow.slow_factor = 5;
-  core::Rng rng(5);
-  int slower = 0;
-  for (int i = 0; i < 10000; ++i) slower += WorkerPool(slow).draw(rng) == 50ms ? 1 : 0;
-  EXPECT_NEAR(slower, 1000, 120);
 }
 
 // --- Invariants, checked by randomized tests.
@@ -209,7 +176,7 @@ struct Measured {
 Measured run(std::uint32_t workers, double rate, core::Duration service, int requests,
              std::uint64_t seed) {
   WorkerPool::Settings settings = with(workers, 1000000);
-  settings.time = service;
+  settings.time = core::Distribution::exponential(service);
   WorkerPool pool(settings);
   core::Rng rng(seed);
   using Done = std::pair<core::Time, Ticket>;
@@ -231,13 +198,13 @@ Measured run(std::uint32_t workers, double rate, core::Duration service, int req
       ++begun;
       ++waited;
       waits += static_cast<double>(one.waited.count()) / 1e6;
-      ends.emplace(now + pool.draw(rng), *one.begins);
+      ends.emplace(now + settings.time.draw(rng), *one.begins);
       continue;
     }
     next = now + rng.exponential(gap);
     if (arrive(pool, now, static_cast<Ticket>(++arrived)) == Fate::begins) {
       ++begun;
-      ends.emplace(now + pool.draw(rng), static_cast<Ticket>(arrived));
+      ends.emplace(now + settings.time.draw(rng), static_cast<Ticket>(arrived));
     }
   }
   const auto passed = static_cast<double>(now.time_since_epoch().count());

@@ -104,6 +104,10 @@ std::string setting_tooltip(const SettingInfo& info, const ControlOptions& how) 
   if (!info.low.empty() || !info.high.empty())
     tip += "\nfrom " + info.low + " to " + info.high + (info.unit.empty() ? "" : " " + info.unit);
   if (info.type != Type::text || !info.initial.empty()) tip += "\ndefault: " + info.initial;
+  if (info.type == Type::distribution)
+    tip +=
+        "\n\nClick the value to type a time, or a distribution such as exponential(5ms) or "
+        "quantiles(50%:2ms,99%:40ms).";
   return tip;
 }
 
@@ -137,7 +141,8 @@ std::optional<std::string> slider_control(const ControlRow& row, const SettingIn
     holding.key = how.key;
     holding.typing = false;
     // The other end keeps its exact value.
-    holding.value = knobs == 1 ? number_to_setting(info, a.value_at(static_cast<double>(parts[0])))
+    holding.value = knobs == 1
+                        ? slide_setting(info, how.value, a.value_at(static_cast<double>(parts[0])))
                     : parts[0] != before[0]
                         ? format_setting_range(
                               info, std::min(a.value_at(static_cast<double>(parts[0])), high), high)
@@ -239,6 +244,7 @@ std::optional<std::string> setting_control(const SettingInfo& info, const Contro
     case Type::count:
     case Type::real:
     case Type::duration:
+    case Type::distribution:
     case Type::span:
       result = slider_control(row, info, how, holding);
       break;

@@ -37,6 +37,8 @@ double parsed_number(Type type, std::string_view text, double otherwise) {
   std::uint64_t count = 0;
   if (type == Type::duration || type == Type::span)
     return core::parse(text, duration) ? static_cast<double>(duration.count()) : otherwise;
+  if (core::Distribution times; type == Type::distribution)
+    return core::parse(text, times) ? static_cast<double>(times.mean().count()) : otherwise;
   if (type == Type::count) return core::parse(text, count) ? static_cast<double>(count) : otherwise;
   return core::parse(text, real) ? real : otherwise;
 }
@@ -75,7 +77,8 @@ double SliderScale::value_at(double part) const {
 }
 
 SliderScale slider_scale(const SettingInfo& info) {
-  const bool time = info.type == Type::duration || info.type == Type::span;
+  const bool time =
+      info.type == Type::duration || info.type == Type::distribution || info.type == Type::span;
   const double initial = info.type == Type::span ? parse_duration_range(info.initial).second
                                                  : parsed_number(info.type, info.initial, 1);
   SliderScale a;
@@ -113,6 +116,7 @@ std::string number_to_setting(const SettingInfo& info, double number) {
   const double near = std::clamp(round_to_digits(number, digits), a.least, a.greatest);
   switch (info.type) {
     case Type::duration:
+    case Type::distribution:
     case Type::span: {
       // Round off nanoseconds: a thousandth of the range's end is precise enough.
       const double grain = near >= 1e9 ? 1e7 : near >= 1e6 ? 1e5 : 1e3;
@@ -128,6 +132,14 @@ std::string number_to_setting(const SettingInfo& info, double number) {
       break;
   }
   return "";
+}
+
+std::string slide_setting(const SettingInfo& info, std::string_view value, double number) {
+  const std::string text = number_to_setting(info, number);
+  core::Distribution times, wanted;
+  if (info.type != Type::distribution || !core::parse(value, times) || !core::parse(text, wanted))
+    return text;
+  return times.with_mean(wanted.mean()).text();
 }
 
 std::string format_setting_range(const SettingInfo& info, double low, double high) {
@@ -166,6 +178,10 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
       core::Duration read{};
       // A distribution of delays.
       return core::parse(text, read) ? time(number) : std::string(text);
+    }
+    case Type::distribution: {
+      core::Duration fixed{};
+      return core::parse(text, fixed) ? time(number) : "~" + time(round_to_digits(number, 3));
     }
     case Type::span: {
       const auto [low, high] = parse_duration_range(text);
@@ -229,6 +245,10 @@ std::string canonical_value(const SettingInfo& info, const std::string& text) {
       return core::parse(text, on) ? core::text(on) : text;
     case Type::span:
       return core::parse(text, span) ? core::text(span) : text;
+    case Type::distribution: {
+      core::Distribution times;
+      return core::parse(text, times) ? times.text() : text;
+    }
     case Type::count:
       return core::text(saturate_to_count(setting_to_number(info, text)));
     case Type::real:

@@ -27,8 +27,10 @@ double setting_to_number(const core::SettingInfo& info, std::string_view text);
 std::pair<double, double> parse_duration_range(std::string_view span);
 // The text for a slider value, rounded to what a person would type.
 std::string number_to_setting(const core::SettingInfo& info, double number);
+// The same for a setting that now has `value`. A distribution keeps its shape, and gets that mean.
+std::string slide_setting(const core::SettingInfo& info, std::string_view value, double number);
 std::string format_setting_range(const core::SettingInfo& info, double low, double high);
-// For display, with its unit: `150-300 ms`, `256 entries`, `64 KiB`, `20 %`.
+// For display, with its unit: `150-300 ms`, `~5 ms` for a mean, `256 entries`, `64 KiB`, `20 %`.
 std::string display_value(const core::SettingInfo& info, std::string_view text);
 // A value may be typed as it is displayed: `2 s`, or `30 %` and `30` for a share.
 std::string value_from_typed(const core::SettingInfo& info, std::string typed);

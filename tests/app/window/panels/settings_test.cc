@@ -146,7 +146,7 @@ TEST(SettingsPanel, ASliderOverManyDecadesIsLogarithmicAndRoundTrips) {
   for (const auto* kind : catalog::kinds_and_forms())
     for (const auto& info : kind->settings) {
       if (info.type != SettingInfo::Type::count && info.type != SettingInfo::Type::duration &&
-          info.type != SettingInfo::Type::real)
+          info.type != SettingInfo::Type::real && info.type != SettingInfo::Type::distribution)
         continue;
       const SliderScale a = slider_scale(info);
       const double value = setting_to_number(info, info.initial);
@@ -162,7 +162,8 @@ TEST(SettingsPanel, EverySliderPositionIsAValidValue) {
     for (const auto& info : kind->settings) {
       const bool span = info.type == SettingInfo::Type::span;
       if (!span && info.type != SettingInfo::Type::count &&
-          info.type != SettingInfo::Type::duration && info.type != SettingInfo::Type::real)
+          info.type != SettingInfo::Type::duration && info.type != SettingInfo::Type::real &&
+          info.type != SettingInfo::Type::distribution)
         continue;
       const SliderScale a = slider_scale(info);
       for (int i = 0; i <= 100; ++i) {

@@ -1,22 +1,22 @@
 // Random delays: each distribution has the expected quantiles, round-trips through text, and gives
 // the same delays on every compiler.
-#include "labs/engine/world/delay_distribution.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "labs/engine/world/links.h"
+#include "mechanisms/core/timing/distribution.h"
 
 namespace {
 
 using namespace std::chrono_literals;
+using core::Distribution;
 using core::Duration;
-using world::DelayDistribution;
 
 std::vector<double> drawn_ms(const char* text, std::size_t count = 100'000) {
-  const DelayDistribution distribution(text);
+  const Distribution distribution(text);
   core::Rng rng(1);
   std::vector<double> all;
   for (std::size_t i = 0; i < count; ++i)
@@ -29,7 +29,7 @@ double quantile(const std::vector<double>& sorted, double share) {
   return sorted[static_cast<std::size_t>(share * static_cast<double>(sorted.size()))];
 }
 
-TEST(DelayDistribution, HasTheQuantilesOfItsFormula) {
+TEST(Distribution, HasTheQuantilesOfItsFormula) {
   const struct {
     const char* text;
     double share, ms;
@@ -48,7 +48,7 @@ TEST(DelayDistribution, HasTheQuantilesOfItsFormula) {
     EXPECT_NEAR(quantile(drawn_ms(text), share) / ms, 1, 0.04) << text << " at " << share;
 }
 
-TEST(DelayDistribution, AMixtureDrawsEachPartByItsWeight) {
+TEST(Distribution, AMixtureDrawsEachPartByItsWeight) {
   const auto all = drawn_ms("30%*quantiles(100%:1ms)+70%*quantiles(100%:2ms)");
   const auto ones = static_cast<double>(std::count(all.begin(), all.end(), 1.0)),
              twos = static_cast<double>(std::count(all.begin(), all.end(), 2.0));
@@ -56,22 +56,37 @@ TEST(DelayDistribution, AMixtureDrawsEachPartByItsWeight) {
   EXPECT_EQ(ones + twos, static_cast<double>(all.size()));
 }
 
-TEST(DelayDistribution, IsNeverMoreThanAnHourHoweverHeavyItsTail) {
+TEST(Distribution, ItsMeanIsThatOfItsDrawsAndCanBeMoved) {
+  for (const char* text :
+       {"5ms", "uniform(1ms,9ms)", "exponential(5ms)", "pareto(1ms,2.5)", "lognormal(5ms,0.8)",
+        "quantiles(50%:2ms,90%:10ms)", "3ms+95%*2ms+5%*exponential(80ms)"}) {
+    const auto mean_of = [](const std::string& of) {
+      const std::vector<double> all = drawn_ms(of.c_str());
+      return std::accumulate(all.begin(), all.end(), 0.0) / static_cast<double>(all.size());
+    };
+    EXPECT_NEAR(mean_of(text) / core::to_ms(Distribution(text).mean()), 1, 0.03) << text;
+    EXPECT_NEAR(mean_of(Distribution(text).with_mean(40ms).text()), 40, 1.2) << text;
+  }
+  EXPECT_EQ(Distribution("exponential(5ms)").with_mean(20ms).text(), "exponential(20ms)");
+}
+
+TEST(Distribution, IsNeverMoreThanAnHourHoweverHeavyItsTail) {
   const auto all = drawn_ms("pareto(1s,0.01)");
   EXPECT_EQ(all.back(), 3'600'000);
   EXPECT_GE(all.front(), 1000);
 }
 
-TEST(DelayDistribution, RoundTrips) {
+TEST(Distribution, RoundTrips) {
   for (const char* text : {"exponential(5ms)", "pareto(235us,10)", "lognormal(5ms,0.8)",
                            "quantiles(0:1ms,0.5:2ms,0.999:40.5ms)",
-                           "0.9122*pareto(235us,10)+0.0878*exponential(602.41us)", ""})
-    EXPECT_EQ(DelayDistribution(text).text(), text);
-  EXPECT_EQ(DelayDistribution("38%*pareto(1.05ms,1.51)+62%*exponential(5ms)").text(),
+                           "0.9122*pareto(235us,10)+0.0878*exponential(602.41us)", "5ms",
+                           "uniform(1ms,9ms)", "1ms+0.95*2ms+0.05*exponential(80ms)"})
+    EXPECT_EQ(Distribution(text).text(), text);
+  EXPECT_EQ(Distribution("38%*pareto(1.05ms,1.51)+62%*exponential(5ms)").text(),
             "0.38*pareto(1.05ms,1.51)+0.62*exponential(5ms)");
 }
 
-TEST(DelayDistribution, ADelayIsFixedOrRandomOrBoth) {
+TEST(Distribution, ADelayIsFixedOrRandomOrBoth) {
   const struct {
     const char *text, *written;
     Duration fixed;
@@ -100,10 +115,11 @@ TEST(DelayDistribution, ADelayIsFixedOrRandomOrBoth) {
   }
 }
 
-TEST(DelayDistribution, AnInvalidOneSaysWhatIsWrongWithIt) {
+TEST(Distribution, AnInvalidOneSaysWhatIsWrongWithIt) {
   const std::pair<const char*, const char*> bad[] = {
       {"paretto(1ms,2)", "did you mean `pareto`?"},
-      {"uniform(1ms)", "expected exponential, pareto, lognormal or quantiles"},
+      {"gauss(1ms)", "expected uniform, exponential, pareto, lognormal or quantiles"},
+      {"uniform(2ms,1ms)", "uniform takes the minimum and the maximum"},
       {"pareto(1ms)", "pareto takes the minimum and alpha"},
       {"pareto(1ms,0)", "alpha between"},
       {"exponential(1ms,2)", "exponential takes the mean"},
@@ -117,9 +133,9 @@ TEST(DelayDistribution, AnInvalidOneSaysWhatIsWrongWithIt) {
       {"pareto(1ms,2", "a distribution such as"}};
   for (const auto& [text, why] : bad) {
     try {
-      DelayDistribution read{text};
+      Distribution read{text};
       ADD_FAILURE() << text << " was read";
-    } catch (const world::BadDistribution& said) {
+    } catch (const core::BadDistribution& said) {
       EXPECT_NE(std::string(said.what()).find(why), std::string::npos)
           << text << ": " << said.what();
     }
@@ -127,7 +143,7 @@ TEST(DelayDistribution, AnInvalidOneSaysWhatIsWrongWithIt) {
 }
 
 // Golden: another compiler, machine or C library must draw exactly these.
-TEST(DelayDistribution, DrawsTheSameOnEveryCompiler) {
+TEST(Distribution, DrawsTheSameOnEveryCompiler) {
   const std::pair<const char*, std::vector<std::int64_t>> golden[] = {
       {"exponential(5ms)", {6765552, 871233, 1632815, 2109426}},
       {"pareto(1ms,1.5)", {2464708, 1123180, 1243224, 1324793}},
@@ -135,7 +151,7 @@ TEST(DelayDistribution, DrawsTheSameOnEveryCompiler) {
       {"quantiles(50%:1ms,99%:8ms,100%:40ms)", {4450926, 1000000, 1000000, 1000000}},
       {"38%*pareto(1.05ms,1.51)+62%*exponential(5.464ms)", {952084, 1388444, 4018722, 3054875}}};
   for (const auto& [text, expected] : golden) {
-    const DelayDistribution distribution(text);
+    const Distribution distribution(text);
     core::Rng rng(42);
     std::vector<std::int64_t> drawn;
     for (int i = 0; i < 4; ++i) drawn.push_back(distribution.draw(rng).count());
