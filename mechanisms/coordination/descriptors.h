@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kCoordination{
                   core::Operations{core::Function::acquire, core::Function::release},
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
+    .costs = core::kConsensusCosts,
 };
 
 }  // namespace descriptors

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "mechanisms/core/offer.h"
+#include "mechanisms/core/timing/costs.h"
 
 namespace core {
 
@@ -35,10 +36,10 @@ struct LoadSettings {
   std::string_view deadline{};  // How long it waits for an answer, if it ever gives up.
 };
 
-// The names of the settings that determine how many requests a node can serve.
+// The names of the settings that, beside its machine, limit how many requests a node can serve.
 struct WorkerSettings {
   std::string_view count{};  // How many requests it works on at once.
-  std::string_view time{};   // How long a worker needs for one.
+  std::string_view time{};   // The CPU time of one.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.
@@ -108,6 +109,7 @@ struct Descriptor {
   // Each node stands beside one of the group that its line leads to, and handles that node's calls.
   bool is_sidecar = false;
   bool sees_all_writes = false;  // To the store behind it, so nobody may go around it.
+  Costs costs{};
 
   // A line to it carries none of the caller's requests.
   constexpr bool is_auxiliary() const {

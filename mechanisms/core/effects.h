@@ -52,8 +52,9 @@ struct Effects {
     TypeId timer_kind = 0;  // The timer_id() of the timer's enum value.
     std::string_view name;
     std::uint64_t key = 0;
-    bool set = false;  // false: cancelled.
-    Duration after{};  // By the node's own clock.
+    bool set = false;      // false: cancelled.
+    Duration after{};      // By the node's own clock.
+    bool is_work = false;  // `after` is CPU time, so the timer may also wait for a core.
   };
   struct LogLine {
     std::uint32_t part = 0;
@@ -104,8 +105,7 @@ struct Effects {
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
-  // For disk reads or heavy computation. The effects, and the node's next step, come that much later.
-  Duration busy_for{};
+  Effort effort;
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
@@ -134,7 +134,7 @@ struct Effects {
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
            operations.empty() && facts.empty() && children.empty() && parts.empty() &&
-           topics.empty() && secrets.empty() && busy_for == Duration{};
+           topics.empty() && secrets.empty() && effort == Effort{};
   }
   // Keeps the allocated memory.
   void clear() {
@@ -150,7 +150,7 @@ struct Effects {
     secrets.clear();
     operations.clear();
     parts.clear();
-    busy_for = {};
+    effort = {};
   }
 };
 

@@ -29,8 +29,8 @@ struct LoadModel {
   };
   struct Service {
     std::uint32_t workers = 1;
-    Duration time{};      // Of an ordinary request.
-    double slowdown = 1;  // The mean over all requests, slow ones included, divided by `time`.
+    Duration time{};      // The mean CPU time of a request.
+    double slowdown = 1;  // How much more each node has to do if not all of them serve.
     bool blocks = false;  // A worker does nothing else during its call to the last upstream group.
     std::optional<std::size_t> leaders{};  // At most this many nodes of the group do all the work.
     double rate_limit =

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "mechanisms/core/timing/costs.h"
+
 namespace core {
 
 // Which direction is better when comparing runs. Latencies, losses and failures should be low, and
@@ -18,10 +20,11 @@ struct Metric {
   // (labs/engine/outcome) reads these.
   enum class Meaning : std::uint8_t {
     none,
-    utilization,    // Of the node's workers, in percent.
+    utilization,    // Of one of the node's resources, in percent.
     response_time,  // Of one request that the node has answered.
     shed_request,   // Each sample is one request for which the node had no room or no time.
     lost_writes,    // A counter of writes that were acknowledged, and are gone.
+    lock_wait,      // In ms, of a wait that this step has ended.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
     answered_call,
     failed_call,
@@ -47,11 +50,20 @@ struct Metric {
   // If set, exports have a series for each part that samples it, with the part's name as this label.
   std::string_view part_label{};
   Meaning meaning = Meaning::none;
+  Resource resource{};  // For a utilization.
 };
 
 constexpr Metric with_meaning(Metric::Meaning meaning, Metric metric) {
   metric.meaning = meaning;
   return metric;
+}
+
+constexpr Metric utilization_of(Resource resource, std::string_view name, std::string_view help) {
+  return {.name = name,
+          .unit = "percent",
+          .help = help,
+          .meaning = Metric::Meaning::utilization,
+          .resource = resource};
 }
 
 // Joins the metrics of a node and its parts into one list.

@@ -121,6 +121,7 @@ struct Step : Effects {
   const Crypto* crypto = nullptr;
   Location here{};        // Where this node is now,
   Locations locations{};  // and all others.
+  Duration page_read{};   // How long its machine takes to read a page from the disk.
 
   template <Described M>
   void send(NodeId to, const M& message) {
@@ -136,6 +137,20 @@ struct Step : Effects {
   template <NamedEnum TimerKind>
   void set_timer(TimerKind timer_kind, Duration after) {
     set_timer(timer_kind, 0, after);
+  }
+  // A timer that fires when a core of the node's machine has spent this time on it. Work that has
+  // begun keeps its core, even if the timer is cancelled. To wait without a core, use set_timer().
+  template <NamedEnum TimerKind>
+  void work(TimerKind timer_kind, std::uint64_t key, Duration cpu) {
+    timers.push_back(
+        {part_, timer_id(timer_kind), name_of(timer_kind), key, true, cpu, cpu > Duration{}});
+  }
+  // CPU time within this step, as for a signature. Its messages leave that much later.
+  void compute(Duration cpu) { effort.cpu += cpu; }
+  // The node does nothing else meanwhile. Returns how long it takes.
+  Duration read_pages(std::uint64_t count) {
+    effort.pages += count;
+    return page_read * static_cast<Duration::rep>(count);
   }
   template <NamedEnum TimerKind>
   void cancel_timer(TimerKind timer_kind, std::uint64_t key = 0) {
@@ -159,6 +174,7 @@ struct Step : Effects {
   // This node's copy of the key now has this value; empty: it has none. With an index: its log is
   // committed up to that entry.
   void report_stored(std::string_view key, std::string_view value, std::uint64_t index = 0) {
+    ++effort.changes;
     record_key_fact(false, key, value, index);
   }
   // The key will have this value if this log entry is committed. It replaces any earlier entry at

@@ -130,7 +130,7 @@ void RequestQueue::send_probe_reply(Step& step, core::NodeId to, std::uint64_t p
 void RequestQueue::begin(Step& step, Ticket ticket, core::Duration waited) {
   open_.at(ticket).working = true;
   step.timing(resilience::kQueueDelay, core::to_ms(waited));
-  step.set_timer(QueueTimer::served, ticket, workers_.draw(*step.rng));
+  step.work(QueueTimer::served, ticket, settings_.work.time.draw(*step.rng));
 }
 
 void RequestQueue::dispatch_next(Step& step, const WorkerPool::DispatchResult& next) {

@@ -60,9 +60,9 @@ inline constexpr core::Metric kInVain{"work_in_vain_total", core::Metric::Kind::
                                       core::BetterDirection::lower};
 inline constexpr core::Metric kInFlight{"requests_in_flight", core::Metric::Kind::gauge, "requests",
                                         "Requests received and not yet answered."};
-inline constexpr core::Metric kUtilisation = core::with_meaning(
-    core::Metric::Meaning::utilization, {"worker_utilization_percent", core::Metric::Kind::gauge,
-                                         "percent", "Worker utilization since the last sample."});
+inline constexpr core::Metric kUtilisation =
+    core::utilization_of(core::Resource::workers, "worker_utilization_percent",
+                         "Worker utilization since the last sample.");
 inline constexpr core::Metric kDuration = core::with_meaning(
     core::Metric::Meaning::response_time,
     {"request_duration_ms", core::Metric::Kind::timing, "ms",

@@ -90,7 +90,8 @@ struct CacheServerSettings {
  private:
   static RequestQueue::Settings default_queue() {
     RequestQueue::Settings settings;
-    settings.work.time = std::chrono::microseconds(200);
+    // With its two messages, what Redis takes: `tests/bench/run costs`.
+    settings.work.time = core::Distribution::exponential(std::chrono::microseconds(4));
     return settings;
   }
 };

@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kPbft{
     .operations = core::kAtomicOperations,
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
+    .costs = core::kConsensusCosts,
 };
 
 }  // namespace descriptors

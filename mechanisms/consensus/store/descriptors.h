@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kRaft{
     .operations = core::kAtomicOperations,
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
+    .costs = core::kConsensusCosts,
 };
 
 inline constexpr core::Descriptor kPaxos{
@@ -46,6 +47,7 @@ inline constexpr core::Descriptor kPaxos{
     .operations = core::kAtomicOperations,
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
+    .costs = core::kConsensusCosts,
 };
 
 }  // namespace descriptors

@@ -49,9 +49,10 @@ inline constexpr core::Metric kAcquired{"lock_acquired_total", core::Metric::Kin
 inline constexpr core::Metric kLost{"lock_lost_total", core::Metric::Kind::counter, "locks",
                                     "How often a holder lost its lock before it was done.",
                                     core::BetterDirection::lower};
-inline constexpr core::Metric kWait{"lock_wait_ms", core::Metric::Kind::timing, "ms",
-                                    "Time from queueing to acquiring the lock.",
-                                    core::BetterDirection::lower};
+inline constexpr core::Metric kWait =
+    core::with_meaning(core::Metric::Meaning::lock_wait,
+                       {"lock_wait_ms", core::Metric::Kind::timing, "ms",
+                        "Time from queueing to acquiring the lock.", core::BetterDirection::lower});
 inline constexpr core::Metric kDeadlocks{"lock_deadlocks_total", core::Metric::Kind::counter, "",
                                          "How often it backed off to break a cycle of waits.",
                                          core::BetterDirection::lower};

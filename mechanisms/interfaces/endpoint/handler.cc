@@ -114,16 +114,27 @@ std::string parse_option(Tokens& tokens, Action& action) {
   return check_placeholders(action.fallback.value_or(""));
 }
 
+std::string parse_work(Tokens tokens, Action& action) {
+  action.operation = tokens[0];
+  std::string& time = action.arguments.emplace_back();
+  for (const std::string& token : tokens.subspan(1)) time += token;
+  if (action.work_time().mean() > core::Duration{}) return "";
+  const std::string error = "`" + tokens[0] +
+                            "` takes a duration of up to an hour, such as 3ms, or a distribution "
+                            "such as exponential(3ms)";
+  try {
+    if (time.find_first_of("(*") != time.npos) static_cast<void>(core::Distribution(time));
+  } catch (const core::BadDistribution& bad) {
+    return error + ": " + bad.what();
+  }
+  return error;
+}
+
 std::string parse_action(std::string_view text, Action& action) {
   const std::vector<std::string> split = core::split_words(text);
   Tokens tokens(split);
-  if (!tokens.empty() && tokens[0] == kWork) {
-    action.operation = kWork;
-    action.arguments.assign(tokens.begin() + 1, tokens.end());
-    const bool valid = tokens.size() == 2 && action.work_time() > core::Duration{} &&
-                       action.work_time() <= std::chrono::hours(1);
-    return valid ? "" : "`work` takes a duration of up to an hour, such as 3ms";
-  }
+  if (!tokens.empty() && (tokens[0] == kWork || tokens[0] == kWait))
+    return parse_work(tokens, action);
   std::string error = parse_invocation(tokens, action);
   while (error.empty() && !tokens.empty()) error = parse_option(tokens, action);
   return error;
@@ -168,8 +179,8 @@ std::string_view without_version(std::string_view setting) {
                                         : setting;
 }
 
-core::Duration Action::work_time() const {
-  core::Duration time{};
+core::Distribution Action::work_time() const {
+  core::Distribution time;
   if (!arguments.empty()) core::parse(arguments[0], time);
   return time;
 }

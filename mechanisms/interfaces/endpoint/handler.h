@@ -5,7 +5,8 @@
 //
 // `;` separates steps, which run in order. `&` joins the actions of one step, which run in parallel.
 //
-//   work TIME                         keeps a worker busy
+//   work TIME                         keeps a worker and a core busy: core/timing/distribution.h
+//   wait TIME                         keeps only a worker, as a call to a third party does
 //   SERVICE.ENDPOINT [KEY [VALUE]]    calls an endpoint
 //   STORE.get [KEY]                   also put, delete, add, append, insert and create, with a VALUE
 //   STORE.add KEY                     with a key and no value, it counts: adds 1
@@ -35,7 +36,7 @@
 #include <string_view>
 #include <vector>
 
-#include "mechanisms/core/time.h"
+#include "mechanisms/core/timing/distribution.h"
 #include "mechanisms/interfaces/endpoint/merge.h"
 
 namespace handlers {
@@ -66,11 +67,11 @@ inline constexpr std::string_view kSettingPrefix = "on.";
 std::string_view without_version(std::string_view setting);
 inline constexpr std::string_view kMemory = "memory", kOutbox = "outbox";
 // The operations that are not those of a store, and not the name of an endpoint.
-inline constexpr std::string_view kWork = "work", kForward = "forward", kPublish = "publish",
-                                  kAcquire = "acquire";
+inline constexpr std::string_view kWork = "work", kWait = "wait", kForward = "forward",
+                                  kPublish = "publish", kAcquire = "acquire";
 
 struct Invocation {
-  std::string group;  // Empty for `work`.
+  std::string group;  // Empty for `work` and `wait`.
   std::string operation;
   std::vector<std::string> arguments{};
   friend bool operator==(const Invocation&, const Invocation&) = default;
@@ -85,8 +86,9 @@ struct Action : Invocation {
   std::optional<Invocation> undo{};
   std::optional<Merge> merge{};
 
-  bool is_work() const { return group.empty(); }
-  core::Duration work_time() const;
+  bool is_work() const { return group.empty(); }  // Of a worker, with or without a core.
+  bool needs_core() const { return is_work() && operation == kWork; }
+  core::Distribution work_time() const;
   bool is_conditional() const { return above || up_to; }
   bool runs_after(std::string_view result) const;
   friend bool operator==(const Action&, const Action&) = default;

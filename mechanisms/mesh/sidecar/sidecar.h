@@ -32,7 +32,7 @@ struct SidecarSettings {
   static serving::RequestQueue::Settings default_queue() {
     serving::RequestQueue::Settings queue;
     queue.work.workers = 2;
-    queue.work.time = std::chrono::microseconds(500);
+    queue.work.time = core::Distribution::exponential(std::chrono::microseconds(500));
     return queue;
   }
 };

@@ -52,9 +52,8 @@ struct Policy {
                     "A full handshake of TLS 1.2 takes one more round trip."},
       core::Setting{"connections", "1", "1000", "connections",
                     "How many a caller opens to each node. A crowd of users has many."},
-      core::Setting{
-          "handshake_cpu", "0", "1s", "",
-          "How long a node is busy when it proves its identity. It does nothing else meanwhile."}};
+      core::Setting{"handshake_cpu", "0", "1s", "",
+                    "The CPU time in which a node proves its identity."}};
 };
 
 }  // namespace tls

@@ -120,7 +120,7 @@ void Host::schedule_actors(core::Step& step) {
     if (next == nullptr) return;
     next->activity = Activity::running;
     next->last_turn = ++turns_;
-    step.set_timer(TimerKind::processed, next->location.actor, settings_.work);
+    step.work(TimerKind::processed, next->location.actor, settings_.work.draw(*step.rng));
   }
 }
 

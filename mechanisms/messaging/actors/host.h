@@ -35,7 +35,7 @@ struct HostSettings {
   double rate = 20;
   double hot = 0;
   double poison = 0;
-  core::Duration work = std::chrono::milliseconds(10);
+  core::Distribution work = std::chrono::milliseconds(10);
   std::uint32_t threads = 2;
   std::uint32_t mailbox = 100;
   bool persistent = false;

@@ -70,9 +70,10 @@ void Consumer::process_batch(Step& step, Partition partition) {
   step.invoke({processor.operation(), processor.session, core::Function::poll,
                partition_name(core::name_of(settings_.topic), partition), settings_.group,
                is_transactional(partition) ? "transactional" : ""});
-  const core::Duration needed =
-      settings_.work * static_cast<core::Duration::rep>(readings_[partition].batch.size());
-  if (needed > core::Duration{}) step.set_timer(TimerKind::work, partition, needed);
+  core::Duration needed{};
+  for (std::size_t i = 0; i < readings_[partition].batch.size(); ++i)
+    needed += settings_.work.draw(*step.rng);
+  if (needed > core::Duration{}) step.work(TimerKind::work, partition, needed);
   else on_batch_processed(step, partition);
 }
 

@@ -37,7 +37,7 @@ struct ConsumerSettings {
   std::string group = "readers";
   CommitTiming commit = CommitTiming::after;
   core::Duration commit_every = std::chrono::milliseconds(200);
-  core::Duration work{};
+  core::Distribution work{};
   std::uint32_t batch = 100;
   OffsetReset reset = OffsetReset::earliest;
   core::Duration heartbeat = std::chrono::milliseconds(100);

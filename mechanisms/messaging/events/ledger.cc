@@ -117,7 +117,8 @@ void Ledger::advance_projection(core::Step& step) {
   if (replaying_) step.gauge(kReplayed, static_cast<double>(table_.next - replay_from_));
   if (table_.next >= log_end_ && std::exchange(replaying_, false)) step.log("has caught up");
   if (fetched_.empty()) log_.read(step, table_.next);
-  else step.set_timer(TimerKind::apply, is_command_side() ? core::Duration{} : settings_.work);
+  else if (is_command_side()) step.set_timer(TimerKind::apply, {});
+  else step.work(TimerKind::apply, 0, settings_.work.draw(*step.rng));
 }
 
 void Ledger::save_snapshot(core::Step& step) {

@@ -35,7 +35,7 @@ struct LedgerSettings {
   double rate = 40;
   std::uint32_t accounts = 4;
   ViewType view = ViewType::balance;
-  core::Duration work = std::chrono::milliseconds(2);
+  core::Distribution work = std::chrono::milliseconds(2);
   std::uint32_t snapshot_every = 50;
   bool read_your_writes = false;
   LedgerFlaws flaws;

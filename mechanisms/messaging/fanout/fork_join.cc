@@ -8,7 +8,7 @@ void ForkJoin::start(core::Step& step) {
   job_.number = step.rng->next();
   job_.began = step.now;
   step.cancel_timer(TimerKind::backup);
-  step.set_timer(TimerKind::fork, share_of_work(settings_.serial));
+  step.work(TimerKind::fork, 0, share_of_work(settings_.serial));
 }
 
 // The job starts over, so that each measurement belongs to one set of settings.
@@ -62,7 +62,7 @@ void ForkJoin::on_message(core::Step& step, core::NodeId, const Task& m) {
   if (m.index >= m.count || (task_ && task_->job == m.job)) return;
   task_ = m;
   const double slowdown = step.rng->chance(settings_.stragglers) ? settings_.slowdown : 1;
-  step.set_timer(TimerKind::done, share_of_work((1 - settings_.serial) / m.count * slowdown));
+  step.work(TimerKind::done, 0, share_of_work((1 - settings_.serial) / m.count * slowdown));
 }
 
 void ForkJoin::finish_task(core::Step& step) {

@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kBroker{
     .operations = {core::Function::send},
     .properties = {core::Property::durable, core::Property::available},
     .companion = {.kind = "controller"},
+    .costs = core::kBrokerCosts,
 };
 
 inline constexpr core::Descriptor kController{

@@ -18,6 +18,7 @@ inline constexpr core::Descriptor kTopicBroker{
                       .limit = 100}}},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
+    .costs = core::kBrokerCosts,
 };
 
 }  // namespace descriptors

@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kQueue{
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .properties = {core::Property::durable},
+    .costs = core::kBrokerCosts,
 };
 
 }  // namespace descriptors

@@ -25,7 +25,7 @@ core::Roster with_connection_per_cell(core::Roster roster) {
 serving::RequestQueue::Settings RouterSettings::default_queue() {
   serving::RequestQueue::Settings queue;
   queue.work.workers = 4;
-  queue.work.time = std::chrono::microseconds(50);
+  queue.work.time = core::Distribution::exponential(std::chrono::microseconds(50));
   return queue;
 }
 

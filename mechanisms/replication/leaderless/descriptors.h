@@ -25,6 +25,8 @@ inline constexpr core::Descriptor kDynamo{
     .operations = core::kBasicOperations,
     .properties = {core::Property::durable, core::Property::available},
     .copies_setting = "n",
+    // Not measured. A change is only appended, so it costs less than in a database.
+    .costs = {.request = core::kDatabaseCosts.request, .change = core::kConsensusCosts.change},
 };
 
 }  // namespace descriptors

@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kMultiLeader{
     .operations =
         core::kBasicOperations | core::Operations{core::Function::add, core::Function::insert},
     .properties = {core::Property::durable, core::Property::available},
+    .costs = core::kDatabaseCosts,
 };
 
 }  // namespace descriptors

@@ -23,9 +23,10 @@ void for_each_key(const Entry& entry, const Visit& visit) {
 }  // namespace
 
 // A primary has already executed its own entries, when its clients sent them.
-core::Duration Replica::apply_cost(const Entry& entry) const {
+core::Duration Replica::apply_cost(Step& step, const Entry& entry) const {
   if (is_primary() && entry.epoch == epoch_) return {};
-  return settings_.apply_cost * static_cast<core::Duration::rep>(changed_key_count(entry));
+  return settings_.apply_cost.draw(*step.rng) *
+         static_cast<core::Duration::rep>(changed_key_count(entry));
 }
 
 // An entry must wait if another worker is changing one of its keys. An entry that touches key
@@ -55,7 +56,7 @@ void Replica::run_apply_workers(Step& step) {
     const Index limit =
         is_primary() ? std::max(commit_, std::get<PrimaryState>(role_).begins - 1) : log_.last();
     if (next_ > limit) return;
-    const core::Duration cost = apply_cost(log_.at(next_));
+    const core::Duration cost = apply_cost(step, log_.at(next_));
     if (cost == core::Duration{} && at_work_.empty()) {
       apply_one(step, next_++);
       continue;
@@ -69,7 +70,7 @@ void Replica::run_apply_workers(Step& step) {
     }
     conflict_counted_ = false;
     at_work_[next_] = false;
-    step.set_timer(TimerKind::apply, next_, cost);
+    step.work(TimerKind::apply, next_, cost);
     ++next_;
   }
 }

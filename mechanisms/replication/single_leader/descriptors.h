@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kReplica{
     .operations = core::kAtomicOperations,
     .properties = {core::Property::available},
     .companion = {.kind = "monitor", .optional = true},
+    .costs = core::kDatabaseCosts,
 };
 
 inline constexpr core::Descriptor kMonitor{

@@ -220,7 +220,7 @@ class Replica {
   void run_apply_workers(Step& step);
   void apply_one(Step& step, Index index);
   bool conflicts_with_workers(const Entry& entry) const;
-  core::Duration apply_cost(const Entry& entry) const;
+  core::Duration apply_cost(Step& step, const Entry& entry) const;
   void reset_apply_queue(Step& step);
 
   // serving.cc

@@ -64,7 +64,7 @@ struct Settings {
   StaleReadPolicy when_behind = StaleReadPolicy::wait;
   core::Duration behind_timeout = std::chrono::milliseconds(500);
   std::uint32_t workers = 1;
-  core::Duration apply_cost{};
+  core::Distribution apply_cost{};
   std::uint32_t keep_entries = 10000;
   std::uint32_t snapshot_chunk = 32 * 1024;
   std::uint32_t max_batch_entries = 256;
@@ -138,8 +138,9 @@ struct Settings {
     core::LoadModel::Replication replication;
     if (nodes > 1 && mode != ReplicationMode::async) replication.write_delays += 2;
     // Every replica applies each write.
-    if (nodes > 1 && apply_cost > core::Duration{})
-      replication.max_write_rate = workers / std::chrono::duration<double>(apply_cost).count();
+    if (nodes > 1 && apply_cost.mean() > core::Duration{})
+      replication.max_write_rate =
+          workers / std::chrono::duration<double>(apply_cost.mean()).count();
     return {.replication = replication};
   }
 };

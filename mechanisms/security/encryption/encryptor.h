@@ -31,7 +31,7 @@ struct EncryptorSettings {
  private:
   static serving::RequestQueue::Settings default_queue() {
     serving::RequestQueue::Settings queue;
-    queue.work.time = std::chrono::microseconds(100);
+    queue.work.time = core::Distribution::exponential(std::chrono::microseconds(100));
     return queue;
   }
 };

@@ -138,7 +138,7 @@ Json Server::issue_access_token(Step& step, const Session& session) {
       uses_rsa ? security::sign_rs256(crypto, key.published.id, crypto.derive_rsa_key(key.secret),
                                       claims.to_json())
                : security::sign_hs256(crypto, key.published.id, key.secret, claims.to_json());
-  if (uses_rsa) step.busy_for += kRsaSigningTime;
+  if (uses_rsa) step.compute(kRsaSigningTime);
   step.report_secret("access token", token);
   step.count(kIssued);
   const std::string seconds = std::to_string(settings_.token_lifetime / std::chrono::seconds(1));

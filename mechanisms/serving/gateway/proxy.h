@@ -70,8 +70,8 @@ struct ProxySettings {
   // It only forwards requests.
   static RequestQueue::Settings default_queue() {
     RequestQueue::Settings requests;
-    requests.work.workers = 4;
-    requests.work.time = std::chrono::microseconds(100);
+    // With its four messages, what nginx takes: `tests/bench/run costs`.
+    requests.work.time = core::Distribution::exponential(std::chrono::microseconds(18));
     return requests;
   }
 };

@@ -51,6 +51,7 @@ class Planner {
   std::string add_action(const handlers::Action& source) {
     PlannedAction action{.source = source};
     if (source.is_work()) {
+      action.time = source.work_time();
       plan_.working_steps = plan_.steps.size();
     } else {
       std::string error = plan_call(source, action.call);

@@ -27,7 +27,8 @@ struct PlannedCall {
 
 struct PlannedAction {
   handlers::Action source;
-  PlannedCall call{};  // Unless it is work.
+  core::Distribution time{};  // If it is work,
+  PlannedCall call{};         // and if it is not.
   std::optional<std::size_t> cache{};
   std::optional<PlannedCall> undo{};
   handlers::Merge

@@ -21,9 +21,12 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
                          const HandlerRun::Task& task) {
   OpenRun& open = runs_.at(ticket);
   const PlannedAction& action = *task.action;
-  if (action.source.is_work())
-    return step.set_timer(TimerKind::work, ticket * HandlerRun::kMaxItems + index,
-                          action.source.work_time());
+  if (action.source.is_work()) {
+    const std::uint64_t key = ticket * HandlerRun::kMaxItems + index;
+    const core::Duration time = action.time.draw(*step.rng);
+    if (action.source.needs_core()) return step.work(TimerKind::work, key, time);
+    return step.set_timer(TimerKind::work, key, time);
+  }
   if (action.uses_outbox())
     return finish_task(step, ticket, index, {});  // The step before has put it there.
   Request request = open.run.request_for(action.call, task.item);

@@ -39,7 +39,7 @@ struct Settings {
  private:
   static serving::RequestQueue::Settings default_queue() {
     serving::RequestQueue::Settings queue;
-    queue.work.time = std::chrono::microseconds(100);
+    queue.work.time = core::Distribution::exponential(std::chrono::microseconds(100));
     return queue;
   }
 };

@@ -37,8 +37,7 @@ void Engine::configure(core::Step& step, const Settings& settings, const DataSou
 // The constructor has read the log, and the pages that its writes change.
 void Engine::finish_recovery(core::Step& step) {
   const std::uint64_t pages = pages_for(unsaved_bytes_) + context_.pager.take_counts().read;
-  wait_for_pages(step, pages);
-  step.timing(kRecoveryTime, core::to_ms(context_.settings.read_time) * static_cast<double>(pages));
+  step.timing(kRecoveryTime, core::to_ms(wait_for_pages(step, pages)));
   step.log("opens its last checkpoint, and replays " + core::counted(shown_.replayed, "write"));
 }
 
@@ -122,10 +121,9 @@ void Engine::summarize_levels() {
       std::visit([&](const auto& tree) { return tree.summarize(context_.pager); }, *tree_);
 }
 
-void Engine::wait_for_pages(core::Step& step, std::uint64_t pages) const {
-  if (pages == 0) return;
-  step.busy_for += context_.settings.read_time * static_cast<core::Duration::rep>(pages);
-  step.count(kPagesRead, static_cast<double>(pages));
+core::Duration Engine::wait_for_pages(core::Step& step, std::uint64_t pages) const {
+  if (pages > 0) step.count(kPagesRead, static_cast<double>(pages));
+  return step.read_pages(pages);
 }
 
 std::optional<EngineInsides> Engine::insides() const {

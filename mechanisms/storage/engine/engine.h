@@ -56,7 +56,7 @@ class Engine {
   void apply(const Row& row);
   void checkpoint(core::Step& step);
   void summarize_levels();
-  void wait_for_pages(core::Step& step, std::uint64_t pages) const;
+  core::Duration wait_for_pages(core::Step& step, std::uint64_t pages) const;
 
   TreeContext context_;
   std::optional<std::variant<BTree, LsmTree>> tree_;

@@ -19,10 +19,9 @@ struct Settings {
   EngineType engine = EngineType::map;
   std::uint32_t log_size = 8192;
   std::uint32_t cache = 8;
-  core::Duration read_time = std::chrono::microseconds(200);
   FilterType filter = FilterType::none;
   std::uint32_t filter_bits = 10;
-  FIELDS(Settings, engine, log_size, cache, read_time, filter, filter_bits)
+  FIELDS(Settings, engine, log_size, cache, filter, filter_bits)
   static constexpr std::array kDeclared{
       core::Setting{
           "engine", "", "", "",
@@ -32,7 +31,6 @@ struct Settings {
                     "LSM tree's tables."},
       core::Setting{"cache", "0", "1024", "pages",
                     "How many pages of 1 KiB stay in memory after a read."},
-      core::Setting{"read_time", "0", "100ms", "", "How long it takes to read a page from disk."},
       core::Setting{"filter", "", "", "",
                     "A filter in memory that rules out missing keys without a disk read."},
       core::Setting{"filter_bits", "4", "32", "bits",

@@ -29,8 +29,9 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
                                             .seen = {},
                                             .why = "",
                                             .life = life_});
-  const std::optional<core::Duration> busy_for = reserve_worker(step);
-  if (!busy_for) return;  // As with a full listen queue, the client tries again.
+  const bool needs_core = settings_.time != core::Distribution();
+  // As with a full listen queue, the client tries again.
+  if (needs_core && computing_count() >= kMaxQueries) return;
   sessions_.record_reply(m.session, m.serial, std::nullopt);
   ActiveTransaction transaction;
   transaction.client = from;
@@ -38,49 +39,33 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
   transaction.serial = m.serial;
   transaction.writer = m.writer;
   transaction.accesses = m.accesses;
-  transaction.needs_worker = *busy_for > core::Duration{};
-  begin_transaction(step, std::move(transaction), *busy_for);
+  transaction.needs_core = needs_core;
+  begin_transaction(step, std::move(transaction), settings_.time.draw(*step.rng));
 }
 
-constexpr core::Duration kMaxWorkerWait = std::chrono::seconds(5);
+std::uint32_t Database::computing_count() const {
+  return static_cast<std::uint32_t>(
+      std::ranges::count_if(running_, [](const auto& entry) { return entry.second.needs_core; }));
+}
 
-// Where queries take no time, each running transaction counts as a worker, and only locks queue.
+// Each transaction has a process of its own, and only locks queue.
 core::WorkerStats Database::worker_stats() const {
   core::WorkerStats work;
   work.queued = static_cast<std::uint32_t>(locks_.waiting_count());
-  if (settings_.time == core::Duration{}) {
-    work.busy = static_cast<std::uint32_t>(branches_.size()) - work.queued;
-    work.count = std::max<std::uint32_t>(work.busy, 1);
-    work.room = std::max<std::uint32_t>(work.queued, 10);
-  } else {
-    const auto asking = static_cast<std::uint32_t>(std::ranges::count_if(
-        running_, [](const auto& entry) { return entry.second.needs_worker; }));
-    work.count = settings_.workers;
-    work.busy = std::min(asking, work.count);
-    work.queued += asking - work.busy;
-    work.room = static_cast<std::uint32_t>(std::clamp<std::int64_t>(
-        kMaxWorkerWait * settings_.workers / settings_.time, 1, 1'000'000));
-  }
+  work.busy = static_cast<std::uint32_t>(branches_.size()) - work.queued;
+  work.count = std::max<std::uint32_t>(work.busy, 1);
+  work.room = std::max<std::uint32_t>(work.queued, 10);
   return work;
 }
 
-// First come, first served, by the worker that is free soonest.
-std::optional<core::Duration> Database::reserve_worker(Step& step) {
-  if (settings_.time == core::Duration{}) return core::Duration{};
-  free_at_.resize(settings_.workers, step.now);
-  core::Time& free_at = *std::ranges::min_element(free_at_);
-  const core::Duration wait = std::max(free_at - step.now, core::Duration{});
-  if (wait > kMaxWorkerWait) return std::nullopt;
-  step.timing(metrics::kQueueWait, core::to_ms(wait));
-  free_at = step.now + wait + settings_.time;
-  return free_at - step.now;
-}
-
+// `after` is CPU time if the transaction needs a core, and otherwise a pause.
 void Database::begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after) {
   const TransactionId id = new_id(step);
   if (transaction.age == 0) transaction.age = id;
   transaction.began = step.now + after;
+  const bool needs_core = transaction.needs_core;
   running_[id] = std::move(transaction);
+  if (needs_core) return step.work(TimerKind::step, id, after);
   step.set_timer(TimerKind::step, id, after);
   step.set_timer(TimerKind::patience, id, after + settings_.attempt_timeout);
 }
@@ -90,7 +75,10 @@ void Database::run_next_access(Step& step, TransactionId id) {
   const auto it = running_.find(id);
   if (it == running_.end()) return;
   ActiveTransaction& t = it->second;
-  t.needs_worker = false;
+  if (std::exchange(t.needs_core, false)) {
+    t.began = step.now;
+    step.set_timer(TimerKind::patience, id, settings_.attempt_timeout);
+  }
   while (t.seen.size() < t.accesses.size() && t.accesses[t.seen.size()].is_application_step())
     if (!run_application_step(step, id)) return;
   if (t.seen.size() == t.accesses.size()) return begin_commit(step, id);

@@ -79,7 +79,7 @@ class Database {
   using Invariants = DatabaseInvariants;
   using Step = core::Step;
   static constexpr std::array kMetrics{
-      &metrics::kCommits,   &metrics::kQueueWait, &metrics::kAborts,
+      &metrics::kCommits,   &metrics::kLockWait,  &metrics::kAborts,
       &metrics::kDeadlocks, &metrics::kWaiting,   &metrics::kInDoubt,
       &metrics::kVersions,  &metrics::kLogWrites, &metrics::kAccounts};
 
@@ -136,8 +136,8 @@ class Database {
     std::map<core::NodeId, std::uint32_t> places;  // The number of accesses on each database.
     TransactionId age = 0;
     std::uint32_t attempts = 1;
-    core::Time began{};         // The start of this attempt.
-    bool needs_worker = false;  // It waits for one, or has one.
+    core::Time began{};       // The start of this attempt.
+    bool needs_core = false;  // It waits for one, or has one.
     bool voting = false;
     std::set<core::NodeId> awaited;  // Participants that have not voted yet.
     bool proposed = false;           // The commit was proposed, so it can no longer decide alone.
@@ -150,8 +150,9 @@ class Database {
     core::NodeId coordinator = core::kNobody;
     std::uint64_t age = 0, writer = 0;
     std::uint32_t accesses = 0, keys_locked = 0;
-    std::optional<Access> waiting;  // For a lock.
-    std::int64_t change = 0;        // The change to the sum of all accounts.
+    std::optional<Access> waiting;          // For a lock.
+    std::optional<core::Time> waits_since;  // Once that has been refused.
+    std::int64_t change = 0;                // The change to the sum of all accounts.
     bool prepared = false;
     Writes writes;                        // Once it is.
     std::uint32_t asked = 0;              // For the decision, in vain.
@@ -186,8 +187,7 @@ class Database {
   void reserve_ids(Step& step, TransactionId beyond);
 
   // coordinator.cc
-  // How long until a worker has done the work of a new transaction. Nullopt: too many are waiting.
-  std::optional<core::Duration> reserve_worker(Step& step);
+  std::uint32_t computing_count() const;  // Of the transactions that need a core.
   void begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after);
   void run_next_access(Step& step, TransactionId id);
   Access next_access(const ActiveTransaction& transaction) const;
@@ -262,7 +262,6 @@ class Database {
   TransactionId last_id_ = 0, reserved_ = 0;
   std::uint64_t life_ = 0;
   std::map<TransactionId, ActiveTransaction> running_;
-  std::vector<core::Time> free_at_;  // For each worker.
   std::map<TransactionId, Branch> branches_;
   std::map<TransactionId, SaveVotingStart> collecting_;  // Votes were requested before a restart.
   // Three-phase commit: it was about to commit these when it crashed.

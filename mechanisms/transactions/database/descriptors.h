@@ -13,15 +13,16 @@ inline constexpr core::Descriptor kDatabase{
     .guarantees = {"Committed transactions survive a crash", "Aborted transactions change nothing",
                    "Serializable, unless set otherwise"},
     .usual_role = "follower",
-    .main_settings = {"isolation", "control", "workers", "time"},
+    .main_settings = {"isolation", "control", "deadlocks", "time"},
     .key_metrics = {{{.name = "database_lock_waiting",
                       .title = "Transactions waiting for locks",
                       .caption = "lock waits",
                       .limit = 20}}},
-    .workers = {.count = "workers", .time = "time"},
+    .workers = {.time = "time"},
     .provides = {core::Interface::store},
     .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},
+    .costs = core::kDatabaseCosts,
 };
 
 }  // namespace descriptors

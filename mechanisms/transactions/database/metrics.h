@@ -28,8 +28,9 @@ inline constexpr core::Metric kLogWrites{"database_log_writes_total", Kind::coun
                                          BetterDirection::lower};
 inline constexpr core::Metric kAccounts{"database_accounts_sum", Kind::gauge, "coins",
                                         "The total balance of all accounts here."};
-inline constexpr core::Metric kQueueWait{"database_queue_wait_ms", core::Metric::Kind::timing, "ms",
-                                         "How long a query waited for a worker.",
-                                         core::BetterDirection::lower};
+inline constexpr core::Metric kLockWait = core::with_meaning(
+    core::Metric::Meaning::lock_wait,
+    {"database_lock_wait_ms", Kind::timing, "ms",
+     "How long a transaction waited for a lock that it then got.", BetterDirection::lower});
 
 }  // namespace transactions::metrics

@@ -87,7 +87,12 @@ void Database::try_access(Step& step, TransactionId id) {
   const auto it = branches_.find(id);
   if (it == branches_.end() || !it->second.waiting) return;
   Branch& branch = it->second;
-  if (!lock(id, branch, *branch.waiting)) return on_lock_wait(step, id);
+  if (!lock(id, branch, *branch.waiting)) {
+    if (!branch.waits_since) branch.waits_since = step.now;
+    return on_lock_wait(step, id);
+  }
+  if (const auto since = std::exchange(branch.waits_since, std::nullopt))
+    step.timing(metrics::kLockWait, core::to_ms(step.now - *since));
   const Access access = *std::exchange(branch.waiting, std::nullopt);
   if (settings_.control == ConcurrencyControl::mvcc &&
       settings_.write_conflicts == WriteConflictCheck::at_write && access.writes() &&

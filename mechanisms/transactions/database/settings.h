@@ -59,9 +59,11 @@ struct Flaws {
                     "Runs a transaction again when its client retries."}};
 };
 
+// At a database, those that wait for a core or have one.
+inline constexpr std::uint32_t kMaxQueries = 1000;
+
 struct Settings {
-  std::uint32_t workers = 8;
-  core::Duration time{};
+  core::Distribution time;
   ConcurrencyControl control = ConcurrencyControl::mvcc;
   Isolation isolation = Isolation::serializable;
   WriteConflictCheck write_conflicts = WriteConflictCheck::at_commit;
@@ -80,15 +82,13 @@ struct Settings {
   std::uint32_t balance = 100;
   Flaws flaws;
   consensus::AnySettings log;
-  FIELDS(Settings, workers, time, control, isolation, write_conflicts, deadlocks, fair_queues,
-         pause, attempt_timeout, attempts, escalate_after, protocol, decisions, presumed_abort,
-         resend, gc_interval, accounts, balance, flaws, log)
+  FIELDS(Settings, time, control, isolation, write_conflicts, deadlocks, fair_queues, pause,
+         attempt_timeout, attempts, escalate_after, protocol, decisions, presumed_abort, resend,
+         gc_interval, accounts, balance, flaws, log)
   static constexpr bool kFlattenSettings = true;  // Also as a replicated shard.
   static constexpr std::array kDeclared{
-      core::Setting{"workers", "1", "10000", "workers", "How many queries it works on at once."},
-      core::Setting{
-          "time", "0", "1h", "",
-          "How long a worker needs for a query or a transaction. 0: its capacity has no limit."},
+      core::Setting{"time", "0", "1h", "",
+                    "The CPU time of a query or a transaction, beyond that of a lookup by key."},
       core::Setting{"control", "", "", "",
                     "How transactions are isolated: with multiple versions of each key, or with "
                     "locks. Below snapshot, both lock "
@@ -154,8 +154,8 @@ struct Settings {
                : "";
   }
   core::LoadModel load_model(std::size_t nodes) const {
-    if (time == core::Duration{}) return log.load_model(nodes);
-    return {.service = core::LoadModel::Service{.workers = workers, .time = time}};
+    if (time.mean() == core::Duration{}) return log.load_model(nodes);
+    return {.service = core::LoadModel::Service{.workers = kMaxQueries, .time = time.mean()}};
   }
 };
 

@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kTable{
     .provides = {core::Interface::store},
     .operations = {core::Function::get, core::Function::put, core::Function::find},
     .properties = {core::Property::linearizable, core::Property::durable},
+    .costs = core::kDatabaseCosts,
 };
 
 }  // namespace descriptors

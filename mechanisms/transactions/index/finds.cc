@@ -61,8 +61,8 @@ void Shard::search(Step& step, core::NodeId from, const Search& asked, bool in_t
   const auto read =
       static_cast<std::int64_t>(in_tree ? tree_.height() + reply.keys.size() : data_.rows.size());
   step.count(metrics::kRead, static_cast<double>(read));
-  searches_.push_back({from, std::move(reply), settings_.read_cost * read});
-  if (searches_.size() == 1) step.set_timer(TimerKind::search, searches_.front().takes);
+  searches_.push_back({from, std::move(reply), settings_.read_cost.draw(*step.rng) * read});
+  if (searches_.size() == 1) step.work(TimerKind::search, 0, searches_.front().takes);
 }
 
 void Shard::on_timer(Step& step, core::Timer<TimerKind> timer) {
@@ -70,7 +70,7 @@ void Shard::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (searches_.empty()) return;
   const QueuedSearch done = std::move(searches_.front());
   searches_.erase(searches_.begin());
-  if (!searches_.empty()) step.set_timer(TimerKind::search, searches_.front().takes);
+  if (!searches_.empty()) step.work(TimerKind::search, 0, searches_.front().takes);
   if (done.from == roster_.self) on_message(step, done.from, done.reply);
   else step.send(done.from, done.reply);
 }

@@ -34,7 +34,7 @@ struct Settings {
   IndexType index = IndexType::local;
   std::uint32_t rows = 200;
   std::uint32_t values = 20;
-  core::Duration read_cost = std::chrono::microseconds(100);
+  core::Distribution read_cost = std::chrono::microseconds(100);
   core::Duration lag = std::chrono::milliseconds(100);
   core::Duration resend = std::chrono::milliseconds(100);
   Flaws flaws;

@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kSaga{
     .provides = {core::Interface::store},
     .operations = {core::Function::statements},
     .properties = {core::Property::durable},
+    .costs = core::kDatabaseCosts,
 };
 
 }  // namespace descriptors

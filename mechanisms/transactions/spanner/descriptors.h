@@ -29,6 +29,7 @@ inline constexpr core::Descriptor kSpanner{
     .has_routing_table = true,
     .companion = {.kind = "ntp", .is_called = true},
     .copies_setting = "copies",
+    .costs = core::kConsensusCosts,
 };
 
 }  // namespace descriptors

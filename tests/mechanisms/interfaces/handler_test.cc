@@ -17,7 +17,7 @@ TEST(HandlerText, StepsRunInOrderAndActionsInParallel) {
                                     handler),
             "");
   ASSERT_EQ(handler.size(), 3u);
-  EXPECT_EQ(handler[0][0].work_time(), std::chrono::milliseconds(3));
+  EXPECT_EQ(handler[0][0].work_time().mean(), std::chrono::milliseconds(3));
   ASSERT_EQ(handler[1].size(), 2u);
   EXPECT_EQ(handler[1][0].undo, (handlers::Invocation{"a", "release", {"{key}"}}));
   EXPECT_EQ(handler[2][0].arguments, (std::vector<std::string>{"k", "v"}));

@@ -8,6 +8,8 @@
 namespace storage {
 namespace {
 
+constexpr core::Duration kPageRead = std::chrono::microseconds(200);
+
 constexpr std::array kTrees{EngineType::btree, EngineType::lsm};
 
 struct EngineRig {
@@ -45,7 +47,7 @@ struct EngineRig {
   core::Duration time_to_get(const std::string& key) {
     step.clear();
     engine.get(step, key);
-    return step.busy_for;
+    return kPageRead * static_cast<core::Duration::rep>(step.effort.pages);
   }
 
   Engine engine;
@@ -110,7 +112,7 @@ TEST(StorageEngine, ALookupWaitsForEachPageThatIsNotCached) {
   const Settings settings{.engine = EngineType::btree, .log_size = 64};
   EngineRig rig(settings);
   rig.write_randomly(300, 0);
-  EXPECT_EQ(rig.time_to_get("5"), settings.read_time * std::ssize(rig.engine.insides()->levels));
+  EXPECT_EQ(rig.time_to_get("5"), kPageRead * std::ssize(rig.engine.insides()->levels));
   EXPECT_EQ(rig.time_to_get("5"), core::Duration{});
 }
 

@@ -415,18 +415,13 @@ TEST(Database, InvalidMessagesChangeNothing) {
   EXPECT_EQ(two.value("a1"), "101");
 }
 
-TEST(Database, ShowsTheQueriesThatWaitForAWorker) {
+TEST(Database, AQueryDoesNotTimeOutWhileItIsComputed) {
   Settings settings;
-  settings.workers = 2;
-  settings.time = 5ms;
+  settings.time = 50ms;
+  settings.attempt_timeout = 20ms;
   Databases one(1, settings);
-  for (std::uint64_t session = 1; session <= 7; ++session) one.ask(1, session, 1, "get a1");
-  one.run_for(3ms);
-  EXPECT_EQ(one.node(1).insides().work.busy, 2u);
-  EXPECT_EQ(one.node(1).insides().work.queued, 5u);
-  EXPECT_EQ(one.node(1).insides().work.room, 2000u) << "five seconds of work";
-  one.run_for(50ms);
-  EXPECT_EQ(one.node(1).insides().work.busy, 0u);
+  EXPECT_EQ(one.run(1, "add a1 1").ending, TransactionStatus::committed);
+  EXPECT_EQ(one.value("a1"), "101");
 }
 
 }  // namespace
