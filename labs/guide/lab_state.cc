@@ -128,6 +128,7 @@ void LabState::on_event(const record::Event& e, core::BytesView body) {
     case EventKind::capture:
     case EventKind::topic:
     case EventKind::tally:
+    case EventKind::busy:
     case EventKind::arm:
     case EventKind::link:
     case EventKind::environment:

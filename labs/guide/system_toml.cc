@@ -85,11 +85,26 @@ void parse_link_config(const toml::table& table, int first_line, world::LinkConf
 }
 
 void parse_disk_config(const toml::table& table, int first_line, world::DiskConfig& disk) {
-  reject_unknown_keys(table, first_line, {"sync", "files"}, "[disk]");
   if (const auto* node = table.get("sync"))
-    disk.sync = parse_delay(*node, first_line, "sync", "a duration such as \"1ms\"");
+    fail_at(*node, first_line, "`sync` belongs to the machine: machine.sync = \"1ms\"");
+  reject_unknown_keys(table, first_line, {"files"}, "[disk]");
   if (const auto* node = table.get("files"))
     disk.files = parse_value<bool>(*node, first_line, "files", "true or false");
+}
+
+// `machine = "small"`, or a table of settings. The size comes first, since it resets the others.
+world::SettingValues parse_machine(const toml::table& parent, int first_line) {
+  world::SettingValues changes;
+  const auto add = [&](const std::string& name, const toml::node& node) {
+    const std::string value = scalar_text(node, first_line, "a machine's " + name);
+    if (const auto why = world::MachineSpec{}.set(name, value); !why.empty())
+      fail_at(node, first_line, why);
+    changes.emplace(name == "size" ? changes.begin() : changes.end(), name, value);
+  };
+  if (const auto* table = parent["machine"].as_table())
+    for (const auto& [key, node] : *table) add(std::string(key.str()), node);
+  else if (const auto* size = parent.get("machine")) add("size", *size);
+  return changes;
 }
 
 template <class Settings>
@@ -172,7 +187,7 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
                               Assignments& assignments) {
   reject_unknown_keys(table, first_line,
                       {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings",
-                       "on", "place", "cells"},
+                       "on", "place", "cells", "machine"},
                       "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
@@ -200,6 +215,7 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
   group.cells = parse_count(table, "cells", first_line, 1, world::kMaxCells);
   group.count = parse_count(table, "count", first_line) * group.cluster_count();
   if (const auto* place = table.get("place")) group.place = parse_places(*place, first_line);
+  group.machine = parse_machine(table, first_line);
   group.preload = parse_count(table, "preload", first_line, 0, interfaces::kMaxPreloaded);
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
@@ -300,7 +316,7 @@ world::System parse_system_table(const toml::table& root, const KindResolver& ki
                                  Assignments& assignments) {
   reject_unknown_keys(
       root, first_line,
-      {"link", "disk", "gateway", "regions", "group", "connection", "check", "step_time"},
+      {"link", "disk", "gateway", "regions", "group", "connection", "check", "machine"},
       "the system block");
   world::System system;
   if (const auto* link = find_section(root, "link", first_line))
@@ -313,8 +329,7 @@ world::System parse_system_table(const toml::table& root, const KindResolver& ki
     parse_section(*regions, first_line, system.link.regions);
   if (const auto* check = root.get("check"))
     system.judge = parse_value<bool>(*check, first_line, "check", "true or false");
-  if (const auto* time = root.get("step_time"))
-    system.step_time = parse_delay(*time, first_line, "step_time", "a duration such as \"20us\"");
+  system.machine = system.machine.with(parse_machine(root, first_line));
   const auto* groups = root.get("group");
   if (groups == nullptr || !groups->is_array() || groups->as_array()->empty())
     throw BadLab("line " + std::to_string(first_line) +
@@ -427,9 +442,12 @@ void apply_setting(world::System& system, std::string_view assignment) {
     return;
   }
   if (family == "disk") {
-    if (setting == "sync") return duration(system.disk.sync);
-    if (setting != "files") refuse("disk has sync, files");
+    if (setting != "files") refuse("disk has only files; its speed is that of the machine");
     if (!core::parse(value, system.disk.files)) refuse("expected true or false");
+    return;
+  }
+  if (family == "machine" && system.find(family) == nullptr) {
+    if (const auto why = system.machine.set(setting, value); !why.empty()) refuse(why);
     return;
   }
   if (family == "regions" && system.find(family) == nullptr) {
@@ -446,7 +464,7 @@ void apply_setting(world::System& system, std::string_view assignment) {
     return;
   }
   bool found = false;
-  std::vector<std::string> families{"link", "disk", "gateway"};
+  std::vector<std::string> families{"link", "machine", "disk", "gateway"};
   for (auto& group : system.groups) {
     families.push_back(group.name);
     families.push_back(group.kind->name);
@@ -457,6 +475,12 @@ void apply_setting(world::System& system, std::string_view assignment) {
       if (!core::parse(value, count) || count < 1 || count > kMaxNodes)
         refuse("expected a number of nodes from 1 to " + std::to_string(kMaxNodes));
       group.count = count;
+      continue;
+    }
+    if (constexpr std::string_view kMachine = "machine."; setting.starts_with(kMachine)) {
+      const std::string name = setting.substr(kMachine.size());
+      if (const auto why = world::MachineSpec{}.set(name, value); !why.empty()) refuse(why);
+      group.change_machine(name, value);
       continue;
     }
     if (const auto why = group.kind->check_setting(setting, value); !why.empty()) throw BadLab(why);

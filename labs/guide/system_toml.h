@@ -29,7 +29,7 @@
 //
 // With `shards = 4`, a store is four independent groups of `count` nodes each.
 // `delay` may also be a distribution, sampled for each message: delay = "pareto(1ms,2.5)"
-// (delay_distribution.h).
+// (mechanisms/core/timing/distribution.h).
 #pragma once
 #include <functional>
 #include <stdexcept>
@@ -64,7 +64,7 @@ std::vector<std::string> read_kind_names(std::string_view toml, int first_line =
 std::string format_system_toml(world::System system);
 
 // Applies settings such as `raft.heartbeat=20ms` or `servers.count=7` (by kind or group),
-// `link.delay=5ms` or `disk.sync=1ms`; throws BadLab. Conflicts are checked after all have been
+// `link.delay=5ms` or `machine.sync=1ms`; throws BadLab. Conflicts are checked after all have been
 // applied.
 void apply_settings(world::System& system, const std::vector<std::string>& assignments);
 

@@ -14,7 +14,8 @@ namespace {
 
 // A companion comes back by itself.
 bool is_implied(const world::Group& group) {
-  return !group.owner.empty() && group.settings.empty() && group.place.empty();
+  return !group.owner.empty() && group.settings.empty() && group.place.empty() &&
+         group.machine.empty();
 }
 
 std::string format_list(const std::vector<std::string>& items) {
@@ -36,6 +37,14 @@ std::string format_settings(const world::SettingValues& settings, std::size_t sk
       entries.push_back(name.substr(skip) + " = " + toml_quoted(value));
   }
   return entries.empty() ? "" : "settings = { " + strings::join(entries, ", ") + " }\n";
+}
+
+std::string format_machine(const world::SettingValues& changes) {
+  if (changes.size() == 1 && changes[0].first == "size")
+    return "machine = " + toml_quoted(changes[0].second) + "\n";
+  std::vector<std::string> entries;
+  for (const auto& [name, value] : changes) entries.push_back(name + " = " + toml_quoted(value));
+  return entries.empty() ? "" : "machine = { " + strings::join(entries, ", ") + " }\n";
 }
 
 std::string format_handler_line(const std::string& name, const std::string& text) {
@@ -63,6 +72,7 @@ std::string format_group(const world::System& system, const world::Group& group)
   for (const core::Location place : world::places_of(system, group))
     places.push_back(core::location_text(place));
   if (!places.empty()) out += "place = " + format_list(places) + "\n";
+  out += format_machine(group.machine);
   if (plain != nullptr) out += "replicated = true\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
   std::vector<std::string> to = group.to;
@@ -126,8 +136,7 @@ std::string format_system_toml(world::System system) {
   }
   std::string out;
   if (!system.judge) out += "check = false\n";
-  if (system.step_time != core::Duration{})
-    out += "step_time = " + toml_quoted(core::text(system.step_time)) + "\n";
+  out += format_machine(system.machine.changes());
   if (system.link.delay != core::Duration{} || system.link.jitter != core::Duration{} ||
       system.link.bandwidth != 0 || !system.link.distribution.empty()) {
     out += "[link]\ndelay = " +
@@ -136,9 +145,7 @@ std::string format_system_toml(world::System system) {
     if (system.link.bandwidth != 0)
       out += "bandwidth = " + std::to_string(system.link.bandwidth) + "\n";
   }
-  if (system.disk.sync != core::Duration{} || !system.disk.files)
-    out += "[disk]\nsync = " + toml_quoted(core::text(system.disk.sync)) +
-           "\nfiles = " + core::text(system.disk.files) + "\n";
+  if (!system.disk.files) out += "[disk]\nfiles = false\n";
   out += format_section("gateway", system.gateway) + format_section("regions", system.link.regions);
   for (const auto& group : system.groups)
     if (!is_implied(group)) out += format_group(system, group);

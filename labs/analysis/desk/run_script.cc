@@ -21,7 +21,7 @@ world::System make_system(std::size_t transactions, const IsolationLevel& level)
   world::Group clients{"clients", catalog::require_kind("users"), transactions, {"database"}, {}};
   clients.settings = {
       {"active", "false"}, {"to.database.attempt_timeout", "1h"}, {"deadline", "1h"}};
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = {database, clients};
   system.link.delay = 1us;
   return system;

@@ -19,7 +19,8 @@ namespace check {
 
 // A mechanism's fuzz configuration, drawn afresh for each seed.
 struct Scenario {
-  world::System system;
+  // Unless a sync time is drawn, the checkers see every node after each of its steps.
+  world::System system{.machine = {.sync = {}}};
   // A command that may be given at any time in the first phase, and the command that undoes it, if
   // any. `$` stands for a random node of the first group, `$$` for a random half of it.
   struct Fault {

@@ -134,6 +134,8 @@ world::Group store_users(const char* name, core::Duration timeout, double think,
   return clients;
 }
 
+std::string varying(const std::string& mean) { return "exponential(" + mean + ")"; }
+
 check::Scenario make_scenario(std::vector<world::Group> groups, core::Duration pace, core::Rng& rng,
                               const std::vector<std::string>& flaws) {
   for (world::Group& group : groups)
@@ -144,7 +146,7 @@ check::Scenario make_scenario(std::vector<world::Group> groups, core::Duration p
   draw.system.groups = std::move(groups);
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.01, 0.04}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.05}));
-  draw.system.disk.sync = scale_duration(pace, pick_random(rng, {0.0, 0.01}));
+  draw.system.machine.sync = scale_duration(pace, pick_random(rng, {0.0, 0.01}));
   draw.faults = faults_not_targeting_leader(pace);
   draw.gap = scale_duration(pace, pick_random(rng, {0.5, 1.0, 3.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.3, 1.0}));

@@ -29,6 +29,8 @@ T pick_random(core::Rng& rng, std::initializer_list<T> values) {
 }
 
 core::Duration scale_duration(core::Duration unit, double factor);
+// A time that differs for each request, so that their answers overtake each other.
+std::string varying(const std::string& mean);
 
 // Clients of a consensus-based store. Some seeds pause between operations; others run flat out.
 // `patient`: clients that retry before the servers can respond would bury them in retries, and

@@ -9,6 +9,7 @@
 
 #include "labs/engine/catalog/libraries.h"
 #include "labs/engine/world/attacker/capture.h"
+#include "labs/engine/world/machine/machine.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "mechanisms/core/picture.h"
 
@@ -41,8 +42,8 @@ void build_indexes(KindRegistry& snapshot) {
       if (source != nullptr)
         for (const core::Metric* metric : source->metrics)
           snapshot.metrics.emplace(metric->name, metric);
-  for (const core::Metric* metric :
-       core::concat_metrics(world::kNetworkMetrics, world::kAttackerMetrics))
+  for (const core::Metric* metric : core::concat_metrics(
+           world::kMachineMetrics, world::kNetworkMetrics, world::kAttackerMetrics))
     snapshot.metrics.emplace(metric->name, metric);
 }
 

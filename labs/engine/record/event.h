@@ -21,9 +21,11 @@ enum class EventKind : std::uint8_t {
   // node -> peer. type: the message's name. ref: the event that began the step. body: the message.
   // value: a core::Traffic.
   send,
-  deliver,  // node <- peer. type: the message's name. ref: the send. body: none, it is the send's.
-  drop,     // A message was dropped. node: where; peer: the other end. type: why. ref: the send.
-  timer,    // A timer fired at node. type: the timer's name. value: its key.
+  // node <- peer. type: the message's name. ref: the send. body: none, it is the send's. value: how
+  // long it has waited at the node, in ms.
+  deliver,
+  drop,   // A message was dropped. node: where; peer: the other end. type: why. ref: the send.
+  timer,  // A timer fired at node. type: the timer's name. value: its key.
   // node wrote durably. type: the write's name. ref: the event that began the step. body: the
   // write.
   persist,
@@ -45,7 +47,7 @@ enum class EventKind : std::uint8_t {
   // An invariant was violated. type: the node kind. node: whose step revealed it. body: the reason.
   violation,
   // node set a timer, or cancelled it. type: the timer's name. ref: the event that began the step.
-  // body: record::Armed.
+  // body: record::TimerSetting. value: if it is work, its CPU time in ms.
   arm,
   link,         // The faults on the link node -> peer changed. body: world::LinkFaults.
   environment,  // The faults of node's clock, disk or speed changed. body: world::NodeEnvironment.
@@ -67,14 +69,20 @@ enum class EventKind : std::uint8_t {
   // Only in a run that is restored from its plain tables, in place of operations and topic facts. With a peer, which
   // is a broker: type: the topic. body: MessageTally. Otherwise: type: the endpoint. body: RequestTally.
   tally,
+  // node's machine is busy with a step, from now on. type: the core::Resource. value: for how long,
+  // in ms. ref: the event that began the step, or the last of a batch.
+  busy,
 };
 constexpr auto names(EventKind) {
-  return std::array<std::string_view, 27>{
+  return std::array<std::string_view, 28>{
       "command", "send",   "deliver",   "drop",    "timer",    "persist",     "note",
       "refuse",  "metric", "show",      "invoke",  "complete", "crash",       "restart",
       "pause",   "resume", "violation", "arm",     "link",     "environment", "part",
-      "setting", "fact",   "child",     "capture", "topic",    "tally"};
+      "setting", "fact",   "child",     "capture", "topic",    "tally",       "busy"};
 }
+
+// A core that is busy for less than this is not recorded. Most steps are that short.
+inline constexpr core::Duration kShortestBusy = std::chrono::microseconds(20);
 
 // A timer as its host sees it, in world time.
 struct TimerSetting {
@@ -117,7 +125,7 @@ class Listener {
 enum class DetailLevel : std::uint8_t {
   bodies,  // Everything, with the bodies of messages and writes.
   events,  // Everything, but send and persist events have no body.
-  // No send, deliver, timer, arm, persist or fact: only metrics, notes, commands, operations,
+  // No send, deliver, timer, arm, busy, persist or fact: only metrics, notes, commands, operations,
   // displayed state and faults.
   outline,
 };

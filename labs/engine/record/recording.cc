@@ -48,7 +48,7 @@ bool Recording::records_kind(EventKind kind) const {
   if (header_.level != DetailLevel::outline) return true;
   return kind != EventKind::send && kind != EventKind::deliver && kind != EventKind::timer &&
          kind != EventKind::arm && kind != EventKind::persist && kind != EventKind::fact &&
-         kind != EventKind::child;
+         kind != EventKind::child && kind != EventKind::busy;
 }
 
 bool Recording::records_body(EventKind kind) const {

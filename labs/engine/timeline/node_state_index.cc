@@ -151,6 +151,7 @@ NodeSnapshot NodeStateIndex::snapshot_at(core::NodeId node, std::size_t rows, co
     moment.location = last->around.location;
     moment.around = {skew_at(last->around, last->at, at), last->around.drift_ppm, last->around.slow,
                      disk_text(last->around.disk)};
+    moment.around.cpu_divisor = last->around.cpu_divisor;
     if (last->around.lie != world::ByzantineMode::off)
       moment.around.lie = core::name_of(last->around.lie);
   }

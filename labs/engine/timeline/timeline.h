@@ -78,9 +78,10 @@ struct LinkState {
 struct NodeFaults {
   core::Duration skew{};  // Its clock's skew at the requested time.
   std::int64_t drift_ppm = 0;
-  core::Duration slow{};  // The time that each step takes.
-  std::string disk;       // "", "slow 10ms", "full", ...
-  std::string lie{};      // "", "forge", ...
+  core::Duration slow{};   // The time that each step takes.
+  std::string disk;        // "", "slow 10ms", "full", ...
+  std::string lie{};       // "", "forge", ...
+  double cpu_divisor = 1;  // It has only one part in so many of its CPU.
 };
 
 struct NodeSnapshot {

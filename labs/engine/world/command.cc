@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "labs/engine/world/delay_distribution.h"
+#include "labs/engine/world/links.h"
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/text.h"
 
@@ -378,8 +378,11 @@ Command parse_load_command(TokenReader& tokens) {
 Command parse_slow_command(TokenReader& tokens) {
   const bool off = tokens.take_last_if("off");
   SlowCommand slow;
-  if (!off)
-    slow.each_step = tokens.parse_duration(tokens.take_last("how long each step takes, or off"));
+  const std::string amount = off ? "0s" : tokens.take_last("how long each step takes, or off");
+  if (!amount.ends_with('x')) slow.each_step = tokens.parse_duration(amount);
+  else if (!core::parse(amount.substr(0, amount.size() - 1), slow.cpu_divisor) ||
+           !(slow.cpu_divisor >= 1 && slow.cpu_divisor <= 1e9))
+    tokens.throw_syntax_error("expected a factor of at least 1, such as 40x");
   if (slow.each_step < core::Duration{})
     tokens.throw_syntax_error("the time per step cannot be negative");
   slow.who = parse_node_selector(tokens);

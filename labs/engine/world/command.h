@@ -13,11 +13,11 @@
 //   partition A.. | B.. [| C..] [reset]     partition A.. -> B.. [reset]     isolate A.. [reset]
 //   heal [A.. | B..]                        heal A.. -> B..
 //   delay LINKS 20ms    delay LINKS pareto(1ms,2.5)
-//       or another distribution: delay_distribution.h
+//       or another distribution: mechanisms/core/timing/distribution.h
 //   jitter LINKS 5ms    loss LINKS 5%            duplicate LINKS 1%    reorder LINKS 10%
 //   corrupt LINKS 1%    bandwidth LINKS 64KiB    clog LINKS
 //       each also takes LINKS off
-//   crash A..    restart A.. [wipe]    pause A..    resume A..    slow A.. 10ms|off
+//   crash A..    restart A.. [wipe]    pause A..    resume A..    slow A.. 10ms|40x|off
 //   skew A.. +180ms|off    drift A.. +2%|off    jump A.. -1s
 //   disk A.. slow 10ms | full | failing 5% | torn | lossy | ok
 //   lie A.. silent | equivocate | forge | replay | off
@@ -124,8 +124,10 @@ struct LifecycleCommand {
 
 struct SlowCommand {
   NodeSelector who;
-  core::Duration each_step{};  // 0: off.
-  FIELDS(SlowCommand, who, each_step)
+  core::Duration each_step{};
+  double cpu_divisor = 1;  // Instead: the nodes keep only one part in so many of their CPU.
+  FIELDS(SlowCommand, who, each_step, cpu_divisor)
+  bool is_off() const { return each_step == core::Duration{} && cpu_divisor == 1; }
 };
 
 enum class ClockFault : std::uint8_t { skew, drift, jump };

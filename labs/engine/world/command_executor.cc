@@ -248,6 +248,7 @@ void CommandExecutor::apply_lifecycle(const LifecycleCommand& c, core::NodeId id
     case LifecycleAction::resume:
       s.condition = RunState::up;
       world_.emit(record::EventKind::resume, id);
+      for (InboxItem& item : s.inbox) item.ready = std::max(item.ready, world_.now_);
       if (std::exchange(s.finish_on_resume, false)) world_.finish_batch(id);
       world_.drain_inbox(id);
       return;
@@ -260,7 +261,12 @@ void CommandExecutor::operator()(const SlowCommand& c) {
   for (const auto id : who) {
     const NodeEnvironment before = world_.environment_of(id);
     world_.slot(id).slow = c.each_step;
+    world_.slot(id).machine.divide_cpu(c.cpu_divisor, world_.now_);
     world_.record_environment(id, before);
+    // What has waited for a core may have one now.
+    for (InboxItem& item : world_.slot(id).inbox) item.ready = std::max(item.ready, world_.now_);
+    world_.slot(id).awaits_core = false;
+    world_.drain_inbox(id);
   }
 }
 
@@ -430,7 +436,7 @@ void CommandExecutor::operator()(const ManualDelivery& c) {
   std::vector<NodeIds> sides;
   if (!c.from.empty()) sides = resolve_groups({c.from, c.to});
   std::uint64_t left = c.count == 0 ? ~std::uint64_t{0} : c.count;
-  const auto meant = [&](const World::Packet& packet) {
+  const auto meant = [&](const Packet& packet) {
     const auto has = [](const NodeIds& ids, core::NodeId id) {
       return std::find(ids.begin(), ids.end(), id) != ids.end();
     };
@@ -450,7 +456,7 @@ void CommandExecutor::operator()(const ManualDelivery& c) {
                      "`: no messages are held there; use `clog` to make links hold them");
   begin();
   for (const auto& [at, index] : released) {
-    const World::Packet& packet = world_.packets_[index];
+    const Packet& packet = world_.packets_[index];
     if (c.drop) world_.drop_packet(index, packet.from, packet.to, world_.lost_);
     else world_.schedule(world_.now_, World::EntryKind::packet, index);
   }

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "labs/engine/world/command.h"
-#include "labs/engine/world/delay_distribution.h"
+#include "labs/engine/world/links.h"
 #include "mechanisms/core/text.h"
 
 namespace world {
@@ -51,6 +51,8 @@ struct CommandFormatter {
     return std::string(core::name_of(c.what)) + selector_text(c.who) + (c.wipe ? " wipe" : "");
   }
   std::string operator()(const SlowCommand& c) const {
+    if (c.cpu_divisor != 1)
+      return "slow" + selector_text(c.who) + " " + core::text(c.cpu_divisor) + "x";
     return "slow" + selector_text(c.who) +
            (c.each_step == core::Duration{} ? " off" : " " + core::text(c.each_step));
   }
@@ -140,7 +142,8 @@ const std::vector<CommandSyntax>& command_syntaxes() {
        "Restart crashed nodes from their disks, or with empty disks."},
       {"pause", "pause A..", "Freeze nodes; their clocks keep running."},
       {"resume", "resume A..", "Resume paused nodes."},
-      {"slow", "slow A.. 10ms|off", "Make every step of these nodes take this long."},
+      {"slow", "slow A.. 10ms|40x|off",
+       "Make every step of these nodes take this long, or leave them a fortieth of their CPU."},
       {"skew", "skew A.. +180ms|off", "Offset clocks from the true time."},
       {"drift", "drift A.. +2%|off", "Make clocks run fast or slow."},
       {"jump", "jump A.. -1s", "Clocks jump."},

@@ -33,7 +33,8 @@ struct NodeEnvironment {
   DiskFaults disk;
   ByzantineMode lie{};
   core::Location location{};
-  FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie, location)
+  double cpu_divisor = 1;  // It has only one part in so many of its machine's CPU.
+  FIELDS(NodeEnvironment, skew, drift_ppm, slow, disk, lie, location, cpu_divisor)
 };
 
 // A durable write as stored on disk, with the metadata that a restart needs to decode it.

@@ -32,6 +32,11 @@ concept CallsInterfaces = requires {
   typename Node::ConnectionSettings;
 };
 
+template <class Message>
+concept BeginsCall = !ReplyMessage<Message> && requires(const Message& m) {
+  m.call();
+};
+
 template <class Node>
 class HostedNode final : public AnyNode {
  public:
@@ -53,6 +58,7 @@ class HostedNode final : public AnyNode {
                          [&]<class M>(std::type_identity<M>) -> const M& {
                            M& m = static_cast<MessageBuffer<M>&>(last_).message;
                            core::decode_into(m, message);
+                           if constexpr (BeginsCall<M>) ++step.effort.requests;
                            return m;
                          });
   }

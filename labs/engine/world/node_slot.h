@@ -1,4 +1,4 @@
-// What a world keeps for each of its nodes: the node itself, its clock and disk, its timers, the
+// What a world keeps for each of its nodes: the node itself, its machine, clock and disk, its timers, the
 // input that waits for it, and the effects that are not released yet.
 #pragma once
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include "labs/engine/world/any_node.h"
 #include "labs/engine/world/byzantine_node.h"
 #include "labs/engine/world/disk.h"
+#include "labs/engine/world/machine/machine.h"
 #include "labs/engine/world/node_clock.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "mechanisms/core/containers/hash_table.h"
@@ -47,6 +48,13 @@ struct InboxItem {  // An inbox item: a packet, or a timer that fired.
   bool is_timer;
   std::uint32_t packet;
   TimerExpiry timer;
+  core::Time ready;  // Since when it could have been handled.
+};
+
+// What a step is about: since when it could have been taken, and how many messages it receives.
+struct StepInput {
+  core::Time ready;
+  std::size_t messages = 0;
 };
 
 // Where something of a part is in a list.
@@ -69,6 +77,7 @@ struct MetricValue {  // A metric of one node, or of its part.
 struct PendingEffects {
   core::Effects effects;
   std::uint64_t cause;  // The event that began the step.
+  core::Time computed;  // When its core is done with it.
 };
 
 // See mechanisms/interfaces/transport.h.
@@ -85,10 +94,12 @@ struct NodeSlot {
   ClonePtr<AnyNode> node;  // Null when it is down.
   RunState condition = RunState::down;
   bool busy = false;                 // In the middle of a durable write or of a slow step.
+  bool awaits_core = false;          // It will be woken when one is free for its inbox.
   bool is_checked = false;           // Its group's invariant checker sees it.
   core::Duration slow{};             // The time that each step takes.
   std::size_t group = 0, place = 0;  // Which group or shard of a group, and which of its nodes.
   NodeClock clock;
+  Machine machine;
   core::Rng rng;
   core::UniqueNumbers numbers;
   // The role's string constant: equal pointers mean equal roles.

@@ -72,6 +72,9 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
                         std::uint64_t send_id, core::BytesView bytes) {
   if (links_.queues().is_full(from, to))
     return emit_drop(from, to, intern_name("link full"), send_id, stamps_[from]);
+  Machine& machine = slot(from).machine;
+  if (machine.send_backlog(now_) > Machine::kLongestWait)
+    return emit_drop(from, to, intern_name("overloaded"), send_id, stamps_[from]);
   const auto make_packet = [&] {
     const std::uint32_t index = new_packet();
     Packet& packet = packets_[index];
@@ -89,7 +92,7 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
   const std::uint32_t original = make_packet();  // First, while the link is still being prefetched.
   // Plus one, since even an empty message takes space.
   const std::size_t size = bytes.size() + 1 + ((type & kEncrypted) != 0 ? kEncryptionOverhead : 0);
-  const TransitResult passage = links_.transmit(from, to, size, now_);
+  const TransitResult passage = links_.transmit(from, to, size, machine.send(now_, size));
   if (passage.fate == TransitResult::Outcome::cut) return drop_packet(original, from, to, cut_);
   if (passage.fate == TransitResult::Outcome::lost) return drop_packet(original, from, to, lost_);
   packets_[original].corrupt = passage.fate == TransitResult::Outcome::corrupt;
@@ -140,9 +143,9 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
                          const core::Effects::TimerChange& change, std::uint64_t cause) {
   ArmedTimer* at = from.timers.find({kind, change.key});
   const bool found = at != nullptr;
-  const auto say = [&](core::Time due) {
+  const auto say = [&](core::Time due, core::Duration cpu = {}) {
     emit_encoded(EventKind::arm, node, core::kNobody, labels_[kind].word, cause,
-                 record::TimerSetting{change.key, due});
+                 record::TimerSetting{change.key, due}, core::to_ms(cpu));
   };
   if (!change.set) {
     if (!found) return;
@@ -150,12 +153,15 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
     return say(core::kStart);
   }
   if (!found) at = &from.timers.insert({.id = {kind, change.key}});
-  const core::Time due =
-      now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{}));
+  const auto [due, cpu] =
+      change.is_work
+          ? charge_work(node, change.after)
+          : Machine::Work{
+                now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{})), {}};
   const bool changes = !found || at->due != due;
   at->due = due;
   if (at->planned == kNoEntry || at->planned > at->due) schedule_timer(*at, node);
-  if (changes) say(due);
+  if (changes) say(due, cpu);
 }
 
 void World::schedule_timer(ArmedTimer& timer, core::NodeId node) {
@@ -198,7 +204,7 @@ void World::fire_timer(std::uint32_t timer_index) {
     schedule_timer(*set, due.node);
   } else {
     set->planned = kNoEntry;
-    handle_or_enqueue(due.node, {true, 0, due});
+    handle_or_enqueue(due.node, {true, 0, due, now_});
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/connected_kind.h"
+#include "labs/engine/world/machine/machine.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/regions/traffic_meter.h"
@@ -258,8 +259,19 @@ const Group* System::find(std::string_view name) const {
   return found == groups.end() ? nullptr : &*found;
 }
 
+void Group::change_machine(const std::string& setting, const std::string& value) {
+  std::erase_if(machine,
+                [&](const auto& change) { return setting == "size" || change.first == setting; });
+  machine.emplace_back(setting, value);
+}
+
+MachineSpec System::machine_of(const Group& group) const {
+  return (group.kind->descriptor.generates_load() ? ideal_machine() : machine).with(group.machine);
+}
+
 std::vector<const core::Metric*> System::metrics() const {
   std::vector<const core::Metric*> all(kAttackerMetrics.begin(), kAttackerMetrics.end());
+  all.insert(all.end(), kMachineMetrics.begin(), kMachineMetrics.end());
   for (const Group& group : groups) {
     all.insert(all.end(), group.kind->metrics.begin(), group.kind->metrics.end());
     if (!group.place.empty()) all.insert(all.end(), kNetworkMetrics.begin(), kNetworkMetrics.end());

@@ -1,4 +1,4 @@
-// What a world is built from: groups of nodes, how they are connected, their links and disks. A lab
+// What a world is built from: groups of nodes, how they are connected, their links and machines. A lab
 // file's `system` block, free play and the tests all make one of these.
 #pragma once
 #include <array>
@@ -7,14 +7,13 @@
 
 #include "labs/engine/world/any_node.h"
 #include "labs/engine/world/links.h"
+#include "labs/engine/world/machine/machine_spec.h"
 #include "mechanisms/core/settings.h"
 
 namespace world {
 
 // Where a world's nodes keep what must survive a crash.
 struct DiskConfig {
-  // How long a durable write takes (with real files, added to the machine's own time).
-  core::Duration sync{};
   bool files = true;  // Loopback only: use real, synced files instead of memory.
 };
 
@@ -64,30 +63,29 @@ struct Group {
   std::vector<core::Location> place{};  // The regions and zones that it is spread over.
   // Its `count` nodes form this many copies, each with all shards. A copy calls only the same cell of other groups.
   std::size_t cells = 1;
+  SettingValues machine{};  // How its machines differ from those of the system, the size first.
 
   // Set by connect_groups().
   std::vector<core::Connection> connections{};
   core::Contract contract{};
   SettingValues wide_area_defaults{};  // Those of `settings` that nobody has set.
 
+  // With a valid value. A new size undoes all other changes.
+  void change_machine(const std::string& setting, const std::string& value);
   std::size_t cluster_count() const { return cells * shards; }
   std::size_t shard_size() const { return count / cluster_count(); }
 };
 
 struct System {
-  std::vector<Group> groups;
-  LinkConfig link;
-  DiskConfig disk;
-  GatewayLimits gateway;
-  // CPU time for each message or timer at a server without workers, whose load nothing else limits.
-  core::Duration step_time{};
+  std::vector<Group> groups{};
+  LinkConfig link{};
+  MachineSpec machine{};
+  DiskConfig disk{};
+  GatewayLimits gateway{};
   bool judge = true;  // Check the kinds' invariants after every step.
 
-  core::Duration step_time_of(const Kind& kind) const {
-    const bool is_free = step_time == core::Duration{} || !kind.descriptor.workers.count.empty() ||
-                         kind.descriptor.generates_load();
-    return is_free ? core::Duration{} : step_time;
-  }
+  // A load generator stands for many machines, so its own is ideal unless its group says otherwise.
+  MachineSpec machine_of(const Group& group) const;
   // Null if there is no such group.
   const Group* find(std::string_view name) const;
   // Those that its nodes can report, some more than once.

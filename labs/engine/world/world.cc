@@ -17,9 +17,6 @@
 namespace world {
 namespace {
 
-// The most steps that share one durable write.
-constexpr std::size_t kBatch = 256;
-
 std::size_t count_nodes(const System& system) {
   std::size_t count = 0;
   for (const auto& group : system.groups) count += group.count;
@@ -102,6 +99,7 @@ void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
     s.roster = roster;
     s.roster.self = roster.peers[i];
     s.settings = group.settings;
+    s.machine = Machine(system_.machine_of(group), group.kind->descriptor.costs);
   }
   checkers_.emplace_back(system_.judge ? group.kind->make_checker() : nullptr);
 }
@@ -174,13 +172,27 @@ void World::dispatch_next() {
       return forward_packet(due.index);
     case EntryKind::command:
       return run_scheduled_command(due.index);
-    case EntryKind::wake: {
+    case EntryKind::wake:
+    case EntryKind::core_free:
+    case EntryKind::measure: {
       const core::NodeId node = due.index & 0xffff;
-      if ((slot(node).life & 0xffff) == due.index >> 16) finish_batch(node);
+      if ((slot(node).life & 0xffff) == due.index >> 16)
+        wake(static_cast<EntryKind>(due.what), node);
       return;
     }
     case EntryKind::timer:
       return fire_timer(due.index);
+  }
+}
+
+void World::wake(EntryKind why, core::NodeId node) {
+  NodeSlot& s = slot(node);
+  if (why == EntryKind::wake) return finish_batch(node);
+  if (why == EntryKind::core_free) {
+    s.awaits_core = false;
+    drain_inbox(node);
+  } else if (now_ >= s.machine.next_measurement()) {
+    measure_machine(node);
   }
 }
 
@@ -192,14 +204,22 @@ void World::on_packet_arrival(std::uint32_t packet_index) {
     return drop_packet(packet_index, packet.to, packet.from, down_);
   if ((packet.type & kForged) != 0 && !Attacker(*this).on_forgery_arrival(packet_index))
     return drop_packet(packet_index, packet.to, packet.from, intern_name("forged"));
-  handle_or_enqueue(packet.to, {false, packet_index, {}});
+  NodeSlot& s = slot(packet.to);
+  if (s.machine.receive_backlog(now_) > Machine::kLongestWait ||
+      (!s.inbox.empty() &&
+       s.machine.core_free_at() > s.inbox.front().ready + Machine::kLongestWait))
+    return drop_packet(packet_index, packet.to, packet.from, intern_name("overloaded"));
+  handle_or_enqueue(packet.to,
+                    {false, packet_index, {}, s.machine.receive(now_, packet.bytes.size())});
 }
 
-// Handles it now, or once the node is no longer busy.
+// Handles it now, or once the node is no longer busy and has a core.
 void World::handle_or_enqueue(core::NodeId node, const InboxItem& waiting) {
   NodeSlot& s = slot(node);
-  if (s.condition != RunState::up || s.busy || !s.inbox.empty()) {
+  if (s.condition != RunState::up || s.busy || !s.inbox.empty() ||
+      std::max(s.machine.core_free_at(), waiting.ready) > now_) {
     s.inbox.push_back(waiting);
+    if (s.inbox.size() == 1) drain_inbox(node);
     return;
   }
   handle_inbox_item(node, waiting);
@@ -210,12 +230,12 @@ void World::handle_inbox_item(core::NodeId node, const InboxItem& waiting) {
   // Even within a command or another message's step, its only cause is its own message.
   const std::uint64_t before =
       std::exchange(follows_, waiting.is_timer ? 0 : packets_[waiting.packet].stamp);
-  if (waiting.is_timer) handle_timer(node, waiting.timer);
-  else handle_packet(node, waiting.packet);
+  if (waiting.is_timer) handle_timer(node, waiting.timer, waiting.ready);
+  else handle_packet(node, waiting.packet, waiting.ready);
   follows_ = before;
 }
 
-void World::handle_timer(core::NodeId node, const TimerExpiry& rung) {
+void World::handle_timer(core::NodeId node, const TimerExpiry& rung, core::Time ready) {
   NodeSlot& s = slot(node);
   if (!take_timer(s, rung)) return;
   const TypeLabel label = labels_[rung.kind];
@@ -223,7 +243,7 @@ void World::handle_timer(core::NodeId node, const TimerExpiry& rung) {
                           static_cast<double>(rung.key));
   if (s.liar.second && ByzantineNode(*this, node).fire_twin_timer(rung.kind, rung.key, cause))
     return;
-  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+  step(node, cause, {ready}, [&](AnyNode& hosted, core::Step& step) {
     const std::string& part = names_.lookup(label.part);
     if (s.transport.node && part == interfaces::kTransportPart)
       s.transport.node->on_timer(step, "", label.type, rung.key);
@@ -231,18 +251,19 @@ void World::handle_timer(core::NodeId node, const TimerExpiry& rung) {
   });
 }
 
-void World::handle_packet(core::NodeId node, std::uint32_t index) {
+void World::handle_packet(core::NodeId node, std::uint32_t index, core::Time ready) {
   Packet& packet = packets_[index];
   const TypeLabel label = label_at(packet.type);
   AnyNode* const transport = slot(node).transport.node.get();
   const bool is_for_transport = transport != nullptr && slot(node).transport.handles(label.type);
-  const auto cause = emit(record::EventKind::deliver, node, packet.from, label.word, packet.send);
+  const auto cause = emit(record::EventKind::deliver, node, packet.from, label.word, packet.send,
+                          core::to_ms(now_ - ready));
   if (slot(node).liar.second && !is_for_transport &&
       ByzantineNode(*this, node).deliver_to_twin(index, cause))
     return free_packet(index);
   bool is_admitted = true, understood = true;
   try {
-    step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+    step(node, cause, {ready, 1}, [&](AnyNode& hosted, core::Step& step) {
       if (transport != nullptr && !is_for_transport)
         is_admitted = transport->on_incoming(step, packet.from, (packet.type & kEncrypted) != 0);
       if (!is_admitted) return;
@@ -263,13 +284,14 @@ void World::handle_packet(core::NodeId node, std::uint32_t index) {
 // Runs a handler. Its effects are released at once if nothing takes time; otherwise they wait in
 // `pending`.
 template <class Handler>
-void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler) {
+void World::step(core::NodeId node, std::uint64_t cause, StepInput input, const Handler& handler) {
   NodeSlot& s = slot(node);
   CHECK(scratch_.empty());
   scratch_.now = s.clock.read(now_);
   scratch_.rng = &s.rng;
   scratch_.numbers = &s.numbers;
   scratch_.crypto = crypto_;
+  scratch_.page_read = s.machine.spec().page_read;
   if (!locations().empty()) {
     scratch_.here = locations().of(node);
     scratch_.locations = locations();
@@ -285,21 +307,30 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
     scratch_.clear();
     return stop_node(node, std::string("bug: ") + failed.what());
   }
-  scratch_.busy_for += system_.step_time_of(*s.kind);
+  const core::Time computed = charge_step(node, cause, input);
   const bool writes = !scratch_.writes.empty();
-  const bool at_once = s.pending.empty() && s.slow + scratch_.busy_for == core::Duration{} &&
+  const bool at_once = s.pending.empty() && s.slow == core::Duration{} &&
+                       scratch_.effort.pages == 0 &&
                        !links_.queues().is_sender_blocked(node, now_) &&
-                       (!writes || (has_instant_sync() && s.disk.faults == DiskFaults{} &&
-                                    system_.disk.sync == core::Duration{}));
-  if (!at_once) {
-    s.pending.push_back({std::move(scratch_), cause});
-    scratch_ = {};
-    return update_checker(node);
-  }
+                       (!writes || (s.machine.spec().sync == core::Duration{} &&
+                                    has_instant_sync() && s.disk.faults == DiskFaults{}));
+  if (!at_once) return hold_effects(node, cause, computed);
   if (writes) append_writes(node, scratch_, cause);
   release_effects(node, scratch_, cause);
   scratch_.clear();
   check_invariants(node);
+}
+
+// Moves those in `scratch_` to `pending`.
+void World::hold_effects(core::NodeId node, std::uint64_t cause, core::Time computed) {
+  core::Effects& effects = scratch_;
+  slot(node).pending.push_back({std::move(effects), cause, computed});
+  if (!spare_effects_.empty()) {
+    effects = std::move(spare_effects_.back());
+    spare_effects_.pop_back();
+  }
+  scratch_.clear();
+  update_checker(node);
 }
 
 // Admin commands from users and scripts. Returns the reason if the node refuses, or an empty
@@ -307,7 +338,7 @@ void World::step(core::NodeId node, std::uint64_t cause, const Handler& handler)
 std::string World::admin_command(core::NodeId node, std::string_view command_line) {
   const std::uint64_t cause = events_;
   std::string refused;
-  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+  step(node, cause, {now_}, [&](AnyNode& hosted, core::Step& step) {
     refused = hosted.on_admin_command(step, command_line);
   });
   if (!refused.empty()) emit_text(record::EventKind::refuse, node, refused, cause);
@@ -319,7 +350,7 @@ std::uint64_t World::submit_operation(core::NodeId node, clients::KvOperation kv
   NodeSlot& s = slot(node);
   if (s.condition != RunState::up) return 0;
   std::uint64_t operation = 0;
-  step(node, events_, [&](AnyNode& hosted, core::Step& step) {
+  step(node, events_, {now_}, [&](AnyNode& hosted, core::Step& step) {
     operation = hosted.on_operation(step, std::move(kv_operation));
   });
   commit_pending(node);
@@ -327,7 +358,8 @@ std::uint64_t World::submit_operation(core::NodeId node, clients::KvOperation kv
 }
 
 void World::apply_setting(core::NodeId node, std::string_view setting, std::string_view value) {
-  step(node, events_, [&](AnyNode& hosted, core::Step& step) { hosted.set(step, setting, value); });
+  step(node, events_, {now_},
+       [&](AnyNode& hosted, core::Step& step) { hosted.set(step, setting, value); });
   commit_pending(node);
 }
 
@@ -347,16 +379,17 @@ void World::commit_pending(core::NodeId node) {
   const bool writes =
       std::any_of(s.pending.begin(), s.pending.end(),
                   [](const PendingEffects& item) { return !item.effects.writes.empty(); });
-  core::Duration takes = s.slow * static_cast<core::Duration::rep>(s.pending.size());
-  for (const PendingEffects& item : s.pending) takes += item.effects.busy_for;
   if (writes) {
     const NodeEnvironment before = environment_of(node);
     const auto failure = s.disk.roll_write_failure(s.rng);
     record_environment(node, before);
     if (failure == kTornWrite) tear_write(s);
     if (!failure.empty()) return stop_node(node, failure);
-    takes += system_.disk.sync + s.disk.faults.slow;
   }
+  core::Time computed = now_;
+  for (const PendingEffects& item : s.pending) computed = std::max(computed, item.computed);
+  const core::Duration takes = computed - now_ + charge_disk(node) +
+                               s.slow * static_cast<core::Duration::rep>(s.pending.size());
   s.in_sync = s.pending.size();
   if (takes == core::Duration{} && (!writes || has_instant_sync())) return finish_batch(node);
   s.busy = true;
@@ -379,8 +412,8 @@ void World::tear_write(NodeSlot& s) {
 
 NodeEnvironment World::environment_of(core::NodeId node) const {
   const NodeSlot& s = slot(node);
-  return {s.clock.skew(now_), s.clock.drift_ppm(), s.slow,
-          s.disk.faults,      s.liar.how,          locations().of(node)};
+  return {s.clock.skew(now_),   s.clock.drift_ppm(),    s.slow, s.disk.faults, s.liar.how,
+          locations().of(node), s.machine.cpu_divisor()};
 }
 
 void World::record_environment(core::NodeId node, const NodeEnvironment& before) {
@@ -390,7 +423,7 @@ void World::record_environment(core::NodeId node, const NodeEnvironment& before)
 }
 
 void World::sync(core::NodeId node, core::Duration takes) {
-  schedule(now_ + takes, EntryKind::wake, node | (slot(node).life & 0xffff) << 16);
+  schedule_for_life(now_ + takes, EntryKind::wake, node);
 }
 
 // The batch is durable, so release all its effects.
@@ -407,6 +440,10 @@ void World::finish_batch(core::NodeId node, std::string_view failure) {
   for (; released < s.in_sync && !links_.queues().is_sender_blocked(node, now_); ++released) {
     append_writes(node, batch[released].effects, batch[released].cause);
     release_effects(node, batch[released].effects, batch[released].cause);
+    constexpr std::size_t kMaxKeptBytes = 16 * 1024;
+    if (spare_effects_.size() < kMaxBatch &&
+        batch[released].effects.bytes.capacity() <= kMaxKeptBytes)
+      spare_effects_.emplace_back(std::move(batch[released].effects)).clear();
   }
   batch.erase(batch.begin(), batch.begin() + static_cast<std::ptrdiff_t>(released));
   s.pending = std::move(batch);
@@ -423,22 +460,25 @@ void World::finish_batch(core::NodeId node, std::string_view failure) {
 // A batch cannot be interrupted, so a long one would outlast the fault that made it slow.
 static std::size_t batch_size(core::Duration each_step) {
   constexpr core::Duration kLongest = std::chrono::seconds(1);
-  if (each_step == core::Duration{}) return kBatch;
-  return std::clamp<std::size_t>(static_cast<std::size_t>(kLongest / each_step), 1, kBatch);
+  if (each_step == core::Duration{}) return kMaxBatch;
+  return std::clamp<std::size_t>(static_cast<std::size_t>(kLongest / each_step), 1, kMaxBatch);
 }
 
 void World::drain_inbox(core::NodeId node) {
   NodeSlot& s = slot(node);
-  while (s.condition == RunState::up && !s.busy && !s.inbox.empty()) {
-    for (std::size_t n =
-             std::min(s.inbox.size(), batch_size(s.slow + system_.step_time_of(*s.kind)));
-         n > 0 && s.condition == RunState::up; --n) {
+  const auto has_input = [&] { return s.condition == RunState::up && !s.inbox.empty(); };
+  const auto next_step = [&] { return std::max(s.machine.core_free_at(), s.inbox.front().ready); };
+  const auto can_step = [&] { return has_input() && next_step() <= now_; };
+  while (!s.busy && can_step()) {
+    for (std::size_t n = batch_size(s.slow); n > 0 && can_step(); --n) {
       const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();
       handle_inbox_item(node, waiting);
     }
     commit_pending(node);
   }
+  if (!s.busy && has_input() && !std::exchange(s.awaits_core, true))
+    schedule_for_life(next_step(), EntryKind::core_free, node);
 }
 
 void World::start_node(core::NodeId node) {
@@ -447,6 +487,7 @@ void World::start_node(core::NodeId node) {
   before_start(node);
   const auto cause = emit(record::EventKind::restart, node);
   s.condition = RunState::up;
+  s.machine.restart(now_);
   s.tallies.clear();
   s.tally_indexes = {};
   s.shown.clear();
@@ -458,9 +499,10 @@ void World::start_node(core::NodeId node) {
     return stop_node(node, std::string("cannot start from its disk: ") + error.what());
   }
   make_transport(node);
-  step(node, cause, [&](AnyNode& hosted, core::Step& step) {
+  step(node, cause, {now_}, [&](AnyNode& hosted, core::Step& step) {
     if (s.transport.node) s.transport.node->start(step);
     hosted.start(step);
+    step.effort.changes = 0;  // It reports what it has found on its disk, and has changed nothing.
   });
   ByzantineNode(*this, node).restart_twin();
   commit_pending(node);
@@ -471,6 +513,7 @@ void World::stop_node(core::NodeId node, std::string_view why) {
   emit_text(record::EventKind::crash, node, why);
   s.condition = RunState::down;
   s.busy = false;
+  s.awaits_core = false;
   s.finish_on_resume = false;
   s.node = {};
   s.transport = {};
@@ -507,63 +550,6 @@ void World::compact_disk(core::NodeId node) {
   NodeSlot& s = slot(node);
   s.disk.replace(s.kind->compact_disk(s.disk.writes()));
   on_disk_replaced(node);
-}
-
-class World::TrueClocks final : public core::GroundTruth {
- public:
-  explicit TrueClocks(const World& world) : world_(world) {}
-  core::Time now() const override { return world_.now_; }
-  core::Time clock(core::NodeId node) const override {
-    return world_.slot(node).clock.read(world_.now_);
-  }
-  std::int64_t drift_ppm(core::NodeId node) const override {
-    return world_.slot(node).clock.drift_ppm();
-  }
-  std::uint64_t clock_change_count(core::NodeId node) const override {
-    return world_.slot(node).clock.adjustment_count();
-  }
-
- private:
-  const World& world_;
-};
-
-void World::bind_checkers() {
-  for (NodeSlot& s : slots_)
-    if (const auto& judge = checkers_[s.group])
-      judge->set_node(s.place, s.is_checked ? s.node.get() : nullptr);
-}
-
-void World::update_checker(core::NodeId node) {
-  NodeSlot& s = slot(node);
-  const bool is_checked = s.node && s.pending.empty() && !s.liar.lied;
-  if (std::exchange(s.is_checked, is_checked) != is_checked && checkers_[s.group])
-    checkers_[s.group]->set_node(s.place, is_checked ? s.node.get() : nullptr);
-}
-
-void World::check_invariants(core::NodeId node) {
-  NodeSlot& s = slot(node);
-  auto& judge = checkers_[s.group];
-  if (!judge) return;
-  update_checker(node);
-  const std::string broken = judge->after(s.place, TrueClocks(*this));
-  if (broken.empty()) return;
-  judge = {};
-  report_violation(node, broken);
-}
-
-void World::check_transport(core::NodeId node) {
-  HostedTransport& transport = slot(node).transport;
-  if (!transport.checker) return;
-  transport.checker->set_node(0, transport.node.get());
-  const std::string broken = transport.checker->after(0, TrueClocks(*this));
-  if (broken.empty()) return;
-  transport.checker = {};
-  report_violation(node, broken);
-}
-
-void World::report_violation(core::NodeId node, const std::string& text) {
-  ++violations_;
-  emit_text(record::EventKind::violation, node, text, 0, intern_name(kind(node).name));
 }
 
 }  // namespace world

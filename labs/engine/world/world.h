@@ -2,10 +2,11 @@
 // that both worlds share: nodes, clocks, disks, links, faults and event order. SimulatedWorld adds
 // virtual time; LoopbackWorld adds real time and sockets.
 //
-// One step of a node: something is due (a message, a timer) -> the handler runs -> its writes
-// become durable -> its effects are released: sends, timers, notes. While a write is in progress,
-// or the node is slow, the node is busy; input that arrives meanwhile waits in its inbox and is
-// then handled as one batch with one durable write. A crash while it is busy loses the whole batch.
+// One step of a node: something is due (a message, a timer) -> a core of its machine is free -> the
+// handler runs -> its writes become durable -> its effects are released: sends, timers, notes. While
+// a write is in progress, or the node is slow, the node is busy; input that arrives meanwhile waits
+// in its inbox and is then handled as one batch with one durable write. A crash while it is busy
+// loses the whole batch.
 #pragma once
 #include <deque>
 #include <map>
@@ -22,6 +23,7 @@
 #include "labs/engine/world/links.h"
 #include "labs/engine/world/name_table.h"
 #include "labs/engine/world/node_slot.h"
+#include "labs/engine/world/packet.h"
 #include "labs/engine/world/system.h"
 #include "mechanisms/core/codec.h"
 
@@ -73,22 +75,11 @@ class World {
   void bind_checkers();
 
   // The type of a queue entry.
-  enum class EntryKind : std::uint32_t { packet, timer, wake, command };
+  enum class EntryKind : std::uint32_t { packet, timer, wake, core_free, measure, command };
 
   // Flags in a packet's type, beside ByzantineNode::kSecond. A forged packet is the attacker's.
   static constexpr std::uint32_t kEncrypted = 1u << 30, kForged = 1u << 29;
   static constexpr std::size_t kEncryptionOverhead = 22;  // Of a record in TLS 1.3.
-
-  struct Packet {
-    core::NodeId from = core::kNobody, to = core::kNobody;
-    bool used = false;
-    bool corrupt = false;     // To be dropped on arrival: a bit flipped.
-    bool reset = false;       // To be dropped on arrival: the connection broke.
-    std::uint32_t type = 0;   // An index into labels_, and flags.
-    std::uint64_t send = 0;   // The send event's id,
-    std::uint64_t stamp = 0;  // and its stamp.
-    core::Bytes bytes;
-  };
 
   // The name of a message, timer or write, from its type and the part it belongs to.
   struct TypeLabel {
@@ -133,6 +124,10 @@ class World {
   void schedule(core::Time at, EntryKind kind, std::uint32_t index) {
     queue_.push({at, ++planned_, static_cast<std::uint32_t>(kind), index});
   }
+  // The entry is ignored if the node crashes before that.
+  void schedule_for_life(core::Time at, EntryKind kind, core::NodeId node) {
+    schedule(at, kind, node | (slot(node).life & 0xffff) << 16);
+  }
   std::uint32_t new_packet();
   void free_packet(std::uint32_t index);
   void drop_packet(std::uint32_t packet_index, core::NodeId where, core::NodeId other,
@@ -148,10 +143,10 @@ class World {
   // The body is built only if there is a listener.
   template <class Body>
   void emit_encoded(record::EventKind kind, core::NodeId node, core::NodeId peer,
-                    record::NameId type, std::uint64_t ref, const Body& body) {
+                    record::NameId type, std::uint64_t ref, const Body& body, double value = 0) {
     coded_.clear();
     if (!listeners_.all.empty()) core::encode(body, coded_);
-    emit(kind, node, peer, type, ref, 0, coded_);
+    emit(kind, node, peer, type, ref, value, coded_);
   }
   record::NameId intern_name(std::string_view word);
 
@@ -165,7 +160,7 @@ class World {
   friend class CommandExecutor;  // The commands: command_executor.cc.
   friend class ByzantineNode;    // Alters the messages of lying nodes: byzantine_node.cc.
   friend class Attacker;
-  class TrueClocks;   // The true time, as given to invariant checkers: world.cc.
+  class TrueClocks;   // The true time, as given to invariant checkers: checking.cc.
   struct Listeners {  // Not copied with the world.
     std::vector<record::Listener*> all;
     Listeners() = default;
@@ -187,10 +182,12 @@ class World {
   void start_node(core::NodeId node);
   void stop_node(core::NodeId node, std::string_view why);
   template <class Handler>
-  void step(core::NodeId node, std::uint64_t cause, const Handler& handler);
+  void step(core::NodeId node, std::uint64_t cause, StepInput input, const Handler& handler);
+  void hold_effects(core::NodeId node, std::uint64_t cause, core::Time computed);
+  void wake(EntryKind why, core::NodeId node);
   void handle_inbox_item(core::NodeId node, const InboxItem& waiting);
-  void handle_timer(core::NodeId node, const TimerExpiry& rung);
-  void handle_packet(core::NodeId node, std::uint32_t index);
+  void handle_timer(core::NodeId node, const TimerExpiry& rung, core::Time ready);
+  void handle_packet(core::NodeId node, std::uint32_t index, core::Time ready);
   void handle_or_enqueue(core::NodeId node, const InboxItem& waiting);
   void drain_inbox(core::NodeId node);
   std::string admin_command(core::NodeId node, std::string_view command_line);
@@ -231,6 +228,14 @@ class World {
   void remove_part(core::NodeId node, record::NameId part, std::uint64_t cause);
   void compact_disk(core::NodeId node);
 
+  // Machines (machine/charging.cc).
+  core::Time charge_step(core::NodeId node, std::uint64_t cause, const StepInput& input);
+  core::Duration charge_disk(core::NodeId node);
+  Machine::Work charge_work(core::NodeId node, core::Duration cpu);
+  void emit_busy(core::NodeId node, core::Resource resource, core::Duration length,
+                 std::uint64_t cause);
+  void measure_machine(core::NodeId node);
+
   // Regions and zones (regions/geography.cc).
   void move_node(core::NodeId node, core::Location to);
   void meter_traffic(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
@@ -257,6 +262,7 @@ class World {
   core::HashTable<IndexByPart> label_indexes_;  // By part and type.
   // Why a message is dropped: "loss", ...
   record::NameId lost_, cut_, corrupt_, reset_, down_, malformed_, not_understood_;
+  std::array<record::NameId, core::kResourceCount> resource_names_{};  // 0: not used yet.
   std::vector<record::NodeInfo> infos_;
   std::vector<NodeSlot> slots_;
   Links links_;
@@ -272,8 +278,9 @@ class World {
   std::vector<Command> undo_;     // What `stop` does.
   // One per group or shard, or null; reset to null after it finds a violation.
   std::vector<ClonePtr<InvariantChecker>> checkers_;
-  core::Step scratch_;  // Empty between steps; kept to reuse its memory.
-  core::Bytes coded_;   // The body of the event being emitted; kept to reuse its memory.
+  core::Step scratch_;                        // Empty between steps; kept to reuse its memory.
+  std::vector<core::Effects> spare_effects_;  // Likewise, for steps that wait for the disk.
+  core::Bytes coded_;  // The body of the event being emitted; kept to reuse its memory.
   Listeners listeners_;
 
  protected:

@@ -287,6 +287,7 @@ class PerfettoWriter {
       case Kind::capture:
       case Kind::topic:
       case Kind::tally:
+      case Kind::busy:
       case Kind::setting:
       case Kind::part:
         break;

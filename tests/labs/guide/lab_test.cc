@@ -197,7 +197,7 @@ TEST(LabFile, ABadSystemBlockIsRefusedAtItsLine) {
   expect_refused(system("[link]\ndelay = \"4\""), 4, "a duration");
   expect_refused(system("[link]\ndelay = \"-4ms\""), 4, "a delay cannot be negative");
   expect_refused(system("[link]\njitter = \"9000000000s\""), 4, "between 0 and an hour");
-  expect_refused(system("[disk]\nsync = \"-1ms\""), 4, "between 0 and an hour");
+  expect_refused(system("[machine]\nsync = \"-1ms\""), 4, "between 0 and 1h");
   expect_refused(system("[[group]]\ncount = 3"), 3, "needs a `kind`");
   expect_refused(system("[[group]]\nkind = \"rafd\""), 4, "did you mean `raft`");
   expect_refused(system(group + "count = 0"), 5, "count takes a number");

@@ -250,7 +250,7 @@ TEST(RunLab, AViolationFailsALabThatDoesNotWaitForOne) {
       "{ election_timeout = \"10s\", pre_vote = false, check_quorum = false, flaw.forget_vote = "
       "true }";
   const std::string story =
-      "partition 1 | 2\nsend 1 campaign\nwait 1500us\ncrash 3\nrestart 3\nsend 2 campaign\nwait "
+      "partition 1 | 2\nsend 1 campaign\nwait 2200us\ncrash 3\nrestart 3\nsend 2 campaign\nwait "
       "500ms\n";
   const auto plain =
       walk("## One\n```do\n" + story + "```\n```until\nelapsed >= 100ms\n```\n", {}, settings);

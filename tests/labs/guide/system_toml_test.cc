@@ -27,7 +27,7 @@ void expect_equal(const world::System& a, const world::System& b, const std::str
   EXPECT_EQ(a.link.distribution, b.link.distribution) << text;
   EXPECT_EQ(a.link.jitter, b.link.jitter) << text;
   EXPECT_EQ(a.link.bandwidth, b.link.bandwidth) << text;
-  EXPECT_EQ(a.disk.sync, b.disk.sync) << text;
+  EXPECT_EQ(a.machine, b.machine) << text;
   EXPECT_EQ(a.disk.files, b.disk.files) << text;
   EXPECT_EQ(a.judge, b.judge) << text;
   ASSERT_EQ(a.groups.size(), b.groups.size()) << text;
@@ -49,8 +49,9 @@ TEST(SystemToml, EveryPartOfASystemCanBeExpressed) {
 delay = "4ms"
 jitter = "1.5ms"
 bandwidth = "1MiB"
-[disk]
+[machine]
 sync = "250us"
+[disk]
 files = true
 [[group]]
 name = "servers"
@@ -66,7 +67,7 @@ settings = { rate = 0, sessions = 1, keys.count = 10, mix.reads = 0.5, deadline 
   EXPECT_EQ(system.link.delay, 4ms);
   EXPECT_EQ(system.link.jitter, 1500us);
   EXPECT_EQ(system.link.bandwidth, 1u << 20);
-  EXPECT_EQ(system.disk.sync, 250us);
+  EXPECT_EQ(system.machine.sync, 250us);
   EXPECT_TRUE(system.disk.files);
   ASSERT_EQ(system.groups.size(), 2u);
   EXPECT_EQ(system.groups[0].count, 5u);
@@ -113,7 +114,7 @@ TEST(SystemToml, RandomSystemsRoundTrip) {
       system.link.jitter = core::Duration(static_cast<std::int64_t>(rng.below(1'000)));
     if (rng.chance(0.5)) system.link.bandwidth = 1 + rng.below(1'000'000'000);
     if (rng.chance(0.5))
-      system.disk.sync = core::Duration(static_cast<std::int64_t>(rng.below(3'000'001)));
+      system.machine.sync = core::Duration(static_cast<std::int64_t>(rng.below(3'000'001)));
     system.disk.files = rng.chance(0.3);
     const std::size_t groups = 1 + rng.below(4);
     for (std::size_t i = 0; i < groups; ++i) {
@@ -165,11 +166,11 @@ TEST(SystemToml, ASettingIsAppliedToAKindAGroupALinkOrADisk) {
   EXPECT_EQ(drawn.link.delay, 0s) << "it is drawn instead";
   guide::apply_settings(drawn, {"link.delay=5ms"});
   EXPECT_EQ(drawn.link.distribution, "");
-  guide::apply_settings(system, {"disk.sync=2ms"});
+  guide::apply_settings(system, {"machine.sync=2ms"});
   guide::apply_settings(system, {"disk.files=on"});
   EXPECT_EQ(system.link.delay, 5ms);
   EXPECT_EQ(system.link.bandwidth, 65536u);
-  EXPECT_EQ(system.disk.sync, 2ms);
+  EXPECT_EQ(system.machine.sync, 2ms);
   EXPECT_TRUE(system.disk.files);
 }
 
@@ -320,7 +321,7 @@ TEST(SystemToml, AnInvalidSettingIsRejectedWithAReason) {
       {"link.delay=soon", "expected a duration"},
       {"link.delay=paretto(1ms,2)", "did you mean `pareto`?"},
       {"link.dealy=5ms", "link has delay, jitter, bandwidth"},
-      {"disk.speed=3", "disk has sync, files"},
+      {"disk.speed=3", "disk has only files"},
       {"link.bandwidth=much", "expected bytes"},
       {"disk.files=maybe", "expected true or false"}};
   for (const auto& [assignment, why] : bad) {

@@ -64,7 +64,7 @@ Capture capture_of(const core::Effects::Secret& secret) {
 Attacker::Attacker(World& world) : world_(world), state_(world.attacker_) {}
 
 void Attacker::on_packet_sent(std::uint32_t index, core::Time arrival) {
-  const World::Packet& packet = world_.packets_[index];
+  const Packet& packet = world_.packets_[index];
   const LinkAttack attack = world_.link_faults(packet.from, packet.to).attack;
   if (attack == LinkAttack::off || world_.links_.are_colocated(packet.from, packet.to)) return;
   listen(index);
@@ -74,7 +74,7 @@ void Attacker::on_packet_sent(std::uint32_t index, core::Time arrival) {
 }
 
 void Attacker::listen(std::uint32_t index) {
-  const World::Packet& packet = world_.packets_[index];
+  const Packet& packet = world_.packets_[index];
   if ((packet.type & World::kEncrypted) != 0)
     return report(packet.from, packet.to,
                   {.exposure = Exposure::unreadable,
@@ -94,7 +94,7 @@ void Attacker::listen(std::uint32_t index) {
 
 void Attacker::replay(std::uint32_t index, core::Time arrival) {
   const std::uint32_t copy = world_.new_packet();
-  World::Packet& packet = world_.packets_[copy] = world_.packets_[index];
+  Packet& packet = world_.packets_[copy] = world_.packets_[index];
   packet.type |= World::kForged;
   // A client library numbers its calls within a session, which outlives connections.
   const auto call = call_ids(packet.from, packet.to, world_.type_name(packet.type), packet.bytes);
@@ -105,14 +105,14 @@ void Attacker::replay(std::uint32_t index, core::Time arrival) {
 }
 
 void Attacker::alter(std::uint32_t index) {
-  World::Packet& packet = world_.packets_[index];
+  Packet& packet = world_.packets_[index];
   if ((packet.type & World::kEncrypted) != 0 || change_a_digit(packet.bytes))
     packet.type |= World::kForged;
 }
 
 // A record's tag covers its bytes and its sequence number (RFC 8446, 5.2 and 5.3).
 bool Attacker::on_forgery_arrival(std::uint32_t index) {
-  const World::Packet& packet = world_.packets_[index];
+  const Packet& packet = world_.packets_[index];
   if ((packet.type & World::kEncrypted) != 0) {
     report(packet.from, packet.to,
            {.exposure = Exposure::rejected, .what = "forged message", .text = "rejected"});

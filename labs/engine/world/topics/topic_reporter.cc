@@ -8,7 +8,8 @@ namespace {
 
 template <class Message>
 std::uint64_t message_identity(const Message& message) {
-  return core::derive_seed(core::derive_seed(message.trace, message.key, 0), message.value, 1);
+  // An event refers to it, and a run file has only 63 bits for that.
+  return core::derive_seed(core::derive_seed(message.trace, message.key, 0), message.value, 1) >> 1;
 }
 
 }  // namespace
@@ -29,9 +30,13 @@ void TopicReporter::on_local_message(core::Effects& step,
     const auto open = publications_.extract(result->id);
     if (open && result->status == interfaces::CallStatus::ok) step.topics.push_back(open.mapped());
   } else if (const auto delivery = step.read<interfaces::Delivery>(message)) {
+    const std::uint64_t identity = message_identity(*delivery);
+    // So that a trace can tell when its message has been processed.
+    if (delivery->trace != 0)
+      step.children.push_back({.parent = delivery->trace, .child = identity});
     remember(deliveries_, delivery->id,
-             make_record(delivery->topic, {.message = message_identity(*delivery),
-                                           .to_all_members = delivery->to_all_members}));
+             make_record(delivery->topic,
+                         {.message = identity, .to_all_members = delivery->to_all_members}));
   } else if (const auto answer = step.read<interfaces::Acknowledge>(message)) {
     const auto open = deliveries_.extract(answer->id);
     if (!open) return;

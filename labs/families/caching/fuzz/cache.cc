@@ -44,7 +44,7 @@ struct CacheScenarioBuilder {
                                     1,
                                     {},
                                     {{"workers", pick_random(rng, {"1", "4"})},
-                                     {"time", random_duration({0.02, 0.1, 0.3})}}});
+                                     {"time", varying(random_duration({0.02, 0.1, 0.3}))}}});
       return;
     }
     draw.system.groups.push_back({name,
@@ -52,7 +52,7 @@ struct CacheScenarioBuilder {
                                   pick_random<std::size_t>(rng, {1, 2, 3}),
                                   {},
                                   {{"workers", "4"},
-                                   {"time", random_duration({0.02, 0.1})},
+                                   {"time", varying(random_duration({0.02, 0.1}))},
                                    {"max_write_ids", "1000"},
                                    {"move.rate", "0"}}});
     draw.system.groups.push_back({"placement",
@@ -102,11 +102,12 @@ struct CacheScenarioBuilder {
                                 std::initializer_list<double> ttls) {
     world::Group group{name, require_kind("cache"), count, {}, {}};
     oldest += configure_reads(group, "", ttls) + scale_duration(pace, kFetch);
-    group.settings.insert(group.settings.end(), {{"mode", mode},
-                                                 {"workers", pick_random(rng, {"1", "8"})},
-                                                 {"time", random_duration({0.0, 0.01, 0.1})},
-                                                 {"lock", pick_random(rng, {"on", "on", "off"})},
-                                                 {"lock_timeout", random_duration({2.0, 10.0})}});
+    group.settings.insert(group.settings.end(),
+                          {{"mode", mode},
+                           {"workers", pick_random(rng, {"1", "8"})},
+                           {"time", varying(random_duration({0.0, 0.01, 0.1}))},
+                           {"lock", pick_random(rng, {"on", "on", "off"})},
+                           {"lock_timeout", random_duration({2.0, 10.0})}});
     return group;
   }
 
@@ -210,7 +211,7 @@ void build_cache_aside(CacheScenarioBuilder& c, const std::vector<std::string>& 
                         pick_random<std::size_t>(c.rng, {1, 2, 3}),
                         {"caches", "store"},
                         {}};
-  services.settings = {{"time", c.random_duration({0.01, 0.1})},
+  services.settings = {{"time", varying(c.random_duration({0.01, 0.1}))},
                        {"workers", "8"},
                        {"on_write", pick_random(c.rng, {"invalidate", "invalidate", "update"})}};
   c.configure_calls(services, "store");
@@ -242,7 +243,7 @@ void build_multi_level(CacheScenarioBuilder& c, const std::vector<std::string>& 
                         {"caches", "store"},
                         {}};
   const char* tracks = pick_random(c.rng, {"on", "off"});
-  services.settings = {{"time", c.random_duration({0.01, 0.1})},
+  services.settings = {{"time", varying(c.random_duration({0.01, 0.1}))},
                        {"workers", "8"},
                        {"on_write", pick_random(c.rng, {"invalidate", "update", "keep"})},
                        {"track.on", tracks},

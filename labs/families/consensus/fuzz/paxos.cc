@@ -23,11 +23,11 @@ check::Scenario paxos_scenario(core::Rng& rng, const std::vector<std::string>& f
   draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.04, 0.1}));
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.03, 0.1, 0.15}));
   if (rng.chance(0.5))
-    draw.system.disk.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.05, 0.1}));
+    draw.system.machine.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.05, 0.1}));
   // A ballot takes two round trips. If timeouts differ by less than that, proposers duel (section
   // 2.4).
   const core::Duration trip =
-      draw.system.link.delay + draw.system.link.jitter + draw.system.disk.sync;
+      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync;
   const core::Duration shortest = std::max(timeout, 6 * trip);
   setting("election_timeout", core::text(shortest) + ".." + core::text(shortest * 2 + 6 * trip));
   setting("heartbeat", core::text(scale_duration(timeout, pick_random(rng, {0.15, 0.3, 0.3}))));

@@ -23,7 +23,7 @@ check::Scenario pbft_scenario(core::Rng& rng, const std::vector<std::string>& fl
   draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.04}));
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.03, 0.06}));
   if (rng.chance(0.3))
-    draw.system.disk.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.05}));
+    draw.system.machine.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.05}));
   setting("view_timeout", core::text(timeout));
   setting("resend", core::text(scale_duration(timeout, pick_random(rng, {0.3, 0.5}))));
   setting("checkpoint_every", pick_random(rng, {"3", "10", "100"}));

@@ -92,7 +92,7 @@ check::Scenario coordination_scenario(core::Rng& rng, const std::vector<std::str
   }
   draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.05}));
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.05, 0.15}));
-  if (rng.chance(0.3)) draw.system.disk.sync = scale_duration(timeout, 0.03);
+  if (rng.chance(0.3)) draw.system.machine.sync = scale_duration(timeout, 0.03);
 
   draw.faults = rng.chance(0.5) ? leader_faults(timeout) : common_faults(timeout);
   if (draw.system.groups.size() > 2)

@@ -10,7 +10,7 @@ check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string
                              require_kind("service"),
                              3,
                              {"database"},
-                             {{"time", "1ms"},
+                             {{"time", varying("1ms")},
                               {"health", "deep"},
                               {"to.database.timeout", "20ms"},
                               {"to.database.breakers", "all"},
@@ -42,7 +42,7 @@ check::Scenario discovery_scenario(core::Rng& rng, const std::vector<std::string
                      registries,
                      proxy,
                      users,
-                     {"database", require_kind("service"), 1, {}, {{"time", "1ms"}}}},
+                     {"database", require_kind("service"), 1, {}, {{"time", varying("1ms")}}}},
                     std::chrono::milliseconds(100), rng, flaws);
   draw.faults.insert(draw.faults.end(), {{"crash registries-1", "restart all"},
                                          {"partition registries-1 | servers", "heal"},

@@ -28,7 +28,7 @@ check::Scenario gossip_scenario(core::Rng& rng, const std::vector<std::string>& 
   draw.system.link.delay = scale_duration(interval, pick_random(rng, {0.01, 0.1, 0.5}));
   draw.system.link.jitter = scale_duration(interval, pick_random(rng, {0.0, 0.1, 1.0}));
   if (rng.chance(0.3))
-    draw.system.disk.sync = scale_duration(interval, pick_random(rng, {0.01, 0.2}));
+    draw.system.machine.sync = scale_duration(interval, pick_random(rng, {0.01, 0.2}));
   draw.faults = faults_not_targeting_leader(interval * 2);
   draw.gap = scale_duration(interval, pick_random(rng, {2.0, 10.0}));
   draw.undo = scale_duration(draw.gap, pick_random(rng, {0.3, 1.0, 2.0}));

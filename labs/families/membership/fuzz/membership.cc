@@ -32,7 +32,7 @@ check::Scenario membership_scenario(core::Rng& rng, const std::vector<std::strin
   draw.system.link.delay = scale_duration(interval, pick_random(rng, {0.001, 0.02}));
   draw.system.link.jitter = scale_duration(interval, pick_random(rng, {0.0, 0.02}));
   if (rng.chance(0.3))
-    draw.system.disk.sync = scale_duration(interval, pick_random(rng, {0.01, 0.2}));
+    draw.system.machine.sync = scale_duration(interval, pick_random(rng, {0.01, 0.2}));
   draw.faults = faults_not_targeting_leader(interval);
   for (const char* fault : {"skew $ +10s", "skew $ -10s"})
     draw.faults.push_back({fault, "skew $ off"});

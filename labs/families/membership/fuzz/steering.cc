@@ -6,7 +6,7 @@ namespace catalog {
 
 check::Scenario steering_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   using enum core::Region;
-  world::Group servers{"servers", require_kind("service"), 3, {}, {{"time", "1ms"}}};
+  world::Group servers{"servers", require_kind("service"), 3, {}, {{"time", varying("1ms")}}};
   servers.place = {{ireland}, {frankfurt}, {virginia}};
   const world::Group registry{"registry",
                               require_kind("registry"),

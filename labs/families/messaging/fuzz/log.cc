@@ -105,7 +105,8 @@ check::Scenario log_scenario(core::Rng& rng, const std::vector<std::string>& fla
   const core::Duration pace = pick_random(rng, {50ms, 100ms, 100ms, 200ms});
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.01, 0.04, 0.08}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.03, 0.1}));
-  if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pace, pick_random(rng, {0.02, 0.1}));
+  if (rng.chance(0.5))
+    draw.system.machine.sync = scale_duration(pace, pick_random(rng, {0.02, 0.1}));
   world::Group controllers{"controllers",
                            require_kind("controller"),
                            pick_random<std::size_t>(rng, {1, 1, 3}),
@@ -146,7 +147,7 @@ check::Scenario log_scenario(core::Rng& rng, const std::vector<std::string>& fla
                      {"clog leader", "clog all off"}, {"crash $", "restart all"},
                      {"crash $", "restart all"},      {"partition leader | $", "heal"}};
   draw.taken_share = pick_random(rng, {0.0, 0.4, 0.95});
-  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.disk.sync) *
+  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync) *
               pick_random(rng, {1, 2, 3});
   return draw;
 }

@@ -18,7 +18,7 @@ check::Scenario pubsub_scenario(core::Rng& rng, const std::vector<std::string>& 
                                 {{"rate", "10"}, {"to.broker.history", "on"}}};
   world::Group clients{
       "clients", require_kind("service"), pick_random<std::size_t>(rng, {2, 3}), {}, {}};
-  clients.settings = {{"time", pick_random(rng, {"0s", "60ms"})},
+  clients.settings = {{"time", varying(pick_random(rng, {"0s", "60ms"}))},
                       {"to.broker.shared", "off"},
                       {"to.broker.durable", durable ? "on" : "off"},
                       {"to.broker.concurrency", "1"},

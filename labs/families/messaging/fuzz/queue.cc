@@ -33,7 +33,6 @@ check::Scenario queue_scenario(core::Rng& rng, const std::vector<std::string>& f
       "workers", require_kind("service"), pick_random<std::size_t>(rng, {1, 3}), {}, {}};
   workers.settings = {
 
-      {"shape", "constant"},
       {"time", core::text(scale_duration(timeout, pick_random(rng, {0.05, 0.5, 1.2})))},
       {"errors", pick_random(rng, {"0", "0.2"})},
       {"poison", pick_random(rng, {"0", "0.1"})},

@@ -10,7 +10,7 @@ namespace {
 check::Scenario collector_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group services{"services", require_kind("service"), 2, {"collector"}, {}};
   services.settings = {{"workers", "1"},
-                       {"time", "20us"},
+                       {"time", varying("20us")},
                        {"queue.length", "1000"},
                        {"on.view", "work 10us"},
                        {"on.every-500ms", pick_random(rng, {"work 80ms", "work 300ms"})}};

@@ -15,7 +15,8 @@ check::Scenario ranges_scenario(core::Rng& rng, const std::vector<std::string>& 
   const core::Duration pace = pick_random(rng, {10ms, 20ms, 40ms});
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.02, 0.1, 0.3}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.1, 0.3}));
-  if (rng.chance(0.3)) draw.system.disk.sync = scale_duration(pace, pick_random(rng, {0.05, 0.2}));
+  if (rng.chance(0.3))
+    draw.system.machine.sync = scale_duration(pace, pick_random(rng, {0.05, 0.2}));
   world::Group stores{
       "stores", require_kind("ranges"), pick_random<std::size_t>(rng, {3, 4, 5}), {}, {}};
   stores.settings = {{"ranges", pick_random(rng, {"1", "2", "4"})},
@@ -27,7 +28,7 @@ check::Scenario ranges_scenario(core::Rng& rng, const std::vector<std::string>& 
                      {"merge_load", pick_random(rng, {"0", "9"})},
                      {"replace_after", core::text(pace * pick_random(rng, {0, 30}))},
                      {"workers", "8"},
-                     {"time", core::text(scale_duration(pace, 0.01))},
+                     {"time", varying(core::text(scale_duration(pace, 0.01)))},
                      {"raft.election_timeout", core::text(pace * 4) + ".." + core::text(pace * 8)},
                      {"raft.heartbeat", core::text(pace)},
                      {"raft.snapshot_after", pick_random(rng, {"10", "10000"})},

@@ -21,7 +21,7 @@ world::Group random_shard_servers(core::Duration pace, const char* remembered, c
       "servers", require_kind("shard"), pick_random<std::size_t>(rng, {2, 3, 3, 4}), {}, {}};
   servers.settings = {
       {"workers", pick_random(rng, {"1", "2", "8"})},
-      {"time", core::text(scale_duration(pace, pick_random(rng, {0.01, 0.05, 0.2})))},
+      {"time", varying(core::text(scale_duration(pace, pick_random(rng, {0.01, 0.05, 0.2}))))},
       {"queue.length", "100"},
       {"max_write_ids", remembered},
       {"busy_retry", core::text(scale_duration(pace, pick_random(rng, {0.1, 0.5})))},
@@ -105,7 +105,8 @@ check::Scenario shards_scenario(core::Rng& rng, const std::vector<std::string>& 
   const core::Duration pace = pick_random(rng, {10ms, 20ms, 40ms});
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.05, 0.2, 0.5}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.1, 0.5}));
-  if (rng.chance(0.4)) draw.system.disk.sync = scale_duration(pace, pick_random(rng, {0.05, 0.3}));
+  if (rng.chance(0.4))
+    draw.system.machine.sync = scale_duration(pace, pick_random(rng, {0.05, 0.3}));
   world::Group servers = random_shard_servers(pace, "1000", rng),
                placed = random_placement(pace, rng);
   for (const auto& flaw : flaws) {

@@ -49,7 +49,7 @@ check::Scenario dynamo_scenario(core::Rng& rng, const std::vector<std::string>& 
   draw.system.link.delay = scale_duration(timeout, pick_random(rng, {0.01, 0.05, 0.2}));
   draw.system.link.jitter = scale_duration(timeout, pick_random(rng, {0.0, 0.05, 0.2}));
   if (rng.chance(0.4))
-    draw.system.disk.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.1}));
+    draw.system.machine.sync = scale_duration(timeout, pick_random(rng, {0.02, 0.1}));
   world::Group clients{
       "clients", require_kind("users"), pick_random<std::size_t>(rng, {1, 2, 2}), {"nodes"}, {}};
   clients.settings = {

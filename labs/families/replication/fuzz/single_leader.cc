@@ -142,7 +142,8 @@ check::Scenario single_leader_scenario(core::Rng& rng, const std::vector<std::st
   const bool lease = promised == ConsistencyLevel::linearizable;
   draw.system.link.delay = scale_duration(pace, pick_random(rng, {0.01, 0.04, 0.08}));
   draw.system.link.jitter = scale_duration(pace, pick_random(rng, {0.0, 0.03, 0.1}));
-  if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pace, pick_random(rng, {0.02, 0.1}));
+  if (rng.chance(0.5))
+    draw.system.machine.sync = scale_duration(pace, pick_random(rng, {0.02, 0.1}));
   world::Group replicas{"servers", require_kind("replica"), count, {}, {}};
   configure_replicas(replicas, promised, pace, acks, rng);
   world::Group monitor{"watch", require_kind("monitor"), 1, {"servers"}, {}};
@@ -202,7 +203,7 @@ check::Scenario single_leader_scenario(core::Rng& rng, const std::vector<std::st
                                         {"partition leader | $", "heal"}},
                                        "primary");
   draw.taken_share = pick_random(rng, {0.0, 0.4, 0.95});
-  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.disk.sync) *
+  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync) *
               pick_random(rng, {1, 2, 3});
   return draw;
 }

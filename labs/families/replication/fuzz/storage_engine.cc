@@ -13,9 +13,9 @@ check::Scenario storage_engine_scenario(core::Rng& rng, const std::vector<std::s
   settings.insert(settings.end(), {{"storage.engine", pick_random(rng, {"btree", "lsm"})},
                                    {"storage.log_size", pick_random(rng, {"100", "400"})},
                                    {"storage.cache", pick_random(rng, {"0", "8"})},
-                                   {"storage.read_time", pick_random(rng, {"0", "20us"})},
                                    {"storage.filter",
                                     pick_random(rng, {"none", "bloom", "counting", "quotient"})}});
+  draw.system.machine.page_read = std::chrono::microseconds(pick_random(rng, {0, 20}));
   draw.faults.insert(draw.faults.end(), 4, {"disk $ torn", "restart all"});
   draw.faults.push_back({"set $ storage.engine=map", "set $ storage.engine=btree"});
   draw.faults.push_back({"set $ storage.engine=lsm", ""});

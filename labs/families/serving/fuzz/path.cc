@@ -95,9 +95,11 @@ void configure_request_queue(Values& values, core::Duration pace, core::Rng& rng
     return core::text(scale_duration(pace, pick_random(rng, factors)));
   };
   set("workers", pick_random(rng, {"1", "2", "8"}));
-  set("time", about({0.01, 0.1, 0.3}));
-  set("shape", pick_random(rng, {"constant", "uniform", "exponential"}));
-  set("slow_share", pick_random(rng, {"0", "0.05"}));
+  const core::Duration mean = scale_duration(pace, pick_random(rng, {0.01, 0.1, 0.3}));
+  const char* const shape = pick_random(rng, {"1ms", "uniform(0s,2ms)", "exponential(1ms)"});
+  const bool has_tail = pick_random(rng, {false, true});
+  const core::Distribution time(has_tail ? "95%*" + std::string(shape) + "+5%*10ms" : shape);
+  set("time", time.with_mean(mean).text());
   set("drop_late", pick_random(rng, {"on", "on", "off"}));
   set("queue.length", pick_random(rng, {"0", "2", "10", "100"}));
   set("queue.shed", pick_random(rng, {"length", "codel", "controlled_delay"}));
@@ -124,12 +126,13 @@ void configure_request_queue(Values& values, core::Duration pace, core::Rng& rng
 
 world::Group random_stores(core::Duration pace, core::Rng& rng) {
   world::Group group{"stores", require_kind("ranges"), 3, {}, {}};
-  group.settings = {{"workers", pick_random(rng, {"1", "4"})},
-                    {"time", core::text(scale_duration(pace, pick_random(rng, {0.01, 0.05})))},
-                    {"queue.length", pick_random(rng, {"5", "100"})},
-                    {"raft.election_timeout", core::text(pace * 4) + ".." + core::text(pace * 8)},
-                    {"raft.heartbeat", core::text(pace)},
-                    {"raft.max_sessions", "100000"}};
+  group.settings = {
+      {"workers", pick_random(rng, {"1", "4"})},
+      {"time", varying(core::text(scale_duration(pace, pick_random(rng, {0.01, 0.05}))))},
+      {"queue.length", pick_random(rng, {"5", "100"})},
+      {"raft.election_timeout", core::text(pace * 4) + ".." + core::text(pace * 8)},
+      {"raft.heartbeat", core::text(pace)},
+      {"raft.max_sessions", "100000"}};
   const std::uint64_t variant = rng.below(6);
   if (variant < 4) group.settings.emplace_back("ranges", "1");
   group.settings.emplace_back("agreement", variant % 2 == 0 ? "raft" : "paxos");

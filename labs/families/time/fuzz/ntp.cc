@@ -63,7 +63,8 @@ check::Scenario ntp_scenario(core::Rng& rng, const std::vector<std::string>& fla
   draw.system.groups = {servers, clients};
   draw.system.link.delay = scale_duration(poll, pick_random(rng, {0.001, 0.02, 0.2}));
   draw.system.link.jitter = scale_duration(poll, pick_random(rng, {0.0, 0.02, 0.3}));
-  if (rng.chance(0.4)) draw.system.disk.sync = scale_duration(poll, pick_random(rng, {0.01, 0.2}));
+  if (rng.chance(0.4))
+    draw.system.machine.sync = scale_duration(poll, pick_random(rng, {0.01, 0.2}));
 
   // Realistic clocks: none is exact, and no two run at the same rate.
   const std::string rate = core::text(static_cast<double>(1 + rng.below(ppm)) / 10'000) + "%";

@@ -38,7 +38,8 @@ check::Scenario sagas_scenario(core::Rng& rng, const std::vector<std::string>& f
                       {"deadline", core::text(patience * 20)}};
   draw.system.link.delay = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.link.jitter = scale_duration(pause, pick_random(rng, {0.0, 2.0}));
-  if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
+  if (rng.chance(0.5))
+    draw.system.machine.sync = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.groups = {services, clients};
 
   draw.promises = {};

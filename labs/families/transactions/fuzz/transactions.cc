@@ -81,7 +81,8 @@ check::Scenario transactions_scenario(core::Rng& rng, const std::vector<std::str
   for (const auto& flaw : flaws) databases.settings.emplace_back("flaw." + flaw, "on");
   draw.system.link.delay = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.link.jitter = scale_duration(pause, pick_random(rng, {0.0, 0.3}));
-  if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
+  if (rng.chance(0.5))
+    draw.system.machine.sync = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.groups = {databases, transaction_clients(pause, patience, rng)};
 
   draw.promises = {level.promise};
@@ -114,7 +115,7 @@ check::Scenario three_phase_scenario(core::Rng& rng, const std::vector<std::stri
   for (const auto& flaw : flaws) databases.settings.emplace_back("flaw." + flaw, "on");
   draw.system.link.delay = scale_duration(pause, pick_random(rng, {0.1, 0.5}));
   draw.system.link.jitter = scale_duration(pause, pick_random(rng, {0.0, 0.3}));
-  if (rng.chance(0.5)) draw.system.disk.sync = scale_duration(pause, 0.1);
+  if (rng.chance(0.5)) draw.system.machine.sync = scale_duration(pause, 0.1);
   draw.system.groups = {databases, transaction_clients(pause, patience, rng)};
   draw.promises = {check::Promise::strict_serializable};
   draw.faults = {{"crash $", "restart $"},

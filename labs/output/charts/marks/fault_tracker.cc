@@ -55,8 +55,8 @@ FaultTransition fault_transition_of(const world::Command& command) {
                    return FaultTransition{text(d), ends, FaultBand::Kind::disturbed, {}};
                  },
                  [&](world::SlowCommand s) {
-                   const bool ends = s.each_step == Duration{};
-                   s.each_step = {};
+                   const bool ends = s.is_off();
+                   s = {.who = s.who};
                    return FaultTransition{text(s), ends, FaultBand::Kind::disturbed, {}};
                  },
                  [&](world::ClockCommand c) {

@@ -1,0 +1,65 @@
+// How a world checks the invariants of its groups after each step.
+#include <utility>
+
+#include "labs/engine/world/world.h"
+
+namespace world {
+
+class World::TrueClocks final : public core::GroundTruth {
+ public:
+  explicit TrueClocks(const World& world) : world_(world) {}
+  core::Time now() const override { return world_.now_; }
+  core::Time clock(core::NodeId node) const override {
+    return world_.slot(node).clock.read(world_.now_);
+  }
+  std::int64_t drift_ppm(core::NodeId node) const override {
+    return world_.slot(node).clock.drift_ppm();
+  }
+  std::uint64_t clock_change_count(core::NodeId node) const override {
+    return world_.slot(node).clock.adjustment_count();
+  }
+
+ private:
+  const World& world_;
+};
+
+void World::bind_checkers() {
+  for (NodeSlot& s : slots_)
+    if (const auto& judge = checkers_[s.group])
+      judge->set_node(s.place, s.is_checked ? s.node.get() : nullptr);
+}
+
+void World::update_checker(core::NodeId node) {
+  NodeSlot& s = slot(node);
+  const bool is_checked = s.node && s.pending.empty() && !s.liar.lied;
+  if (std::exchange(s.is_checked, is_checked) != is_checked && checkers_[s.group])
+    checkers_[s.group]->set_node(s.place, is_checked ? s.node.get() : nullptr);
+}
+
+void World::check_invariants(core::NodeId node) {
+  NodeSlot& s = slot(node);
+  auto& judge = checkers_[s.group];
+  if (!judge) return;
+  update_checker(node);
+  const std::string broken = judge->after(s.place, TrueClocks(*this));
+  if (broken.empty()) return;
+  judge = {};
+  report_violation(node, broken);
+}
+
+void World::check_transport(core::NodeId node) {
+  HostedTransport& transport = slot(node).transport;
+  if (!transport.checker) return;
+  transport.checker->set_node(0, transport.node.get());
+  const std::string broken = transport.checker->after(0, TrueClocks(*this));
+  if (broken.empty()) return;
+  transport.checker = {};
+  report_violation(node, broken);
+}
+
+void World::report_violation(core::NodeId node, const std::string& text) {
+  ++violations_;
+  emit_text(record::EventKind::violation, node, text, 0, intern_name(kind(node).name));
+}
+
+}  // namespace world
