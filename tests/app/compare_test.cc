@@ -68,7 +68,7 @@ TEST(CompareCommand, ReportsDifferencesDivergenceAndMetrics) {
   EXPECT_TRUE(has(ran.out, "command  crash leader")) << ran.out;
   const auto lines = program::lines_of(ran.out);
   EXPECT_TRUE(lines.at(0).starts_with("Without `crash leader` at 2.0 s, ")) << ran.out;
-  EXPECT_TRUE(has(lines.at(0), "/s instead of ")) << ran.out;
+  EXPECT_TRUE(has(lines.at(0), " ms instead of ")) << ran.out;
   EXPECT_EQ(lines.at(1), "Over all 4.0 s, A is better for users than B.");
   const auto crashes = std::find_if(lines.begin(), lines.end(),
                                     [](const auto& line) { return line.starts_with("crashes "); });

@@ -38,7 +38,7 @@ std::uintmax_t bytes_of(const std::string& path) {
 
 // Five Raft servers and a client at full load.
 std::unique_ptr<record::Recording> long_run(const std::string& file) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

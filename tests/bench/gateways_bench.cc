@@ -22,7 +22,7 @@ namespace {
 
 // Three servers with no link delay, and one client node that only relays gateway requests.
 world::System raft_behind_a_gateway(bool files) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {{"max_in_flight", "1"}}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),
@@ -35,7 +35,7 @@ world::System raft_behind_a_gateway(bool files) {
 }
 
 world::System one_service() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back(
       {"services", catalog::find_kind("service"), 1, {}, {{"time", "0"}, {"workers", "1000"}}});
   system.groups.push_back(

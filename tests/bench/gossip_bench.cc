@@ -8,7 +8,7 @@ namespace {
 
 double times_real_time(const char* kind, world::SettingValues settings, const char* every_second) {
   const int kSeconds = scaled(10);
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"nodes", catalog::find_kind(kind), 500, {}, std::move(settings)});
   system.link.delay = std::chrono::milliseconds(2);
   const auto began = std::chrono::steady_clock::now();

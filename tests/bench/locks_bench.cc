@@ -18,7 +18,7 @@ constexpr std::uint32_t kLockClients = 16;
 
 world::System locking(const char* clients, std::uint32_t count,
                       const world::SettingValues& settings) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back(
       {"servers", catalog::find_kind("coordination"), 3, {}, {{"max_in_flight", "1"}}});
   system.groups.push_back({"workers", catalog::find_kind(clients), count, {"servers"}, settings});

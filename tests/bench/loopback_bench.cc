@@ -49,7 +49,7 @@ struct Served {
 // Servers of one kind with write-only clients.
 Served serve(const char* kind, world::SettingValues settings, std::uint32_t clients, bool files,
              std::size_t servers = 3) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind(kind), servers, {}, std::move(settings)});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

@@ -45,7 +45,7 @@ std::optional<Crowded> produce_at_rival(const Producers& producers) {
 
 world::System broker_system(bool mqtt, int partitions, bool files) {
   using catalog::find_kind;
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   if (mqtt)
     system.groups = {{"broker", find_kind("topic-broker"), 1, {}, {}},
                      {"gateway", find_kind("users"), 1, {"broker"}, {{"active", "off"}}}};

@@ -10,7 +10,7 @@ namespace {
 double range_store_cost(std::size_t nodes, std::size_t ranges) {
   const int kSimulatedSeconds = scaled(10);
   const std::string count = std::to_string(ranges);
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = std::chrono::milliseconds(1);
   system.groups.push_back({"stores",
                            catalog::find_kind("ranges"),

@@ -20,19 +20,21 @@ namespace {
 // 42 nodes, with the store's placement driver.
 constexpr char kRequestPath[] = R"(
 link = { delay = "500us", jitter = "200us" }
+machine = "huge"
 group = [
   { kind = "users", to = ["proxy"], settings = { keys.count = 10000, keys.skew = 0.9 } },
   { kind = "proxy", count = 4, to = ["service"], settings.workers = 64 },
   { kind = "service", count = 20, to = ["cache", "shard"], settings.workers = 64 },
   { kind = "cache", count = 6, settings = { workers = 64, entries = 10000 } },
-  { kind = "shard", count = 10, settings = { workers = 64, time = "2ms" } },
+  { kind = "shard", count = 10, settings = { workers = 64, time = 'exponential(2ms)' } },
 ])";
 constexpr int kPathRequests = 40'000;
 
 // CPU seconds per request. Without a path, it is not recorded.
 double request_cost(int rate, const std::string& path = "", bool has_tables = true) {
   world::System system = guide::parse_system_toml(kRequestPath, catalog::kind_resolver());
-  guide::apply_settings(system, {"users.mix.reads=0.9", "service.time=2ms", "users.rate=1"});
+  guide::apply_settings(system,
+                        {"users.mix.reads=0.9", "service.time=exponential(2ms)", "users.rate=1"});
   world::SimulatedWorld world(system, 1);
   guide::LabState stats(world.nodes());
   stats.limit_retention();

@@ -19,14 +19,15 @@ constexpr const char* kForEver = "10s";
 
 // A request's mean time in a service with this many workers at this utilization.
 double stay_ms(std::uint32_t workers, double load, std::uint64_t requests) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   const double rate = load * workers * 1000 / kServiceMs;
-  system.groups.push_back(
-      {"servers",
-       catalog::find_kind("service"),
-       1,
-       {},
-       {{"workers", std::to_string(workers)}, {"time", "10ms"}, {"queue.length", "1000000"}}});
+  system.groups.push_back({"servers",
+                           catalog::find_kind("service"),
+                           1,
+                           {},
+                           {{"workers", std::to_string(workers)},
+                            {"time", "exponential(10ms)"},
+                            {"queue.length", "1000000"}}});
   system.groups.push_back(
       {"users",
        catalog::find_kind("users"),
@@ -78,7 +79,7 @@ struct Trip {
 // 64 closed-loop users without think time: nine reads per write over a thousand keys.
 Trip trip(Groups behind, const char* first, bool files = false) {
   const auto kLasts = scaled(std::chrono::milliseconds(2000));
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = std::move(behind);
   system.groups.push_back(group("users", "users", {first},
                                 {{"rate", "0"},

@@ -13,7 +13,7 @@ struct StreamRates {
 };
 
 StreamRates run_stream_job(const char* checkpoint_every) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"sources",
                            catalog::find_kind("stream-source"),
                            2,

@@ -153,7 +153,7 @@ void ask(const record::Recording& recording, Report& report) {
 }
 
 double raft_bytes_per_event() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

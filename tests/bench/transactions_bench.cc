@@ -19,7 +19,7 @@ constexpr std::uint32_t kRanges = 12;
 using DrawOperation = std::function<clients::KvOperation(core::Rng&)>;
 
 world::System store_of(const char* kind, std::size_t nodes, world::SettingValues settings) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind(kind), nodes, {}, std::move(settings)});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

@@ -56,7 +56,7 @@ double bare_rate(std::uint32_t nodes) {
 }  // namespace
 
 double flood_rate(std::uint32_t nodes, bool recorded) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"nodes", flood::kind(), nodes, {}, {}});
   system.link.delay = system.link.jitter = std::chrono::milliseconds(1);
   world::SimulatedWorld world(system, 1);

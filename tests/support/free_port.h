@@ -1,11 +1,11 @@
 // A port on 127.0.0.1 that is currently free, for a server that cannot choose its own.
 #pragma once
 #include <arpa/inet.h>
-#include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <stdexcept>
 #include <string>
 
 inline std::string free_port() {
@@ -16,7 +16,7 @@ inline std::string free_port() {
   socklen_t size = sizeof where;
   if (::bind(socket, reinterpret_cast<sockaddr*>(&where), size) != 0 ||
       ::getsockname(socket, reinterpret_cast<sockaddr*>(&where), &size) != 0)
-    ADD_FAILURE();
+    throw std::runtime_error("no free port");
   ::close(socket);
   return std::to_string(ntohs(where.sin_port));
 }

@@ -45,7 +45,7 @@ class DecodingWorld : public world::World, record::Listener {
       errors[names_.name(event.type)] = catalog::event_text(names_, event, body);
   }
   void forward_packet(std::uint32_t index) override {
-    const Packet& packet = packet_at(index);
+    const world::Packet& packet = packet_at(index);
     const TypeLabel label = label_at(packet.type);
     const std::string type = names_.name(label.word);
     const world::Kind& reader =

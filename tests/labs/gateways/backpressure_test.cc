@@ -28,7 +28,7 @@ struct EventCount : record::Listener {
 };
 
 TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = {
       {"brokers", catalog::find_kind("broker"), 3, {}, {}},
       {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "1"}}},
@@ -62,7 +62,7 @@ TEST(Backpressure, ReadersShareOnePollAndNeverWaitForEachOther) {
 }
 
 TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
                    {"clients",
                     catalog::find_kind("users"),
@@ -93,7 +93,7 @@ TEST(Backpressure, ALinkToAPausedNodeFillsAndEmptiesAgain) {
 }
 
 TEST(Backpressure, ASlowReceiverSlowsItsSenderAndLosesNothing) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = {{"servers", catalog::find_kind("raft"), 1, {}, {}},
                    {"clients",
                     catalog::find_kind("users"),

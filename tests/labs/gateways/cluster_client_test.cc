@@ -87,7 +87,7 @@ TEST_F(ClusterClient, ACrashMakesPendingOperationsUnknownAndNewOnesDoNotStart) {
 
 TEST_F(ClusterClient, AnUnsupportedOperationIsExplained) {
   EXPECT_TRUE(asker.supports(Function::cas));
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("dynamo"), 3, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

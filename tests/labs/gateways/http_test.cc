@@ -234,7 +234,7 @@ TEST_P(HttpGateway, AnInvalidRequestIsRejectedWithAReason) {
 }
 
 TEST(HttpGatewayOfDynamo, AStoreThatCannotAppendIs501AndSiblingsAre300) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"nodes", catalog::find_kind("dynamo"), 3, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

@@ -122,7 +122,7 @@ TEST_F(MetricsGateway, IsReadOnlyAndForThisMachineOnly) {
 }
 
 TEST(MetricsGatewayAlone, NeedsNoClientNode) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   Town town(system, 0ms);
   const auto seen = town.gateways.open(gateways::parse_open_request("metrics"));

@@ -8,7 +8,7 @@
 class TopicGateways : public testing::Test {
  protected:
   static world::System one_broker() {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups = {{"broker", catalog::find_kind("topic-broker"), 1, {}, {{"expiry", "1h"}}},
                      {"gateway", catalog::find_kind("users"), 1, {"broker"}, {{"active", "off"}}}};
     system.disk.files = false;

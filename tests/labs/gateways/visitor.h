@@ -119,7 +119,7 @@ class Visitor {
 
 // A three-node Raft cluster, and one client that generates no load of its own.
 inline world::System raft_of_three() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   system.groups.push_back(
       {"clients", catalog::find_kind("users"), 1, {"servers"}, {{"active", "false"}}});
@@ -128,7 +128,7 @@ inline world::System raft_of_three() {
 }
 // A coordination service of three nodes, and one client that generates no load of its own.
 inline world::System coordination_of_three() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back(
       {"servers", catalog::find_kind("coordination"), 3, {}, {{"min_timeout", "50ms"}}});
   system.groups.push_back({"clients",
@@ -141,7 +141,7 @@ inline world::System coordination_of_three() {
 }
 // Users, and a read-through cache in front of a store.
 inline world::System users_before_a_cache() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"store", catalog::find_kind("service"), 1, {}, {{"time", "100us"}}});
   system.groups.push_back({"cache",
                            catalog::find_kind("cache"),

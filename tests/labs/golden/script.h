@@ -59,7 +59,7 @@ class Script final : record::Listener {
   core::NodeId one(const std::string& who);
   void print(const std::string& text) { printed_.push_back(text); }
 
-  world::System system_;
+  world::System system_{.machine = world::ideal_machine()};
   std::unique_ptr<world::SimulatedWorld> world_;
   std::map<record::NameId, std::string> words_;
   std::map<std::uint64_t, std::string> sent_;   // Messages in flight, as text.

@@ -7,20 +7,21 @@ namespace systems::sidecar_tests {
 namespace {
 
 std::string services(const std::string& callee = "back") {
-  const std::string steady = "\nsettings = { shape = \"constant\" }";
+  const std::string steady = "\nsettings = { time = \"1ms\" }";
   return group("users", "users", 1,
                "to = [\"front\"]\nsettings = { rate = 50, secret_values = true }") +
          group("front", "service", 1, "to = [\"" + callee + "\"]" + steady) +
          group("back", "service", 4, steady);
 }
 
-std::string sidecars(const std::string& settings = R"(shape = "constant")") {
+std::string sidecars(const std::string& settings = R"(time = "500us")") {
   return group("left", "sidecar", 1, "to = [\"front\"]\nsettings = { " + settings + " }") +
-         group("right", "sidecar", 1, "to = [\"back\"]\nsettings = { shape = \"constant\" }");
+         group("right", "sidecar", 1, "to = [\"back\"]\nsettings = { time = \"500us\" }");
 }
 
 TEST(Sidecar, CostsItsWorkOnEachPassAndNoTimeOnTheWire) {
-  SystemRun plain(services()), mesh(services() + sidecars());
+  SystemRun plain("machine = 'ideal'\n" + services()),
+      mesh("machine = 'ideal'\n" + services() + sidecars());
   EXPECT_TRUE(plain.is_healthy());
   EXPECT_TRUE(mesh.is_healthy());
   EXPECT_EQ(mesh.nodes_of("right").size(), 4u);

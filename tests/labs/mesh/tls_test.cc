@@ -37,6 +37,7 @@ TEST(Tls, HasTheFlightsAndRoundTripsOfOpenSsl) {
                         {R"(tls = "server", version = "tls12")", 1, {517, 665, 158, 242}, 3},
                         {R"(tls = "server", version = "tls12")", 2, {521, 141, 51}, 2}}) {
     SystemRun run(
+        "machine = 'ideal'\n" +
         site(c.policy + R"(, keep_alive = "100ms", handshake_cpu = "0s")", "active = false"));
     SentSizes sent;
     run.world.add_listener(&sent);
@@ -104,9 +105,11 @@ TEST(Tls, ANodeThatMissedTheNewPolicyIsRefusedAndThenLearnsIt) {
 }
 
 TEST(Tls, ResumptionEndsAStormOfHandshakes) {
-  SystemRun run(site(
-      R"(tls = "server", connections = 100, keep_alive = "0s", handshake_cpu = "9ms", resumption = false)",
-      R"(rate = 200, deadline = "300ms")"));
+  SystemRun run(
+      "machine.cores = 1\n" +
+      site(
+          R"(tls = "server", connections = 100, keep_alive = "0s", handshake_cpu = "9ms", resumption = false)",
+          R"(rate = 200, deadline = "300ms")"));
   run.run_for(4s);
   EXPECT_GT(run.measure(2s).all.failed_share(), 0.5);
   run.apply("set authority.resumption=on");

@@ -236,8 +236,7 @@ TEST(ShadowTraffic, WritesNothingThroughAnythingThatStandsBeforeAStore) {
 
 TEST(ShadowTraffic, TakesNoWorkerOfTheGatewaysSidecar) {
   SystemRun run(gateway_system(both_routes("blue mirror green")) +
-                group("mesh", "sidecar", 1,
-                      "to = ['gateway']\nsettings = { time = '8ms', shape = 'constant' }"));
+                group("mesh", "sidecar", 1, "to = ['gateway']\nsettings = { time = '8ms' }"));
   run.run_for(2s);
   EXPECT_NEAR(requests_at(run, "green"), 100, 5);
   EXPECT_EQ(run.metric("gateway", "shadow_mismatches_total"), 0);

@@ -143,22 +143,23 @@ void expect_first_forbidden_by(const std::string& guarantee, const std::string& 
 }
 
 TEST(Broadcasts, BestEffortForbidsLossAndDuplicatesWhileTheSenderLives) {
-  EXPECT_TRUE(broadcast_shows("best-effort",
-                              "duplicate all 100%; partition P1 -> P3; send P1 post a; heal",
-                              "min(broadcast_delivered) == 1; max(broadcast_delivered) == 1"));
+  EXPECT_TRUE(broadcast_shows(
+      "best-effort", "duplicate all 100%; partition P1 -> P3; send P1 post a; wait 2ms; heal",
+      "min(broadcast_delivered) == 1; max(broadcast_delivered) == 1"));
 }
 TEST(Broadcasts, ReliableForbidsThatOnlySomeDeliver) {
   expect_first_forbidden_by("reliable", "partition P1 -> P3; send P1 post a; wait 10ms; crash P1",
                             "broadcast_delivered of P3 == 0");
 }
 TEST(Broadcasts, FifoForbidsOvertakingWithinOneSender) {
-  expect_first_forbidden_by("fifo", "partition P1 -> P3; send P1 post a; heal; send P1 post b",
+  expect_first_forbidden_by("fifo",
+                            "partition P1 -> P3; send P1 post a; wait 2ms; heal; send P1 post b",
                             "heard /a after b/");
 }
 TEST(Broadcasts, CausalForbidsAnAnswerBeforeItsQuestion) {
-  expect_first_forbidden_by("causal",
-                            "partition P1 -> P3; send P1 post a; heal; wait 100ms; send P2 post b",
-                            "heard /b after a/; heard /a after b/");
+  expect_first_forbidden_by(
+      "causal", "partition P1 -> P3; send P1 post a; wait 2ms; heal; wait 100ms; send P2 post b",
+      "heard /b after a/; heard /a after b/");
 }
 TEST(Broadcasts, TotalForbidsDifferentOrders) {
   expect_first_forbidden_by("total", "send P1 post a; send P2 post b",

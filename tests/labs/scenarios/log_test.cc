@@ -170,15 +170,14 @@ TEST(LogDamage, ALeaderRepairsASegmentWhoseEndItHadNotReplicatedYet) {
 TEST(WorkQueue, AnIdleWorkerAcceptsAJobThatCrossedItsNextRequest) {
   Scenario s({"queue queue 1 >workers visibility_timeout=100ms",
               "producers producer 1 >queue active=off",
-              "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on"});
+              "workers service 1 time=1ms to.queue.concurrency=1 to.queue.history=on"});
   EXPECT_TRUE(s.run("wait 499ms; send P1 send k a; wait 1s")
                   .shows("gained(queue_done_total) == 1; sum(queue_dead_letters) == 0"));
 }
 
 TEST(WorkQueue, AClockThatJumpsIsNoViolationAndHidesNone) {
-  Scenario s(
-      {"queue queue 1 >workers visibility_timeout=500ms", "producers producer 1 >queue",
-       "workers service 2 shape=constant to.queue.concurrency=1 to.queue.history=on time=100ms"});
+  Scenario s({"queue queue 1 >workers visibility_timeout=500ms", "producers producer 1 >queue",
+              "workers service 2 to.queue.concurrency=1 to.queue.history=on time=100ms"});
   EXPECT_TRUE(
       s.run("wait 1s; jump queue +1s; wait 1s; jump queue -3s; wait 1s; jump queue +1h; wait 1s")
           .shows("no violation"));
@@ -187,10 +186,9 @@ TEST(WorkQueue, AClockThatJumpsIsNoViolationAndHidesNone) {
 }
 
 TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
-  Scenario s(
-      {"queue queue 1 >workers", "normal producer 1 >queue",
-       "urgent producer 1 >queue urgent=1 active=off",
-       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=1ms"});
+  Scenario s({"queue queue 1 >workers", "normal producer 1 >queue",
+              "urgent producer 1 >queue urgent=1 active=off",
+              "workers service 1 to.queue.concurrency=1 to.queue.history=on time=1ms"});
   s.run(
       "crash W1; wait 300ms; set normal active=off; set urgent active=on; wait 200ms; set urgent "
       "active=off; wait 100ms");
@@ -209,9 +207,8 @@ TEST(WorkQueue, UrgentJobsOvertakeOlderOnesAndEachKindKeepsItsOrder) {
 }
 
 TEST(WorkQueue, AFullQueuePushesTheBacklogBackToTheProducerAndLosesNothing) {
-  Scenario s(
-      {"queue queue 1 >workers capacity=5", "producers producer 1 >queue batch=1",
-       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=100ms"});
+  Scenario s({"queue queue 1 >workers capacity=5", "producers producer 1 >queue batch=1",
+              "workers service 1 to.queue.concurrency=1 to.queue.history=on time=100ms"});
   for (int i = 0; i < 40; ++i) ASSERT_TRUE(s.run("wait 50ms").shows("sum(queue_waiting) <= 5"));
   EXPECT_TRUE(
       s.shows("sum(queue_refused_total) > 10; sum(producer_messages_total) < 30; "
@@ -223,9 +220,8 @@ TEST(WorkQueue, AFullQueuePushesTheBacklogBackToTheProducerAndLosesNothing) {
 }
 
 TEST(WorkQueuePicture, ShowsWhoHasEachJobInFlight) {
-  Scenario s(
-      {"queue queue 1 >workers", "producers producer 1 >queue active=off",
-       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=500ms"});
+  Scenario s({"queue queue 1 >workers", "producers producer 1 >queue active=off",
+              "workers service 1 to.queue.concurrency=1 to.queue.history=on time=500ms"});
   const auto jobs = s.run("send P1 send k a; wait 300ms").picture("Q1").locks;
   ASSERT_EQ(jobs.size(), 1u);
   EXPECT_EQ(jobs[0].held, std::vector<std::string>{"workers-1 attempt 1"});

@@ -64,10 +64,9 @@ TYPED_TEST(BothWorlds, TransactionsWriteEachResultOnceWhenTheWriterCrashes) {
 }
 
 TYPED_TEST(BothWorlds, AQueueRestartsWithItsJobsAndRedeliversThoseOfACrashedWorker) {
-  ScenarioIn<TypeParam> s(
-      {"queue queue 1 >workers visibility_timeout=300ms max_attempts=1000",
-       "producers producer 1 >queue",
-       "workers service 1 shape=constant to.queue.concurrency=1 to.queue.history=on time=1h"});
+  ScenarioIn<TypeParam> s({"queue queue 1 >workers visibility_timeout=300ms max_attempts=1000",
+                           "producers producer 1 >queue",
+                           "workers service 1 to.queue.concurrency=1 to.queue.history=on time=1h"});
   ASSERT_TRUE(s.reaches("sum(queue_waiting) > 20; sum(queue_at_workers) == 1"));
   s.run("set producers active=off; mark quiet; crash Q1 W1; restart all; set workers time=1ms");
   EXPECT_TRUE(
@@ -126,10 +125,10 @@ TYPED_TEST(BothWorlds, AStreamJobResumesFromItsCheckpointAfterEveryNodeCrashed) 
 }
 
 TYPED_TEST(BothWorlds, ATailSampleIsBiasedUntilItIsWeighted) {
-  ScenarioIn<TypeParam> s({"users users 1 >services rate=400",
-                           "services service 1 >collector workers=50 time=2ms shape=constant "
-                           "slow_share=0.1 slow_factor=100",
-                           "collector collector 1 method=tail weighted=off"});
+  ScenarioIn<TypeParam> s(
+      {"users users 1 >services rate=400",
+       "services service 1 >collector workers=50 machine.size=huge time=90%*2ms+10%*200ms",
+       "collector collector 1 method=tail weighted=off"});
   ASSERT_TRUE(s.reaches("sampling_error_ms of C1 > 50"));
   EXPECT_TRUE(
       s.run("set collector weighted=on")

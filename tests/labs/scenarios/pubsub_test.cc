@@ -7,7 +7,7 @@ namespace {
 Scenario two_subscribers(const std::string& broker, const std::string& archive,
                          const std::string& archive_topic = "events") {
   const std::string subscriber =
-      " service 1 shape=constant to.broker.shared=off to.broker.concurrency=1 to.broker.history=on "
+      " service 1 time=1ms to.broker.shared=off to.broker.concurrency=1 to.broker.history=on "
       "on.broker.";
   return Scenario({"broker topic-broker 1 >dashboard >archive expiry=500ms " + broker,
                    "publisher users 1 >broker rate=40 to.broker.history=on",

@@ -86,17 +86,16 @@ TEST(Streams, RescalingClearsABacklogUnlessOneKeyCausesIt) {
 
 TEST(Streams, AMillionEventsASecondTakeAFewHundredMessages) {
   Scenario s = stream_job("buffer=50000 size=100ms", "rate=500000");
-  EXPECT_TRUE(s.run("wait 1100ms")
+  EXPECT_TRUE(s.run("wait 1150ms")
                   .shows("gained(stream_events_total) >= 1000000; sent(any) < 400; no violation"));
   EXPECT_EQ(s.picture("J1").windows->newest.at(0).events, 100'000u);
   EXPECT_LE(s.picture("W1").windows->newest.size(), 10u);
 }
 
-const std::string kSometimesSlow =
-    " service 1 >collector workers=100 time=2ms shape=constant slow_factor=100 slow_share=";
+const std::string kService = " service 1 >collector workers=100 machine.size=huge time=";
 
 TEST(Sampling, TailSamplingKeepsEverySlowTraceAndIsBiasedWithoutWeights) {
-  Scenario s({"users users 1 >services rate=400", "services" + kSometimesSlow + "0.1",
+  Scenario s({"users users 1 >services rate=400", "services" + kService + "90%*2ms+10%*200ms",
               "collector collector 1 method=tail"});
   EXPECT_TRUE(s.run("wait 3s").shows(
       "gained(sampling_slow_missed_total) == 0; sampling_error_ms of C1 < 2; no violation"));
@@ -108,7 +107,7 @@ TEST(Sampling, TailSamplingKeepsEverySlowTraceAndIsBiasedWithoutWeights) {
 
 TEST(Sampling, EqualReservoirsOverrepresentAQuietService) {
   Scenario s({"many users 1 >busy rate=600", "few users 1 >quiet rate=60",
-              "busy" + kSometimesSlow + "0", "quiet" + kSometimesSlow + "1",
+              "busy" + kService + "2ms", "quiet" + kService + "200ms",
               "collector collector 1 method=reservoir reservoir=20 weighted=off"});
   EXPECT_TRUE(s.run("wait 4s").shows("sampling_biased of C1 == 1"));
   EXPECT_TRUE(s.run("set collector.weighted=on; wait 2s")

@@ -122,12 +122,13 @@ TEST(Deadlocks, ALongWaitWithoutACycleAbortsNothing) {
   EXPECT_TRUE(bank.shows("sent(Probe) > 10; ops ok == 3; gained(database_aborts_total) == 0"));
 }
 
-TEST(Capacity, ADatabaseServesWhatItsWorkersCanAndQueuesTheRest) {
-  Scenario system({"db database 1 workers=2 time=10ms", "users users 1 >db rate=100 deadline=10s"});
-  EXPECT_TRUE(system.run("wait 2s").shows("ops ok > 170; p99(database_queue_wait_ms) < 50"));
+TEST(Capacity, ADatabaseServesWhatItsCoresCanAndQueuesTheRest) {
+  Scenario system(
+      {"db database 1 machine.cores=2 time=10ms", "users users 1 >db rate=100 deadline=10s"});
+  EXPECT_TRUE(system.run("wait 2s").shows("ops ok > 170; p99(user_latency_ms) < 50"));
   system.run("set users.rate=400; wait 1s");
   EXPECT_NEAR(system.run("wait 1s").value("gained(database_commits_total)"), 200, 5);
-  EXPECT_TRUE(system.shows("p50(database_queue_wait_ms) > 500; linearizable"));
+  EXPECT_TRUE(system.shows("p50(user_latency_ms) > 500; linearizable"));
 }
 
 TEST(Handlers, RunStatementsAndFindRowsByValue) {
@@ -162,7 +163,7 @@ TEST(Starvation, ReadersKeepAWriterOutUntilQueuesAreFair) {
 
 struct Table : Scenario {
   explicit Table(const std::string& index)
-      : Scenario({"shards table 4 rows=400 index=" + index,
+      : Scenario({"shards table 4 machine.size=ideal rows=400 index=" + index,
                   "clients users 1 >shards active=off rate=0 sessions=1 think=10ms keys.count=10 "
                   "mix.reads=0 values=20 find_back=true deadline=5s"}) {
     run("wait 500ms");

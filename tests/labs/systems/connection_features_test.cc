@@ -343,8 +343,7 @@ TEST(HedgedEndpoint, HidesAStall) {
                 "to = ['index']\nsettings = { rate = 200, deadline = '50ms', to.index.hedge.on = " +
                     hedge + " }") +
           group("index", "service", nodes,
-                "on.query = ['work 1ms']\nsettings = { workers = 20, time = '5ms', shape = "
-                "'constant', slow_share = 0.02, slow_factor = 40 }"));
+                "on.query = ['work 1ms']\nsettings = { workers = 20, time = '98%*5ms+2%*200ms' }"));
       run.run_for(2s);
       return run.measure(10s).all.failed_share();
     };

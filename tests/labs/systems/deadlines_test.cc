@@ -25,7 +25,7 @@ std::string system_with(const std::string& kind, core::Duration deadline,
   // A transfer must not fail for lack of money.
   const bool has_accounts = catalog::require_kind(kind)->check_setting("balance", "100000").empty();
   return group("users", "users", 1, users + (needs_service ? "\nto = ['app']" : "")) +
-         (needs_service ? group("app", "service", 1, "settings = { shape = 'constant' }") : "") +
+         (needs_service ? group("app", "service", 1, "settings = { time = '1ms' }") : "") +
          group("db", kind, std::max<std::size_t>(descriptor.nodes, 3),
                has_accounts ? "settings = { balance = 100000 }" : "") +
          "[[connection]]\nfrom = '" + (needs_service ? "app" : "users") +

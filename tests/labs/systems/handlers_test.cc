@@ -109,9 +109,7 @@ TEST(Handlers, ATransactionWritesAllItsKeysOrNone) {
 TEST(Handlers, ACompensationSurvivesTheCrashOfTheServiceThatOwesIt) {
   SystemRun run(
       users_of("app", "active = false") + service_with("db", "") +
-      service_with(
-          "payment",
-          "settings = { errors = 1, time = \"50ms\", shape = \"constant\" }\non.charge = []") +
+      service_with("payment", "settings = { errors = 1, time = \"50ms\" }\non.charge = []") +
       service_with("app", R"(
       on.buy = ["db.put held yes undo db.put held no", "payment.charge"]
       on.held = ["db.get held"])"));

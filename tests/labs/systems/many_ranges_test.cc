@@ -21,7 +21,7 @@ struct LatestInsides : record::Listener {
 
 TEST(ManyRanges, TheRecordedInsidesAreNeverBehind) {
   LatestInsides latest;
-  SystemRun run(sparse_store("split_keys = 20, replace_after = '500ms'"));
+  SystemRun run("machine.sync = 0\n" + sparse_store("split_keys = 20, replace_after = '500ms'"));
   run.world.add_listener(&latest);
   for (int ms = 0; ms < 4000; ++ms) {
     if (ms == 1000) run.apply("crash D2");

@@ -28,6 +28,9 @@ double settled_latency(SystemRun& run) {
   return run.stats.percentile("user_latency_ms", 0.5);
 }
 
+// A write on a medium machine: a sync, and the CPU time of Raft's request.
+constexpr double kSyncMs = 0.5, kRequestMs = 0.196;
+
 bool mentions(const std::string& text, const std::string& part) {
   return text.find(part) != text.npos;
 }
@@ -42,18 +45,18 @@ TEST(Regions, CommitTimesMatchTheTableWhereverTheLeaderIsPreferred) {
     for (const auto& [region, expected] : commit_ms) {
       SystemRun run(users_in(region) +
                     group("db", kind, 5, kFive + "settings.leader_region = \"" + region + "\""));
-      EXPECT_NEAR(settled_latency(run), expected, 0.5) << kind << " in " << region;
+      EXPECT_NEAR(settled_latency(run), expected + 2 * kSyncMs, 0.5) << kind << " in " << region;
     }
 }
 
 TEST(Regions, TheLeaderLeavesAFailedRegionAndComesBack) {
   SystemRun run(users_in("eu-west-1") +
                 group("db", "raft", 3, kThree + R"(settings.leader_region = "eu-west-1")"));
-  EXPECT_NEAR(settled_latency(run), 71, 1);
+  EXPECT_NEAR(settled_latency(run), 71 + 2 * kSyncMs, 1);
   run.apply("crash eu-west-1");
   EXPECT_GT(settled_latency(run), 200);
   run.apply("restart eu-west-1");
-  EXPECT_NEAR(settled_latency(run), 71, 1);
+  EXPECT_NEAR(settled_latency(run), 71 + 2 * kSyncMs, 1);
   EXPECT_TRUE(run.is_linearizable());
 }
 
@@ -72,11 +75,11 @@ TEST(Regions, EveryStoreAndTopicWorksAcrossThreeByDefault) {
 
 TEST(Regions, ANodeThatMovesOrARegionThatSlowsDownChangesTheDelay) {
   SystemRun run(users_in("us-east-1a") + group("db", "raft", 1, R"(place = ["us-east-1b"])"));
-  EXPECT_NEAR(settled_latency(run), 2, 0.01);
+  EXPECT_NEAR(settled_latency(run), 2 + kSyncMs + kRequestMs, 0.01);
   run.apply("move db to eu-west-1");
-  EXPECT_NEAR(settled_latency(run), 71, 0.01);
+  EXPECT_NEAR(settled_latency(run), 71 + kSyncMs + kRequestMs, 0.01);
   run.apply("delay eu-west-1b <-> rest 10ms");
-  EXPECT_NEAR(settled_latency(run), 91, 0.01);
+  EXPECT_NEAR(settled_latency(run), 91 + kSyncMs + kRequestMs, 0.01);
   run.apply("isolate eu-west-1");
   EXPECT_EQ(run.measure(2s).all.answered(), 0u);
 }
@@ -94,7 +97,7 @@ TEST(Regions, BytesTakeTimeAndCostMoney) {
       "[regions]\nbandwidth = 1000000\nprice = 0.1\n" +
       users_in("us-east-1", "rate = 0, sessions = 1, mix.reads = 0, value_bytes = 29000") +
       group("db", "raft", 1, R"(place = ["eu-west-1"])"));
-  EXPECT_NEAR(settled_latency(run), 71 + 29, 0.5);
+  EXPECT_NEAR(settled_latency(run), 71 + 29 + kSyncMs + kRequestMs, 0.5);
   const double gigabytes = 10 * 29000e-9 * 3600 * 730;
   EXPECT_NEAR(run.metric("users", "network_monthly_cost_dollars"), gigabytes * 0.1, 2);
   EXPECT_EQ(run.metric("users", "network_cross_zone_bytes_total"), 0);
@@ -235,8 +238,10 @@ TEST(Steering, EachPolicyChoosesItsRegion) {
 TEST(Steering, WeightsDivideTheTrafficAndSurviveARestart) {
   SystemRun run(behind_dns("us-west-2", R"(steering = "weight", ttl = "50ms")"));
   for (const char* command : {"send dns weigh us-east-1 3", "send dns weigh ap-northeast-1 0",
-                              "crash dns", "restart dns"})
+                              "crash dns", "restart dns"}) {
+    run.run_for(2ms);
     run.apply(command);
+  }
   run.run_for(40s);
   auto requests = *run.stats.latest_values("requests_total");
   EXPECT_NEAR(requests[3] / (requests[3] + requests[4]), 0.75, 0.06);

@@ -71,7 +71,7 @@ TEST(Scaling, TheAutoscalerAddsSubscribersThatOnlyWaitForCalls) {
       users_at(60, "jobs") + group("jobs", "queue", 1) +
       group("app", "service", 6,
             "on.\"jobs.events\" = [\"hook.call\"]\nsettings = { autoscale.on = true }") +
-      group("hook", "service", 1, "on.call = [\"work 400ms\"]\nsettings = { workers = 200 }"));
+      group("hook", "service", 1, "on.call = [\"wait 400ms\"]\nsettings = { workers = 200 }"));
   run.run_for(20s);
   EXPECT_GT(run.metric("app", "autoscaler_nodes"), 1);
   EXPECT_LT(run.metric("jobs", "queue_waiting"), 10);

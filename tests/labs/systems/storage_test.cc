@@ -42,8 +42,8 @@ TEST(StoreWithAnEngine, KeepsItsDataThroughCrashesAndChangesOfEngine) {
 
 TEST_IN_BOTH_WORLDS(StoreWithAnEngine, AnswersOnlyAfterItsDiskRead) {
   for (const std::string store : {"replica", "dynamo"}) {
-    SystemRun run(idle_users("db") + group("db", store, 3));
-    play(run, {"send users put a 1", "set db.storage.read_time=30ms", "set db.storage.engine=lsm"});
+    SystemRun run(idle_users("db") + group("db", store, 3, "machine.page_read = '30ms'"));
+    play(run, {"send users put a 1", "set db.storage.engine=lsm"});
     run.stats.begin_step();
     EXPECT_EQ(value_of(run, "a"), "1");
     EXPECT_GT(run.stats.percentile("user_latency_ms", 0.5), 30) << store;
@@ -80,6 +80,7 @@ TEST(Backup, ArchivesAWriteWhoseReplyItNeverGot) {
 TEST(Backup, SaysWhichKeysStayInAStoreThatCannotDelete) {
   SystemRun run(backed_up("table"));
   play(run, {"send users put x 1", "send backup restore 500ms"});
+  run.run_for(1s);
   EXPECT_TRUE(run.stats.log_contains("keeps 1 newer key"));
   EXPECT_EQ(run.metric("backup", "backup_restores_total"), 1);
 }

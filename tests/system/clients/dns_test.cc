@@ -8,7 +8,7 @@ namespace {
 TEST(Dns, DigSeesInstancesComeAndGo) {
   if (std::system("command -v dig >/dev/null") != 0)
     GTEST_SKIP() << "needs Debian's bind9-dnsutils";
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("service"), 2, {}, {}});
   system.groups.push_back({"registry", catalog::find_kind("registry"), 1, {"servers"}, {}});
   visits::Town town(system);

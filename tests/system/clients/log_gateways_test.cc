@@ -24,7 +24,7 @@ struct MetadataWatch final : record::Listener {
 class LogGateways : public testing::Test {
  protected:
   static world::System cluster() {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups = {
         {"brokers", catalog::find_kind("broker"), 3, {}, {{"min_in_sync", "2"}}},
         {"controller", catalog::find_kind("controller"), 1, {"brokers"}, {{"partitions", "2"}}},

@@ -102,7 +102,7 @@ TEST_F(Hostile, AnotherFormatIsRefused) {
     expect_refused(
         ("PRAGMA user_version = " + version).c_str(),
         "before run files had plain tables. It ran the lab made-up with seed 7, raft.election");
-  expect_refused("PRAGMA user_version = 13; DROP TABLE roles; CREATE VIEW roles AS SELECT 1",
+  expect_refused("PRAGMA user_version = 1000; DROP TABLE roles; CREATE VIEW roles AS SELECT 1",
                  "do not match the run file schema");
   expect_refused("PRAGMA page_size = 512; VACUUM", "its pages are too small");
 }
@@ -115,8 +115,10 @@ TEST_F(Hostile, InvalidBlocksAreRejected) {
     expect_refused("UPDATE blocks SET events = " + count, "empty or too long");
   for (const std::string data : {"NULL", "7", "zeroblob(100)", "substr(data, 1, 2000)"})
     expect_refused("UPDATE blocks SET data = " + data, "a column is missing");
-  expect_refused("UPDATE blocks SET events = 928, last_row = 927", "a column is too short");
-  expect_refused("UPDATE blocks SET events = 926, last_row = 925", "a column is too long");
+  expect_refused("UPDATE blocks SET events = events + 1, last_row = last_row + 1",
+                 "a column is too short");
+  expect_refused("UPDATE blocks SET events = events - 1, last_row = last_row - 1",
+                 "a column is too long");
   expect_refused("UPDATE blocks SET last_ns = last_ns + 1", "other events than it says");
 }
 
@@ -178,7 +180,7 @@ TEST_F(Hostile, InvalidEventsAreRejected) {
   expect_events_refused("UPDATE events SET t_ns = 0 WHERE row = 500", "it is out of order");
   expect_events_refused("UPDATE events SET id = 3 WHERE row = 500", "it is out of order");
   expect_events_refused("UPDATE events SET id = -3 WHERE row = 0", "it is out of order");
-  expect_events_refused("UPDATE events SET kind = 27 WHERE row = 500", "no such kind");
+  expect_events_refused("UPDATE events SET kind = 28 WHERE row = 500", "no such kind");
   expect_events_refused("UPDATE events SET kind = -1 WHERE row = 500", "no such kind");
   expect_events_refused("UPDATE events SET node = 6 WHERE row = 500", "no such node");
   for (const char* kind : {"9", "12", "13", "14", "15", "17", "18", "19"})

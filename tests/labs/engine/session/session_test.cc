@@ -269,6 +269,7 @@ TEST(Session, ReportsItsSpeedAndWhetherItIsPaused) {
 
 TEST(Session, AWorldWhoseTimeIsStuckFailsAndStopsForGood) {
   SessionConfig from;
+  from.lab.system.machine = world::ideal_machine();
   from.lab.system.groups.push_back({"nodes", flood::kind(), 5, {}, {}});
   Session session(from);
   session.run_until(at(10s));

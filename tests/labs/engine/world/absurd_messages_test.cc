@@ -163,7 +163,7 @@ class ForgingWorld final : public world::World, record::Listener {
   }
 
   void forward_packet(std::uint32_t index) override {
-    const Packet& packet = packet_at(index);
+    const world::Packet& packet = packet_at(index);
     const auto sent = in_flight_.find(packet.send);
     if (sent == in_flight_.end()) return on_packet_arrival(index);
     const std::string type = words_[sent->second];
@@ -178,7 +178,7 @@ class ForgingWorld final : public world::World, record::Listener {
     on_packet_arrival(index);
   }
   // A reply to the sender's client library, which runs inside the receiver.
-  bool is_for_library(const Packet& packet, const std::string& type) const {
+  bool is_for_library(const world::Packet& packet, const std::string& type) const {
     const world::Kind* const library = kind(packet.from).library;
     return library != nullptr && kind(packet.to).calls_interfaces() &&
            std::ranges::count(library->messages, type) > 0;
@@ -207,10 +207,11 @@ class ForgingWorld final : public world::World, record::Listener {
   void invent(core::NodeId to, const std::string& part, const std::string& type) {
     const std::string plain =
         part.empty() ? type : type.substr(type.rfind(core::kInside) + core::kInside.size());
-    Packet packet{.to = to,
-                  .used = true,
-                  .type = intern_type_label(intern_name(part), kind(to).message_id(type), plain),
-                  .bytes = {}};
+    world::Packet packet{
+        .to = to,
+        .used = true,
+        .type = intern_type_label(intern_name(part), kind(to).message_id(type), plain),
+        .bytes = {}};
     while (!well_formed(kind(to), type, packet.bytes) && packet.bytes.size() < 200)
       packet.bytes.push_back(0);
     for (int i = 0; i < 20; ++i) {
@@ -220,7 +221,7 @@ class ForgingWorld final : public world::World, record::Listener {
     }
   }
 
-  void deliver(Packet packet, const std::string& type) {
+  void deliver(world::Packet packet, const std::string& type) {
     const world::Kind& victim =
         is_for_library(packet, type) ? *kind(packet.from).library : kind(packet.to);
     if (!well_formed(victim, type, packet.bytes) || node(packet.to) == nullptr) return;
@@ -425,7 +426,7 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
 
 // A node learns of others from messages, and cannot know which addresses exist.
 TEST(AbsurdAddresses, AMessageToAnUnknownNodeIsDroppedAndRecorded) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups = {{"servers", catalog::find_kind("database"), 1, {}, {}},
                    {"clients",
                     catalog::find_kind("users"),

@@ -81,7 +81,7 @@ template <class Server>
 struct AnAgreement : testing::Test {
   static world::System three() {
     static const world::KindOf<chronicle::Node<Server>> kind({.name = "chronicle"});
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups.push_back({"nodes", &kind, 3, {}, {{"snapshot_after", "10"}}});
     system.link.delay = 1ms;
     return system;

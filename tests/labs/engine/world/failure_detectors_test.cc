@@ -47,7 +47,7 @@ struct Group {
     world.add_listener(&verdicts);
   }
   static world::System system(std::size_t count, const world::SettingValues& settings) {
-    world::System made;
+    world::System made{.machine = world::ideal_machine()};
     made.groups = {{"nodes", catalog::find_kind("member"), count, {}, settings}};
     made.link.delay = 1ms;
     return made;

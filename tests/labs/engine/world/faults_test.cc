@@ -23,7 +23,7 @@ struct Faults : testing::TestWithParam<Where> {
   Log log;
 
   Faults() {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups.push_back({"servers", &tally::tally_kind(), 5, {}, {}});
     if (GetParam() == Where::simulated) world = std::make_unique<world::SimulatedWorld>(system, 1);
     else world = std::make_unique<world::LoopbackWorld>(system, 1);
@@ -348,7 +348,7 @@ INSTANTIATE_TEST_SUITE_P(Both, Faults, testing::Values(Where::simulated, Where::
 
 // Manual control, message by message, as in RaftScope. Only a simulated network can be frozen.
 TEST(ManualDelivery, OneMessageArrivesAnotherIsLostAndATimerGoesOff) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", &tally::tally_kind(), 3, {}, {}});
   world::SimulatedWorld world(system, 1);
   Log log;

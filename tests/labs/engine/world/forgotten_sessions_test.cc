@@ -20,7 +20,7 @@ struct ForgottenSession : testing::TestWithParam<SessionStore> {};
 
 TEST_P(ForgottenSession, IsRefusedAndItsOutcomeIsUnknown) {
   const SessionStore& store = GetParam();
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups = {{"servers", catalog::find_kind(store.server), 1, {}, {}},
                    {"clients",

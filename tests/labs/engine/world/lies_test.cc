@@ -16,7 +16,7 @@ using record::EventKind;
 
 struct Lies : testing::Test {
   static world::System raft(std::size_t servers) {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups.push_back({"servers", catalog::find_kind("raft"), servers, {}, {}});
     system.groups.push_back({"clients",
                              catalog::find_kind("users"),

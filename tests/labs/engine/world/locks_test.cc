@@ -19,7 +19,7 @@ struct Workers {
   }
   static world::System system(std::size_t count, const std::string& hold,
                               const world::SettingValues& settings) {
-    world::System all;
+    world::System all{.machine = world::ideal_machine()};
     all.groups.push_back({"servers", catalog::find_kind("coordination"), 3, {}, {}});
     all.groups.push_back({"workers",
                           catalog::find_kind("service"),

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 // Ten keys with a TTL of an hour, so any refetch was caused by a write.
 world::System cached_path(const std::string& on_write) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"store", catalog::find_kind("shard"), 2, {}, {{"time", "1ms"}}});
   system.groups.push_back({"placement",
                            catalog::find_kind("placement"),

@@ -9,7 +9,7 @@
 namespace {
 
 world::System path() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("service"), 3, {}, {{"time", "1ms"}}});
   system.groups.push_back(
       {"proxies",

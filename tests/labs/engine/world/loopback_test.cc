@@ -29,7 +29,7 @@ using tally::Log;
 using tally::tally_kind;
 
 world::System five(bool files) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", &tally_kind(), 5, {}, {}});
   system.disk.files = files;
   return system;
@@ -116,7 +116,9 @@ TEST_F(Loopback, MessagesPassThroughSocketsInOrderAndEachIsAccountedFor) {
 TEST_F(Loopback, EventsAreOfTheSameKindsAsInTheSimulation) {
   const auto kinds = [](const Log& heard) {
     std::set<std::pair<EventKind, std::string>> all;
-    for (const auto& line : heard.lines) all.emplace(line.event.kind, line.type);
+    // Only a real disk takes time on an ideal machine.
+    for (const auto& line : heard.lines)
+      if (line.event.kind != EventKind::busy) all.emplace(line.event.kind, line.type);
     return all;
   };
   const auto story = [](world::World& w, const Log& heard) {
@@ -397,7 +399,7 @@ TEST_F(Loopback, ForeignConnectionsAreRejectedAndTheClusterContinues) {
 // --- Raft, over sockets and files, under faults.
 
 TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 5, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),
@@ -437,7 +439,7 @@ TEST(LoopbackRaft, KeepsItsPromisesThroughCrashesPartitionsAndLoss) {
 // --- Dynamo, over sockets and files: durable hints, and concurrent writes.
 
 TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"nodes",
                            catalog::find_kind("dynamo"),
                            5,
@@ -492,7 +494,7 @@ TEST(LoopbackDynamo, HintsSurviveACrashAndAreDeliveredAndNothingIsLostInACut) {
 }
 
 TEST(LoopbackDynamo, ANodeJoinsAndAnotherLeaves) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back(
       {"nodes",
        catalog::find_kind("dynamo"),

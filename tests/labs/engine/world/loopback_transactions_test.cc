@@ -21,7 +21,7 @@ class LoopbackTransactions : public testing::TestWithParam<TransactionsCase> {};
 TEST_P(LoopbackTransactions, ServeThroughACrashAndKeepTheirPromises) {
   using namespace std::chrono_literals;
   const TransactionsCase& one = GetParam();
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind(one.kind), 3, {}, one.settings});
   world::SettingValues load{
       {"txn.transfers", "0.5"}, {"txn.audits", "0.05"}, {"txn.lists", "0.45"}};

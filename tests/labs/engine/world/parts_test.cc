@@ -87,7 +87,7 @@ using record::EventKind;
 struct PartsInAWorld : testing::Test {
   static world::System three_towns() {
     static const world::KindOf<town::Node> kind({.name = "town"});
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups.push_back({"towns", &kind, 3, {}, {}});
     system.link.delay = 1ms;
     return system;

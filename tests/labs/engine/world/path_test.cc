@@ -17,7 +17,7 @@ struct Path {
   }
   static world::System system(world::SettingValues of_stores) {
     of_stores.emplace(of_stores.begin(), "ranges", "1");  // Unless they say otherwise.
-    world::System all;
+    world::System all{.machine = world::ideal_machine()};
     all.groups.push_back({"stores", catalog::find_kind("ranges"), 3, {}, of_stores});
     all.groups.push_back({"services",
                           catalog::find_kind("service"),

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 using record::EventKind;
 
 world::System pbft_system(std::size_t replicas) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"replicas", catalog::find_kind("pbft"), replicas, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

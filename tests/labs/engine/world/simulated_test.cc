@@ -406,7 +406,7 @@ TEST_F(Simulated, NoNodeIsOnBothSidesOrHasALinkToItself) {
 }
 
 TEST(Settings, AnUnknownNameSuggestsTheClosestMatchOfAnyKind) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

@@ -55,7 +55,7 @@ inline const world::Kind& tally_kind() {
 }
 
 inline world::System five_nodes() {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", &tally_kind(), 5, {}, {}});
   system.link.delay = std::chrono::milliseconds(1);
   return system;

@@ -67,7 +67,7 @@ using namespace std::chrono_literals;
 struct Timers : testing::Test {
   static world::System one() {
     static const world::KindOf<alarms::Node> kind({.name = "alarms"});
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.groups.push_back({"clocks", &kind, 1, {}, {}});
     return system;
   }

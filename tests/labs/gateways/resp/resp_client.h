@@ -177,7 +177,7 @@ struct Cluster {
 };
 
 inline world::System raft_of_three(const world::SettingValues& clients = {}) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("raft"), 3, {}, {}});
   world::SettingValues settings{{"active", "off"}};
   settings.insert(settings.end(), clients.begin(), clients.end());

@@ -16,7 +16,7 @@ using resp_test::Cluster;
 using namespace std::chrono_literals;
 
 world::System sharded(const char* order, const char* shards = "3") {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   const world::SettingValues patience{{"active", "off"},
                                       {"deadline", "2s"},
                                       {"to.shards.timeout", "300ms"},

@@ -255,7 +255,7 @@ TEST(RespCounting, NothingIsLostBetweenManyConnectionsAndTwoGateways) {
 }
 
 TEST(RespCounting, AStoreWithoutCasIncrementsByTakingTurns) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back({"servers", catalog::find_kind("dynamo"), 3, {}, {}});
   system.groups.push_back({"clients",
                            catalog::find_kind("users"),

@@ -132,8 +132,9 @@ std::string users_of(const std::string& callee, const std::string& more = "") {
 TEST(CommonMetricNames, OfAShardedStore) {
   RecordedSystem run(
       users_of("store", ", mix.reads = 0.5, mix.scans = 0.05") +
-      group("store", "shard", 2, "settings = { workers = 1, time = '2ms', memory = '100KiB' }"));
-  run.run_for(5s);
+      group("store", "shard", 2,
+            "settings = { workers = 1, time = 'exponential(2ms)', memory = '100KiB' }"));
+  run.run_for(6s);  // The shards have been spread.
   expect_exported(run.export_as("prometheus"),
                   {{"partition_request_rate_per_second", 100, 350},
                    {"partition_cpu_utilization_percent", 5, 80},

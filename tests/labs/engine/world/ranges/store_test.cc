@@ -16,7 +16,7 @@ struct RangedStore {
     world.add_listener(&facts);
   }
   static world::System system(world::SettingValues more, std::size_t nodes) {
-    world::System all;
+    world::System all{.machine = world::ideal_machine()};
     all.link.delay = 1ms;
     world::SettingValues settings{{"ranges", "4"},
                                   {"copies", "3"},

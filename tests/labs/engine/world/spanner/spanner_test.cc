@@ -19,7 +19,7 @@ struct Databases {
     world.apply("skew S2 -8ms");
   }
   static world::System system(world::SettingValues more) {
-    world::System all;
+    world::System all{.machine = world::ideal_machine()};
     all.link.delay = 1ms;
     world::SettingValues settings{
         {"ranges", "4"}, {"clock_error", "8ms"}, {"lease", "300ms"}, {"attempt_timeout", "200ms"}};
