@@ -73,6 +73,8 @@ std::string describe_event(const timeline::Timeline& line, const Event& e) {
       return node + " uses the topic " + type;
     case Kind::tally:
       return "one second of " + type + " at " + node;
+    case Kind::busy:
+      return "the " + type + " of " + node + " is busy";
     case Kind::capture:
       return "the attacker gets something from " + node;
     case Kind::note:

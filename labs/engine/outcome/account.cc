@@ -41,7 +41,7 @@ struct Account::Impl {
         max_latency(options.max_latency),
         measures_nodes(options.measures_nodes),
         requests(options.max_rows),
-        nodes(members, options.step_times, totals) {}
+        nodes(members, totals) {}
 
   void advance_time(core::Time at);
   void save_totals(core::Time tick);
@@ -68,7 +68,7 @@ struct Account::Impl {
   core::Time now{};
   core::Time next_tick = core::kStart + kTick;
   std::vector<std::string> names;
-  std::vector<Meaning> meanings;  // By name.
+  std::vector<const core::Metric*> metrics;  // By name. Null for those that tell it nothing.
   std::vector<GivenCommand> commands;
   std::array<std::uint64_t, core::names(core::Outcome{}).size()> operations{};
 
@@ -111,10 +111,6 @@ void Account::Impl::save_totals(core::Time tick) {
 
 void Account::Impl::on_node_event(const record::Event& event, core::BytesView body) {
   switch (event.kind) {
-    case EventKind::deliver:
-    case EventKind::timer:
-      if (measures_nodes) nodes.on_step(event.node, totals);
-      return;
     case EventKind::send:
       if (measures_nodes && members.has(event.peer))
         nodes.on_send(event, body.size(), members, totals);
@@ -123,9 +119,6 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
       return on_metric(event, body);
     case EventKind::tally:
       return on_tally(event, body);
-    case EventKind::show:
-      if (measures_nodes) nodes.on_state_shown(event.node, body, now, totals);
-      return;
     case EventKind::crash:
       nodes.on_crash(event.node, now, totals);
       lost_writes.erase(lost_writes.lower_bound({event.node, 0}),
@@ -183,11 +176,12 @@ void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
 }
 
 void Account::Impl::on_metric(const record::Event& event, core::BytesView body) {
-  const Meaning meaning = event.type < meanings.size() ? meanings[event.type] : Meaning::none;
-  if (meaning == Meaning::none) return;
+  const core::Metric* const metric = event.type < metrics.size() ? metrics[event.type] : nullptr;
+  if (metric == nullptr) return;
+  const Meaning meaning = metric->meaning;
   const double samples = body.empty() ? 1 : bounded_count(core::decode<double>(body));
   if (meaning == Meaning::utilization) {
-    nodes.set_utilization(event.node, event.value / 100, now, totals);
+    nodes.set_utilization(event.node, metric->resource, event.value / 100, now, totals);
   } else if (meaning == Meaning::response_time) {
     nodes.on_answer(event.node, event.value, samples, totals);
   } else if (meaning == Meaning::lost_writes) {
@@ -253,16 +247,18 @@ void Account::on_name(record::NameId id, std::string_view name) {
   if (id >= kMaxNames) return;
   if (id >= impl_->names.size()) {
     impl_->names.resize(id + 1);
-    impl_->meanings.resize(id + 1);
+    impl_->metrics.resize(id + 1);
   }
   impl_->names[id] = strings::truncate(name, kMaxNameBytes);
   const core::Metric* const metric = catalog::find_metric(name);
-  if (metric == nullptr) return;
+  if (metric == nullptr || metric->meaning == Meaning::none ||
+      metric->meaning == Meaning::lock_wait)
+    return;
   // What a part reports of its node is also in the node's own metric.
   const bool is_about_node =
       metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time ||
       metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes;
-  if (!is_about_node || !core::is_part_name(name)) impl_->meanings[id] = metric->meaning;
+  if (!is_about_node || !core::is_part_name(name)) impl_->metrics[id] = metric;
 }
 
 void Account::on_event(const record::Event& event, core::BytesView body) try {

@@ -27,8 +27,8 @@ struct Backlog {
 // What the nodes have done since the start of the run or, with since(), in a period.
 struct Usage {
   struct Node {
-    double busy_seconds = 0;        // With all its workers.
-    double calls = 0, retries = 0;  // Messages sent to it.
+    std::array<double, core::kResourceCount> busy_seconds{};  // With all of each resource.
+    double calls = 0, retries = 0;                            // Messages sent to it.
     double answers = 0, answer_ms = 0;
   };
   core::Duration length{};
@@ -36,7 +36,7 @@ struct Usage {
   double zone_bytes = 0, region_bytes = 0, user_bytes = 0;
 
   Usage since(const Usage& earlier) const;
-  double utilization(core::NodeId node) const;
+  double utilization(core::NodeId node) const;  // Of its fullest resource.
 };
 
 // The requests that the users of one group, in one region, have made to one endpoint.
@@ -58,10 +58,8 @@ struct AccountOptions {
   std::size_t max_rows = 1 << 18;  // Of 32 bytes. Each holds one request, or several merged ones.
   // Whatever the users' deadline, a request that takes longer has failed.
   core::Duration max_latency = core::Duration::max();
-  // Without it, all that is known of a node's load is what its metrics say.
+  // Without it, the messages between nodes are not counted.
   bool measures_nodes = true;
-  // By ID - 1: how long the world keeps the node busy with each step. No event tells that.
-  std::vector<core::Duration> step_times{};
 };
 
 class Account : public record::Listener {

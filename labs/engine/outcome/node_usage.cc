@@ -3,17 +3,21 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/engine/world/any_node.h"
-#include "mechanisms/core/picture.h"
-
 namespace outcome {
 namespace {
 
 double in_seconds(core::Duration length) { return core::to_ms(length) / 1000; }
 
-bool reports_utilization(const world::Kind& kind) {
-  return std::ranges::count(kind.metrics, core::Metric::Meaning::utilization,
-                            &core::Metric::meaning) > 0;
+// Workers wait for the machine, so they are full whenever it is.
+void set_fullest(NodeLoad& load, const std::array<double, core::kResourceCount>& shares,
+                 bool has_workers) {
+  constexpr double kWorthShowing = 0.1, kAsFull = 0.95;
+  const auto machine = std::max_element(shares.begin() + 1, shares.end());
+  load.cpu_share = shares[static_cast<std::size_t>(core::Resource::cpu)];
+  if (!has_workers && *machine < kWorthShowing) return;
+  load.utilization = std::max(shares.front(), *machine);
+  if (*machine > kAsFull * shares.front())
+    load.fullest = static_cast<core::Resource>(machine - shares.begin());
 }
 
 }  // namespace
@@ -25,35 +29,22 @@ Usage Usage::since(const Usage& earlier) const {
                .user_bytes = user_bytes - earlier.user_bytes};
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const Node &now = nodes[i], &then = earlier.nodes[i];
-    period.nodes.push_back({.busy_seconds = now.busy_seconds - then.busy_seconds,
-                            .calls = now.calls - then.calls,
+    period.nodes.push_back({.calls = now.calls - then.calls,
                             .retries = now.retries - then.retries,
                             .answers = now.answers - then.answers,
                             .answer_ms = now.answer_ms - then.answer_ms});
+    for (std::size_t r = 0; r < core::kResourceCount; ++r)
+      period.nodes[i].busy_seconds[r] = now.busy_seconds[r] - then.busy_seconds[r];
   }
   return period;
 }
 
 double Usage::utilization(core::NodeId node) const {
-  return std::min(1.0, nodes[node].busy_seconds / in_seconds(length));
+  return std::min(1.0, std::ranges::max(nodes[node].busy_seconds) / in_seconds(length));
 }
 
-NodeUsage::NodeUsage(const Members& members, const std::vector<core::Duration>& step_times,
-                     Totals& totals)
-    : nodes_(members.nodes.size()), first_column_(totals.add_columns(nodes_.size() * kColumns)) {
-  for (std::size_t id = 1; id < nodes_.size(); ++id) {
-    Node& node = nodes_[id];
-    if (id <= step_times.size()) node.step_seconds = in_seconds(step_times[id - 1]);
-    node.has_limit = node.step_seconds > 0;
-    const world::Kind* const kind = members.nodes[id].kind;
-    if (kind != nullptr && !kind->descriptor.workers.count.empty() && !reports_utilization(*kind))
-      node.pictured = kind;
-  }
-}
-
-void NodeUsage::on_step(core::NodeId node, Totals& totals) const {
-  totals[column(node, kBusySeconds)] += nodes_[node].step_seconds;
-}
+NodeUsage::NodeUsage(const Members& members, Totals& totals)
+    : nodes_(members.nodes.size()), first_column_(totals.add_columns(nodes_.size() * kColumns)) {}
 
 void NodeUsage::on_send(const record::Event& event, std::size_t bytes, const Members& members,
                         Totals& totals) {
@@ -70,31 +61,25 @@ void NodeUsage::on_send(const record::Event& event, std::size_t bytes, const Mem
   else if (from.location.zone != to.location.zone) zone_bytes_ += size;
 }
 
-void NodeUsage::on_state_shown(core::NodeId node, core::BytesView state, core::Time now,
-                               Totals& totals) {
-  const world::Kind* const kind = nodes_[node].pictured;
-  if (kind == nullptr) return;
-  if (const auto workers = kind->picture(state, false).workers; workers && workers->count > 0)
-    set_utilization(node, static_cast<double>(workers->busy) / workers->count, now, totals);
-}
-
 void NodeUsage::on_answer(core::NodeId node, double ms, double count, Totals& totals) const {
   if (!std::isfinite(ms)) return;
   totals[column(node, kAnswers)] += count;
   totals[column(node, kAnswerMs)] += count * ms;
 }
 
-void NodeUsage::set_utilization(core::NodeId node, double share, core::Time now, Totals& totals) {
+void NodeUsage::set_utilization(core::NodeId node, core::Resource resource, double share,
+                                core::Time now, Totals& totals) {
   // A node reports more than 1 just after it has lost workers, and a damaged file reports anything.
   constexpr double kMaxShare = 1000;
   count_busy_time(node, now, totals);
-  nodes_[node].utilization = share >= 0 ? std::min(share, kMaxShare) : 0;
-  nodes_[node].has_limit = true;
+  nodes_[node].shares[static_cast<std::size_t>(resource)] =
+      share >= 0 ? std::min(share, kMaxShare) : 0;
+  if (resource == core::Resource::workers) nodes_[node].has_workers = true;
 }
 
 void NodeUsage::on_crash(core::NodeId node, core::Time now, Totals& totals) {
   count_busy_time(node, now, totals);
-  nodes_[node].utilization = 0;
+  nodes_[node].shares = {};
 }
 
 void NodeUsage::on_tick(core::Time tick, Totals& totals) {
@@ -103,7 +88,8 @@ void NodeUsage::on_tick(core::Time tick, Totals& totals) {
 
 void NodeUsage::count_busy_time(std::size_t node, core::Time until, Totals& totals) {
   const core::Time since = std::exchange(nodes_[node].counted, until);
-  totals[column(node, kBusySeconds)] += nodes_[node].utilization * in_seconds(until - since);
+  for (std::size_t r = 0; r < core::kResourceCount; ++r)
+    totals[column(node, kBusySeconds) + r] += nodes_[node].shares[r] * in_seconds(until - since);
 }
 
 Usage NodeUsage::usage(core::Time now, const Totals& totals) const {
@@ -112,12 +98,13 @@ Usage NodeUsage::usage(core::Time now, const Totals& totals) const {
               .region_bytes = region_bytes_,
               .user_bytes = user_bytes_};
   for (std::size_t id = 0; id < nodes_.size(); ++id) {
-    const double uncounted = nodes_[id].utilization * in_seconds(now - nodes_[id].counted);
-    total.nodes.push_back({.busy_seconds = totals[column(id, kBusySeconds)] + uncounted,
-                           .calls = totals[column(id, kCalls)],
+    total.nodes.push_back({.calls = totals[column(id, kCalls)],
                            .retries = totals[column(id, kRetries)],
                            .answers = totals[column(id, kAnswers)],
                            .answer_ms = totals[column(id, kAnswerMs)]});
+    for (std::size_t r = 0; r < core::kResourceCount; ++r)
+      total.nodes[id].busy_seconds[r] = totals[column(id, kBusySeconds) + r] +
+                                        nodes_[id].shares[r] * in_seconds(now - nodes_[id].counted);
   }
   return total;
 }
@@ -139,11 +126,13 @@ std::vector<NodeLoad> NodeUsage::loads(core::Time from, core::Time until, core::
                  .shed = after.count_since(before, column(id, kShed))});
     load.calls = after.count_since(before, column(id, kCalls)) +
                  after.count_since(before, column(id, kRetries));
-    if (!nodes_[id].has_limit) continue;
-    const double busy = complete[column(id, kBusySeconds)] - before[column(id, kBusySeconds)];
-    const double share =
-        counted > from ? busy / in_seconds(counted - from) : nodes_[id].utilization;
-    load.utilization = std::clamp(share, 0.0, 1.0);
+    auto shares = nodes_[id].shares;
+    for (std::size_t r = 0; r < shares.size(); ++r) {
+      const std::size_t busy = column(id, kBusySeconds) + r;
+      if (counted > from) shares[r] = (complete[busy] - before[busy]) / in_seconds(counted - from);
+      shares[r] = std::clamp(shares[r], 0.0, 1.0);
+    }
+    set_fullest(load, shares, nodes_[id].has_workers);
   }
   return result;
 }

@@ -9,19 +9,18 @@ namespace outcome {
 
 class NodeUsage {
  public:
-  NodeUsage(const Members& members, const std::vector<core::Duration>& step_times, Totals& totals);
+  NodeUsage(const Members& members, Totals& totals);
 
   // The events are of valid nodes.
-  void on_step(core::NodeId node, Totals& totals) const;
   void on_send(const record::Event& event, std::size_t bytes, const Members& members,
                Totals& totals);
-  void on_state_shown(core::NodeId node, core::BytesView state, core::Time now, Totals& totals);
   void on_answer(core::NodeId node, double ms, double count, Totals& totals) const;
   void on_shed(core::NodeId node, double count, Totals& totals) const {
     totals[column(node, kShed)] += count;
   }
-  // `share` is that of its workers that are busy from now on.
-  void set_utilization(core::NodeId node, double share, core::Time now, Totals& totals);
+  // `share` is how much of that resource is busy from now on.
+  void set_utilization(core::NodeId node, core::Resource resource, double share, core::Time now,
+                       Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
   // Adds the time that the nodes have been busy since they last reported.
   void on_tick(core::Time tick, Totals& totals);
@@ -32,8 +31,8 @@ class NodeUsage {
 
  private:
   enum Column : std::size_t {
-    kBusySeconds,
-    kCalls,
+    kBusySeconds,  // One for each resource.
+    kCalls = core::kResourceCount,
     kRetries,
     kAnswers,
     kAnswerMs,
@@ -41,11 +40,9 @@ class NodeUsage {
     kColumns
   };
   struct Node {
-    double step_seconds = 0;
-    const world::Kind* pictured = nullptr;  // If only its picture tells how busy its workers are.
-    bool has_limit = false;
-    double utilization = 0;  // As last reported.
-    core::Time counted{};    // Its busy time is in the totals until then.
+    bool has_workers = false;
+    std::array<double, core::kResourceCount> shares{};  // As last reported.
+    core::Time counted{};  // Its busy time is in the totals until then.
   };
 
   std::size_t column(std::size_t node, Column which) const {

@@ -41,7 +41,13 @@ std::optional<double> Connection::mean_answer_ms() const {
 }
 
 // A node that answers nothing is stuck, however busy its workers look.
-bool NodeLoad::is_overloaded() const { return shed >= 3 || (utilization >= 0.95 && answered > 0); }
+bool NodeLoad::is_machine_full() const {
+  return utilization >= 0.95 && fullest != core::Resource::workers;
+}
+
+bool NodeLoad::is_overloaded() const {
+  return shed >= 3 || is_machine_full() || (utilization >= 0.95 && answered > 0);
+}
 
 // A failed attempt is tried again, so by itself it is no more than a warning.
 Health Subscription::health() const {

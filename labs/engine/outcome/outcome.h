@@ -11,6 +11,7 @@
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/location.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/core/timing/costs.h"
 
 namespace outcome {
 
@@ -111,10 +112,14 @@ struct Subscription {
 struct NodeLoad {
   std::string name, group;
   bool has_library = false;  // Its callers do not choose among the nodes of its group themselves.
-  std::optional<double> utilization{};   // From 0 to 1. Nullopt if nothing limits the node.
+  // Of its fullest resource, from 0 to 1. Nullopt if it has no workers, and its machine is all but idle.
+  std::optional<double> utilization{};
+  core::Resource fullest{};
+  double cpu_share = 0;                  // However small.
   std::uint64_t calls = 0;               // That it has received.
   std::uint64_t answered = 0, shed = 0;  // Of a node with a queue of requests.
 
+  bool is_machine_full() const;
   bool is_overloaded() const;
 };
 
@@ -160,7 +165,7 @@ struct Outcome {
   // Empty if it has had no requests.
   Requests endpoint(std::string_view name) const;
   const Connection* find_connection(std::string_view caller, std::string_view callee) const;
-  // "41 % of checkout requests fail. The circuit breaker from api to orders is open. Browse
+  // "41 % of checkout requests fail. The breaker from api to orders is open. Browse
   // requests are unaffected." Nullopt if users and subscribers are served as they should be.
   std::optional<Headline> headline() const;
 };

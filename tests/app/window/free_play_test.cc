@@ -72,10 +72,10 @@ TEST_F(FreePlay, ASelectionHasAColumnUntilThatIsClosed) {
   select_group("cache");
   EXPECT_TRUE(sees("text:Cache \u00b7 1 node")) << all();
   EXPECT_TRUE(sees("control of cache.entries") && sees("control of cache.ttl"));
-  EXPECT_FALSE(sees("control of cache.slow_share"));
+  EXPECT_FALSE(sees("control of cache.drop_late"));
   click("fold:All settings");
   save_picture(window().stage(), "details-of-a-group");
-  EXPECT_TRUE(sees("control of cache.slow_share"));
+  EXPECT_TRUE(sees("control of cache.drop_late"));
   click("button:Close details");
   EXPECT_FALSE(sees("region:details"));
   EXPECT_EQ(shell().selection().node, core::kNobody);

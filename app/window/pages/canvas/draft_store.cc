@@ -20,10 +20,11 @@ void for_each_property(auto& system, const auto& visit) {
   visit("link.delay", system.link.delay);
   visit("link.jitter", system.link.jitter);
   visit("link.bandwidth", system.link.bandwidth);
-  visit("disk.sync", system.disk.sync);
   visit("disk.files", system.disk.files);
-  visit("step_time", system.step_time);
   visit("judge", system.judge);
+  world::MachineSpec::fields(system.machine, [&](std::string_view name, auto& value) {
+    visit("machine." + std::string(name), value);
+  });
   world::GatewayLimits::fields(system.gateway, [&](std::string_view name, auto& limit) {
     visit("gateway." + std::string(name), limit);
   });
@@ -54,6 +55,7 @@ json to_json(const Draft& draft) {
                                   {"cells", group.cells},
                                   {"place", places},
                                   {"preload", group.preload},
+                                  {"machine", group.machine},
                                   {"to", group.to},
                                   {"settings", group.settings},
                                   {"x", draft.spots[i].x},
@@ -84,6 +86,7 @@ Draft from_json(const json& document) {
       if (core::Location place; core::parse_location(text, place).empty())
         group.place.push_back(place);
     group.preload = item.value("preload", std::uint64_t{0});
+    group.machine = item.value("machine", world::SettingValues{});
     draft.spots.push_back({item.at("x"), item.at("y")});
   }
   update_wiring(draft);

@@ -205,10 +205,12 @@ std::vector<Action> suggested_actions(const world::Group& group) {
 
 std::vector<ActionVariant> variants_of(const world::Group& group, const Action& action) {
   std::vector<ActionVariant> variants;
-  if (action.is_work()) return variants;
   const auto variant = [&](std::string label) -> Action& {
     return variants.emplace_back(ActionVariant{std::move(label), action}).action;
   };
+  if (action.needs_core()) variant("Wait instead, without a core").operation = handlers::kWait;
+  else if (action.is_work()) variant("Work instead, on a core").operation = handlers::kWork;
+  if (action.is_work()) return variants;
   if (action.fallback) variant("Make it required").fallback.reset();
   else variant("Make it optional").fallback = "none";
   if (!action.via.empty()) variant("Not through " + action.via).via.clear();
@@ -235,7 +237,7 @@ std::string describe_action(const Action& action) {
   const std::string first = action.arguments.empty() ? "{key}" : action.arguments[0];
   const std::string &operation = action.operation, &group = action.group;
   if (core::Duration time{}; action.is_work())
-    return "Work for " +
+    return (action.needs_core() ? "Work for " : "Wait for ") +
            (core::parse(first, time) ? charts::figure_text(core::to_ms(time), "ms") : first);
   if (operation == handlers::kForward) return "Pass it on to " + group;
   if (operation == handlers::kPublish) return "Publish to " + group + ": " + first;

@@ -96,6 +96,11 @@ void PropertiesPanel::draw_group(Draft& draft, Diagram& diagram,
   ImGui::Indent(px(10));
   if (has_routes(group)) draw_routes(group);
   draw_settings(group);
+  if (!group.kind->descriptor.generates_load())
+    if (const auto change = draw_machine(draft.system.machine_of(group), draft.system.machine)) {
+      group.change_machine(change->first, change->second);
+      if (draft.system.machine_of(group) == draft.system.machine) group.machine.clear();
+    }
   ImGui::Unindent(px(10));
   if (group.kind->calls_interfaces()) draw_guarantee_list(group.contract.offer);
   if (const auto promises = kind.guarantees(group.shard_size()); !promises.empty()) {

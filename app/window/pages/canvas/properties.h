@@ -44,6 +44,9 @@ class PropertiesPanel {
   void draw_suggested_peers(Draft& draft, Diagram& diagram);
   void draw_connection(Draft& draft, Diagram& diagram);
   void draw_system(Draft& draft);
+  // Returns the setting that was changed, and its value.
+  std::optional<std::pair<std::string, std::string>> draw_machine(const world::MachineSpec& machine,
+                                                                  const world::MachineSpec& usual);
   void draw_link_settings(world::System& system);
   void draw_gateway_limits(world::GatewayLimits& limits);
 
@@ -52,7 +55,7 @@ class PropertiesPanel {
   SettingList settings_;
   std::size_t of_ = kNoGroup, to_ = kNoGroup;  // The group being shown, or the ends of the line.
   std::string name_;                           // As typed; may not be a valid name yet.
-  bool gateways_ = false;
+  bool machine_ = false, gateways_ = false;    // Whether these sections are open.
 };
 
 }  // namespace window

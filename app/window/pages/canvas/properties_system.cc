@@ -5,6 +5,7 @@
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/text/format.h"
 
 namespace window {
 namespace {
@@ -42,6 +43,10 @@ std::string validate_gateway_limit(const void*, std::string_view name, std::stri
   return core::set_setting(trial, name, value);
 }
 
+std::string validate_machine_setting(const void*, std::string_view name, std::string_view value) {
+  return world::MachineSpec{}.set(name, value);
+}
+
 }  // namespace
 
 void PropertiesPanel::draw_system(Draft& draft) {
@@ -55,6 +60,8 @@ void PropertiesPanel::draw_system(Draft& draft) {
   tooltip("Seeds all randomness: the same seed gives the same run.");
   gap(6);
   draw_link_settings(draft.system);
+  if (const auto change = draw_machine(draft.system.machine, world::MachineSpec{}))
+    draft.system.machine.set(change->first, change->second);
   draw_gateway_limits(draft.system.gateway);
   ImGui::Unindent(px(10));
 }
@@ -88,11 +95,28 @@ void PropertiesPanel::draw_link_settings(world::System& system) {
           "link bandwidth", bandwidth, {"bandwidth", value, false, false, validate_amount, nullptr},
           holding_, shown, bandwidth.help))
     core::parse(*chosen, link.bandwidth);
-  length("disk sync", "1s", "How long a durable write takes.", system.disk.sync);
   toggle("Real files", system.disk.files,
          "In loopback runs, store disks in real, synced files instead of memory.");
   toggle("Check guarantees", system.judge,
          "Checks after every step. This slows down very large systems.");
+}
+
+std::optional<std::pair<std::string, std::string>> PropertiesPanel::draw_machine(
+    const world::MachineSpec& machine, const world::MachineSpec& usual) {
+  const std::string summary =
+      core::text(machine.size) +
+      (machine.cores > 0 ? ", " + strings::format_integer(machine.cores, "core") : "");
+  if (!collapsible_header("machine", machine_, summary)) return std::nullopt;
+  std::optional<std::pair<std::string, std::string>> change;
+  for (const core::SettingInfo& info : core::describe_settings<world::MachineSpec>()) {
+    const std::string value = core::get_setting(machine, info.name), key = "machine." + info.name;
+    const std::string first = core::get_setting(usual, info.name);
+    if (const auto chosen = setting_control(
+            info, {key, value, false, value != first, validate_machine_setting, nullptr, first},
+            holding_))
+      change = {info.name, *chosen};
+  }
+  return change;
 }
 
 void PropertiesPanel::draw_gateway_limits(world::GatewayLimits& limits) {

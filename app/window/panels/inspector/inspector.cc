@@ -144,7 +144,8 @@ void Inspector::draw_node_insides(const RunView& view, const record::NodeInfo& i
 void Inspector::draw_node_faults(const RunView& view, const timeline::NodeSnapshot& now) {
   const auto& around = now.around;
   const bool wrong = around.skew != core::Duration{} || around.drift_ppm != 0 ||
-                     around.slow != core::Duration{} || !around.disk.empty() || !around.lie.empty();
+                     around.slow != core::Duration{} || around.cpu_divisor != 1 ||
+                     !around.disk.empty() || !around.lie.empty();
   if (wrong) gap(10);
   if (around.skew != core::Duration{})
     draw_key_value("clock",
@@ -158,6 +159,8 @@ void Inspector::draw_node_faults(const RunView& view, const timeline::NodeSnapsh
                    theme().warn);
   if (around.slow != core::Duration{})
     draw_key_value("slow", strings::format_duration(around.slow) + " per step", theme().warn);
+  if (around.cpu_divisor != 1)
+    draw_key_value("CPU left", "1/" + strings::format_count(around.cpu_divisor), theme().warn);
   if (!around.disk.empty()) draw_key_value("disk", around.disk, theme().warn);
   if (!around.lie.empty()) draw_key_value("lies", around.lie, theme().warn);
   if (now.rings.empty() || !now.spell.up) return;

@@ -123,6 +123,11 @@ NodeProblem worst_problem(const RunView& view, const NameCache& names, const rec
   const auto* const kind = catalog::find_kind(node.kind);
   if (kind == nullptr) return {};
   if (auto fails = top_failure(view, names, node.id, *kind); !fails.words.empty()) return fails;
+  if (const auto& loads = view.line.recent_outcome(view.at).nodes;
+      node.id <= loads.size() && loads[node.id - 1].is_machine_full()) {
+    const std::string full = std::string(core::name_of(loads[node.id - 1].fullest)) + " full";
+    return {full, false, false, full};
+  }
   if (doubted.size() == 1) return {"suspected by " + node_name(view.run, doubted.front())};
   if (!doubted.empty()) return {"suspected by " + std::to_string(doubted.size()) + " nodes"};
   if (auto beyond = exceeded_limit_problem(view, names, node.id, *kind); !beyond.words.empty())

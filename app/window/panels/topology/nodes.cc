@@ -46,7 +46,7 @@ bool fits_beside(const DrawnNode& node, const Box& window) {
 
 bool has_fault(const timeline::NodeFaults& faults) {
   return faults.skew != Duration{} || faults.drift_ppm != 0 || faults.slow != Duration{} ||
-         !faults.disk.empty() || !faults.lie.empty();
+         faults.cpu_divisor != 1 || !faults.disk.empty() || !faults.lie.empty();
 }
 
 std::vector<LogEntryState> log_squares(const core::LogTail& log, const GroupSummary& facts,

@@ -44,6 +44,8 @@ void add_node_problems(const RunView& view, const NameCache& names, InsidesCache
     const timeline::NodeFaults& faults = view.moment.nodes[info.id - 1].around;
     if (faults.slow != core::Duration{})
       add_status_item(items, {info.name, "slow", Time::min(), false});
+    if (faults.cpu_divisor != 1)
+      add_status_item(items, {info.name, "short of CPU", Time::min(), false});
     if (faults.skew != core::Duration{})
       add_status_item(items, {info.name, "clock skewed", Time::min(), false});
   }

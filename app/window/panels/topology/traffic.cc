@@ -138,7 +138,7 @@ float flight_progress(const timeline::InFlightMessage& flight, Time at, double u
 
 double typical_delay_ns(const RunView& view) {
   const auto& link = view.lab.system.link;
-  const core::Duration drawn = world::DelayDistribution(link.distribution).typical_delay();
+  const core::Duration drawn = core::Distribution(link.distribution).typical();
   return std::max(1000.0, static_cast<double>((link.delay + drawn + link.jitter / 2).count()));
 }
 

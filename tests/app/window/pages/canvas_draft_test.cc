@@ -85,7 +85,8 @@ TEST(CanvasDraft, EverythingThatCanBeSetIsInTheFile) {
   Draft draft = shop();
   world::System& system = draft.system;
   system.link = {milliseconds(7), milliseconds(2), 4096, {}};
-  system.disk = {milliseconds(3), false};
+  system.machine.sync = milliseconds(3);
+  system.disk.files = false;
   system.gateway.clients = 7;
   system.judge = false;
   for (const auto& info : system.groups[2].kind->settings)

@@ -414,7 +414,7 @@ TEST(TopologyInsides, ACardShowsItsWorkersAndItsMainSettingsAsTheyAreNow) {
   InsidesScene at("retry-storm");
   at.play({{1s, "set servers workers=6"}}, 2s);
   EXPECT_EQ(at.frame_of("servers-1").workers.value().count, 6u);
-  EXPECT_TRUE(at.sees("text:6 workers \u00b7 time 20 ms")) << at.tester.all();
+  EXPECT_TRUE(at.sees("text:6 workers \u00b7 time ~20 ms")) << at.tester.all();
 }
 
 struct TopologyInsidesSizes : testing::TestWithParam<std::tuple<int, int, float>> {};

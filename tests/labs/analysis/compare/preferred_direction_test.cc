@@ -78,7 +78,7 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                     "database_in_doubt",
                                     "database_lock_waiting",
                                     "database_log_writes_total",
-                                    "database_queue_wait_ms",
+                                    "database_lock_wait_ms",
                                     "election_duration_ms",
                                     "election_started_total",
                                     "failover_checks_failed_total",

@@ -36,8 +36,10 @@ std::string setting_phrase(const core::SettingInfo& setting, const std::string& 
       setting.unit == setting.name && core::parse(value, count) && count > 1)
     return strings::format_count(static_cast<double>(count)) + " " + setting.unit;
   return strings::replace_all(strings::replace_all(setting.name, "_", " "), ".", " ") + " " +
-         (setting.type == core::SettingInfo::Type::duration ? display_value(setting, value)
-                                                            : value);
+         (setting.type == core::SettingInfo::Type::duration ||
+                  setting.type == core::SettingInfo::Type::distribution
+              ? display_value(setting, value)
+              : value);
 }
 
 // Those on which a share of failures is based.
@@ -188,11 +190,14 @@ class FrameBuilder {
       if (const auto figure = charts::key_figure(view_.line, nodes_, metric, view_.at))
         all.push_back({figure->value, std::string(figure->caption),
                        figure->is_alarming ? Health::degraded : Health::normal});
-    std::optional<double> busiest;
-    for (const core::NodeId id : nodes_) busiest = std::max(busiest, utilization_of(id));
-    if (busiest && !group_.clients)
-      all.push_back(
-          {busy_text(*busiest), "busy", *busiest > kFull ? Health::degraded : Health::normal});
+    const core::NodeId busiest =
+        std::ranges::max(nodes_, {}, [&](core::NodeId id) { return utilization_of(id); });
+    if (const auto busy = utilization_of(busiest); busy && !group_.clients && *busy <= kFull)
+      all.push_back({busy_text(*busy), "busy"});
+    else if (busy && !group_.clients)
+      all.push_back({busy_text(*busy),
+                     std::string(core::name_of(recent_.nodes[busiest - 1].fullest)) + " busy",
+                     Health::degraded});
     if (frame_.parent && !group_.clients && received_rate(nodes_) > 0)
       all.push_back({rate_label(received_rate(nodes_)), "received"});
     else if (is_called_) all.push_back({rate_label(served_rate_), "served"});

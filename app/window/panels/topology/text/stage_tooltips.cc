@@ -35,6 +35,8 @@ void add_fault_sentences(const timeline::NodeFaults& faults, std::vector<std::st
     lines.push_back("Its clock runs " +
                     strings::format_percent(std::abs(static_cast<double>(faults.drift_ppm)) / 1e6) +
                     (faults.drift_ppm > 0 ? " fast." : " slow."));
+  if (faults.cpu_divisor != 1)
+    lines.push_back("It has only 1/" + strings::format_count(faults.cpu_divisor) + " of its CPU.");
   if (faults.slow != core::Duration{})
     lines.push_back("Each of its steps takes " + strings::format_duration(faults.slow) + ".");
   if (!faults.disk.empty()) lines.push_back("Its disk is faulty (" + faults.disk + ").");

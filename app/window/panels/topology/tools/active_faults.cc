@@ -42,6 +42,9 @@ std::vector<NodeFault> faults_of_node(const timeline::NodeSnapshot& node) {
   if (around.slow != Duration{})
     faults.push_back({"slow " + strings::format_duration(around.slow), "slow", " off",
                       SliderSpec{"Slow", "", 1, 2000, Unit::ms}, core::to_ms(around.slow)});
+  if (around.cpu_divisor != 1)
+    faults.push_back(
+        {"1/" + strings::format_count(around.cpu_divisor) + " of CPU", "slow", " off"});
   if (!around.disk.empty()) faults.push_back({"disk " + around.disk, "disk", " ok"});
   if (!around.lie.empty()) faults.push_back({"lies: " + around.lie, "lie", " off"});
   return faults;
