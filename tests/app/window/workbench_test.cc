@@ -7,6 +7,8 @@
 #include "app/window/panels/topology/overload.h"
 #include "app/window/platform/headless_shell.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/outcome/account.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/text/strings.h"
 #include "tests/app/window/pictures.h"
 #include "tests/app/window/playing.h"
@@ -179,6 +181,54 @@ TEST(Overload, MultipliesTheRequestsOfANodeWithoutWorkers) {
   playing.want(IssueCommand{command.give});
   playing.run_to(3200ms);
   EXPECT_GT(answered(playing.view(), "user_answers_total", "C1"), before * 5);
+}
+
+// Without a window, which would pause where a lab breaks a guarantee on purpose.
+bool overloads(const guide::Lab& lab, const std::vector<std::string>& commands,
+               const std::string& group) {
+  world::SimulatedWorld world(lab.system, lab.seed);
+  outcome::Account account(world.nodes());
+  world.add_listener(&account);
+  world.run_for(4s);
+  for (const std::string& command : commands) try {
+      if (!command.empty()) world.apply(command);
+    } catch (const world::BadCommand&) {}  // A lab's command may need the waits before it.
+  for (int second = 0; second < 10; ++second) {
+    world.run_for(1s);
+    for (const outcome::NodeLoad& node : account.between(world.now() - 1s, world.now()).nodes)
+      if (node.group == group && node.is_overloaded()) return true;
+  }
+  return false;
+}
+
+// Each kind is tried in the first lab that has it on a real machine. An idle one then gets what the
+// lab asks for in its first step.
+TEST(Overload, FillsSomeResourceOfEveryKind) {
+  std::set<std::string> untried;
+  for (const world::Kind* kind : catalog::kinds())
+    if (!kind->descriptor.generates_load()) untried.insert(kind->name);
+  for (const catalog::LabFile& file : catalog::lab_files()) {
+    const guide::Lab lab = catalog::load_lab(std::string(file.name));
+    if (lab.steps.empty()) continue;  // An incident allows only its own actions.
+    for (const world::Group& group : lab.system.groups) {
+      if (lab.system.machine_of(group).cores == 0 || !untried.contains(group.kind->name)) continue;
+      Playing playing(lab.name);
+      playing.run_to(4s);
+      auto loads = playing.view().line.recent_outcome(playing.view().at).nodes;
+      std::erase_if(loads, [&](const outcome::NodeLoad& node) { return node.group != group.name; });
+      const outcome::NodeLoad busiest = std::ranges::max(loads, {}, &outcome::NodeLoad::cpu_share);
+      const OverloadCommand command = overload_of(playing, busiest.name);
+      std::vector<std::string> commands{command.give, command.squeeze};
+      if (busiest.cpu_share == 0)
+        for (const world::ScriptLine& line : lab.steps.front().commands)
+          commands.push_back(world::command_text(line.command));
+      const bool is_overloaded = overloads(lab, commands, group.name);
+      if (busiest.cpu_share == 0 && !is_overloaded) continue;  // This lab leaves it alone.
+      EXPECT_TRUE(is_overloaded) << lab.name << ": " << command.give << "; " << command.squeeze;
+      untried.erase(group.kind->name);
+    }
+  }
+  EXPECT_EQ(untried, std::set<std::string>());
 }
 
 TEST(Overload, ReachesOnlyTheChosenShardInBothWorlds) {

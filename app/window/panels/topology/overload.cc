@@ -19,7 +19,9 @@ using requests::RequestReach;
 using RequestSample = std::vector<RequestReach>;
 
 constexpr double kTimesCapacity = 2, kLeastTimesCapacity = 1.3;
-constexpr double kTimesUsual = 10;  // For nodes that declare no capacity.
+constexpr double kTimesUsual = 10;  // For nodes that are left less CPU as well.
+// Without a surge. A protocol that waits for its answers slows down by itself.
+constexpr double kTimesLessCpu = 20;
 constexpr double kMinExtraRate = 100, kMaxExtraRate = 20'000;
 constexpr std::size_t kSurgeKeys = 4, kSampleRows = 100'000;
 
@@ -67,10 +69,14 @@ double capacity_of(const RunView& view, const Ids& nodes, const std::vector<Node
     const auto count = values.find(kind->descriptor.workers.count),
                time = values.find(kind->descriptor.workers.time);
     double workers = 0;
-    core::Duration each{};
-    if (count != values.end() && time != values.end() && core::parse(count->second, workers) &&
-        core::parse(time->second, each) && each.count() > 0)
-      capacity += workers * 1000 / core::to_ms(each);
+    core::Distribution each;
+    if (count == values.end() || time == values.end() || !core::parse(count->second, workers) ||
+        !core::parse(time->second, each) || each.mean() == core::Duration{})
+      continue;
+    if (const world::Group* const group = view.lab.system.find(view.run.node(node)->group))
+      if (const double cores = view.lab.system.machine_of(*group).cores; cores > 0)
+        workers = std::min(workers, cores);
+    capacity += workers * 1000 / core::to_ms(each.mean());
   }
   return capacity;
 }
@@ -154,11 +160,10 @@ Headroom headroom_in_front(const RunView& view, RequestSample sample, const Ids&
   return least;
 }
 
-// Two digits, as a person would type it.
-std::string extra_rate_text(double rate) {
-  rate = std::clamp(rate, kMinExtraRate, kMaxExtraRate);
-  const double unit = std::pow(10, std::floor(std::log10(rate)) - 1);
-  return std::to_string(std::llround(std::round(rate / unit) * unit));
+// As a person would type it. The number is at least 1.
+std::string two_digits(double number) {
+  const double unit = std::pow(10, std::floor(std::log10(number)) - 1);
+  return std::to_string(std::llround(std::round(number / unit) * unit));
 }
 
 // Keeps the requests for keys that this shard has lately stored, if it has stored any.
@@ -188,6 +193,33 @@ std::vector<std::string> target_names(const RunView& view, const Ids& nodes, boo
   return names;
 }
 
+// The share of its whole CPU that a node uses. An idle one counts as handling ten messages a second,
+// so that whatever it is asked to do next is too much. 0 on an ideal machine.
+double cpu_in_use(const RunView& view, core::NodeId node) {
+  constexpr double kLeastMessages = 10;
+  const world::Group* const group = view.lab.system.find(view.run.node(node)->group);
+  const auto& loads = view.line.recent_outcome(view.at).nodes;
+  if (group == nullptr || node > loads.size()) return 0;
+  if (loads[node - 1].cpu_share > 0)
+    return loads[node - 1].cpu_share / view.moment.nodes[node - 1].around.cpu_divisor;
+  const world::MachineSpec machine = view.lab.system.machine_of(*group);
+  const double seconds = core::to_ms(group->kind->descriptor.costs.message) / 1000;
+  return machine.cores == 0
+             ? 0
+             : kLeastMessages * seconds * machine.overhead * machine.slowdown / machine.cores;
+}
+
+// Leaves the busiest of the nodes one part in `times` of the CPU that it now uses. Empty on an ideal
+// machine.
+std::string squeeze_command(const RunView& view, const Ids& nodes, double times) {
+  double busiest = 0;
+  for (const core::NodeId node : nodes) busiest = std::max(busiest, cpu_in_use(view, node));
+  const double divisor = busiest > 0 ? times / busiest : 0;
+  if (!(divisor >= 1 && divisor <= 1e9)) return "";
+  return "slow " + strings::join(target_names(view, nodes, false), " ") + " " +
+         two_digits(divisor) + "x";
+}
+
 }  // namespace
 
 OverloadCommand overload_command(const RunView& view, const Ids& nodes,
@@ -199,7 +231,8 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                                      end - std::min(end, kSampleRows));
   RequestSample sample = requests::request_reach(view.run, std::min(begin, end), end);
   const record::NodeInfo* const client = view.run.node(main_client(view, sample, nodes));
-  if (client == nullptr) return {};
+  if (client == nullptr)
+    return {.give = "", .relax = "", .squeeze = squeeze_command(view, nodes, kTimesLessCpu)};
   std::erase_if(sample, [&](const RequestReach& request) { return request.client != client->id; });
   const double seconds =
       sample.empty() ? 1 : std::max(0.1, core::to_ms(view.at - view.run.at(begin).event.at) / 1000);
@@ -212,10 +245,14 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
   }
   const Headroom front = headroom_in_front(view, sample, nodes, now);
   const double full = capacity / plan.share;
+  const bool can_fill = capacity > 0 && full < kMaxExtraRate;
   const double extra =
-      capacity > 0 ? std::clamp(front.rate, kLeastTimesCapacity * full, kTimesCapacity * full)
-                   : kTimesUsual * static_cast<double>(sample.size()) / seconds;
-  const std::string rate = extra_rate_text(extra);
+      can_fill ? std::clamp(front.rate, kLeastTimesCapacity * full, kTimesCapacity * full)
+               : std::min(front.rate, kTimesUsual * static_cast<double>(sample.size()) / seconds);
+  const std::string rate = two_digits(std::clamp(extra, kMinExtraRate, kMaxExtraRate));
+  const auto squeeze = [&](double times) {
+    return can_fill ? "" : squeeze_command(view, nodes, times);
+  };
 
   const world::Kind& kind = *kind_of_node(view, client->id);
   if (std::ranges::any_of(kind.admin_commands, [](const core::AdminCommand& command) {
@@ -230,13 +267,16 @@ OverloadCommand overload_command(const RunView& view, const Ids& nodes,
                     strings::join(target_names(view, nodes, shard.has_value()), " ") +
                     (shard ? "/" + std::to_string(*shard) : ""),
             .relax = is_surging ? surge + "off" : "",
-            .bottleneck = front.rate < full ? front.group : ""};
+            .bottleneck = squeeze(1).empty() && front.rate < full ? front.group : "",
+            .squeeze = squeeze(kTimesCapacity)};
   }
   // Other clients can only raise their rate as a whole.
   const std::string setting(kind.descriptor.load.rate);
   const std::string set = "set " + client->name + " " + setting + "=";
   const std::string& usual = first[client->id - 1].at(setting);
-  return {.give = set + rate, .relax = now[client->id - 1].at(setting) == usual ? "" : set + usual};
+  return {.give = set + rate,
+          .relax = now[client->id - 1].at(setting) == usual ? "" : set + usual,
+          .squeeze = squeeze(kTimesLessCpu)};
 }
 
 }  // namespace window

@@ -360,6 +360,8 @@ void TopologyMenu::draw_lifecycle_items(const RunView& view, const ClusterLayout
     issue_command_row("Overload",
                       overload_->give.empty() ? "no client is running" : overload_->give, actions,
                       !overload_->give.empty());
+    if (!overload_->squeeze.empty())
+      issue_command_row("Take its CPU away", overload_->squeeze, actions);
     if (!overload_->relax.empty()) issue_command_row("End the overload", overload_->relax, actions);
   }
   gap(8);
@@ -506,9 +508,9 @@ void TopologyMenu::draw_link_fault_items(const RunView& view, ActionQueue& actio
   draw_attack_row(links, now.attack, actions);
   gap(6);
   using Unit = SliderSpec::Unit;
-  draw_amount_slider(
-      {"Delay", "delay " + links, 1, 5000, Unit::ms},
-      to_millis(now.delay + world::DelayDistribution(now.distribution).typical_delay()), actions);
+  draw_amount_slider({"Delay", "delay " + links, 1, 5000, Unit::ms},
+                     to_millis(now.delay + core::Distribution(now.distribution).typical()),
+                     actions);
   draw_delay_distribution_items(
       "delay " + links,
       now.distribution.empty() ? "" : world::delay_text(now.delay, now.distribution), actions);

@@ -81,6 +81,12 @@ class FaultPlanner {
     const OverloadCommand command =
         overload_command(view_, nodes, context_.settings.settings_at(view_),
                          context_.settings.initial_values(), target_.shard);
+    if (!command.squeeze.empty()) {
+      FaultPlan plan{"Overload " + target_.name + ", and take away most of its CPU",
+                     {command.squeeze}};
+      if (!command.give.empty()) plan.commands.insert(plan.commands.begin(), command.give);
+      return plan;
+    }
     if (command.give.empty()) return {"No users are running that could overload it."};
     if (command.bottleneck.empty()) return {"Overload " + target_.name, {command.give}};
     return {"Overload " + target_.name + ". On the way, " + command.bottleneck +
