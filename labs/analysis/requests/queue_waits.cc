@@ -24,12 +24,13 @@ class QueueWaitFinder {
       : line_(line), run_(line.recording()), trace_(trace) {
     for (std::size_t i = 0; i < trace.hops.size(); ++i) {
       const Hop& hop = trace.hops[i];
-      if (!hop.message.empty() || run_.node(hop.to) == nullptr) continue;
+      const bool is_handled = hop.is_delivery && hop.end != Hop::HopOutcome::delivered;
+      if ((!hop.message.empty() && !is_handled) || run_.node(hop.to) == nullptr) continue;
       const auto* const kind = catalog::find_kind(run_.node(hop.to)->kind);
       if (kind == nullptr || !kind->works || hop.arrived == kNever) continue;
       open_.insert(i);
       nodes_.insert(hop.to);
-      arrivals_[run_.at(line.delivery_or_drop_row(hop.row)).event.id] = i;
+      if (!hop.is_delivery) arrivals_[run_.at(line.delivery_or_drop_row(hop.row)).event.id] = i;
     }
   }
 

@@ -1,7 +1,10 @@
 #include "labs/analysis/requests/requests.h"
 
 #include <algorithm>
+#include <numeric>
+#include <set>
 
+#include "labs/analysis/requests/critical_path.h"
 #include "labs/analysis/requests/focus.h"
 #include "labs/analysis/requests/queue_waits.h"
 #include "labs/analysis/requests/relays.h"
@@ -13,6 +16,7 @@
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/core/topic_fact.h"
 
 namespace requests {
 
@@ -56,19 +60,42 @@ const Hop* active_hop_at(const Trace& trace, core::Time at) {
   return found;
 }
 
-// What a request is doing at this time, outside of a queue. `there`: see active_hop_at().
-std::string activity_at(const Trace& trace, const Hop* there, core::Time at,
-                        const core::NodeNames& names) {
+struct Activity {
+  Cause cause;
+  std::string text;
+};
+
+Activity activity_of(const Stall& stall, const core::NodeNames& names) {
+  const char* const words = stall.cause == Cause::lock   ? "waiting for a lock at "
+                            : stall.cause == Cause::disk ? "at the disk of "
+                            : stall.awaits_core          ? "waiting for the CPU of "
+                                                         : "on the CPU of ";
+  return {stall.cause, words + names.of(stall.node)};
+}
+
+// What a request is doing at this time. `there`: see active_hop_at().
+Activity activity_at(const Trace& trace, const Hop* there, core::Time at,
+                     const core::NodeNames& names) {
+  if (there != nullptr && at < there->arrived + there->waited)
+    return {Cause::queue, "in the queue of " + names.of(there->to)};
+  for (const Stall& stall : trace.stalls)
+    if (stall.delivery == timeline::kNone && stall.from <= at && at < stall.until)
+      return activity_of(stall, names);
   const core::NodeId node = there == nullptr ? trace.client : there->to;
+  bool is_under_way = there == nullptr;
   for (const Hop& hop : trace.hops) {
     if (at < hop.asked - hop.held || at >= hop.ended) continue;
     const bool own_call = hop.from == node && hop.message.empty();
-    if (at < hop.asked && own_call) return "backing off";
+    if (at < hop.asked && own_call) return {Cause::callee, "backing off"};
     const bool in_vain =
         own_call && (hop.end == Hop::HopOutcome::silent || hop.end == Hop::HopOutcome::lost);
-    if (at >= hop.asked && (hop.awaited || in_vain)) return "waiting for " + names.of(hop.to);
+    if (at < hop.asked) continue;
+    if (in_vain || (hop.awaited && hop.arrived <= at && at < hop.replied))
+      return {Cause::callee, "waiting for " + names.of(hop.to)};
+    is_under_way = is_under_way || own_call || hop.awaited;
   }
-  return there == nullptr ? "in the network" : "at " + names.of(node);
+  if (is_under_way) return {Cause::network, "in the network"};
+  return {Cause::callee, "at " + names.of(node)};
 }
 
 template <class Key>
@@ -80,26 +107,76 @@ std::vector<std::pair<Key, core::Duration>> sort_by_duration(
   return sorted;
 }
 
-std::string format_breakdown(const Trace& trace,
-                             const std::map<std::string, core::Duration>& activities,
-                             const core::NodeNames& names) {
-  std::string text = strings::format_duration(trace.request.took);
-  std::size_t listed = 0;
-  for (const auto& [activity, time] : sort_by_duration(activities)) {
-    const auto whole = std::max<core::Duration::rep>(1, trace.request.took.count());
-    const auto percent =
-        static_cast<int>(100 * static_cast<double>(time.count()) / static_cast<double>(whole));
-    if (listed == 3 || percent < 1) break;
-    text += (listed++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + activity;
+// Where the time between two moments has gone.
+struct Breakdown {
+  Trace::Division division{};
+  std::map<core::NodeId, core::Duration> places{};
+  std::map<std::string, core::Duration> activities{};
+
+  void add(const Activity& activity, core::NodeId place, core::Duration time) {
+    division[static_cast<std::size_t>(activity.cause)] += time;
+    places[place] += time;
+    activities[activity.text] += time;
   }
-  const Hop* last = nullptr;
+
+  // The three largest: ": 61 % in the queue of S2, 18 % on the CPU of S2".
+  std::string text() const {
+    const double whole =
+        core::to_ms(std::accumulate(division.begin(), division.end(), core::Duration{}));
+    std::string text;
+    std::size_t listed = 0;
+    for (const auto& [activity, time] : sort_by_duration(activities)) {
+      const int percent = whole > 0 ? static_cast<int>(100 * (core::to_ms(time) / whole)) : 0;
+      if (listed == 3 || percent < 1) break;
+      text += (listed++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + activity;
+    }
+    return text;
+  }
+};
+
+Breakdown break_down(const Trace& trace, core::Time from, core::Time until,
+                     const core::NodeNames& names) {
+  std::set<core::Time> moments{from, until};
+  const auto add_moments = [&](std::initializer_list<core::Time> times) {
+    for (const core::Time at : times)
+      if (at > from && at < until) moments.insert(at);
+  };
   for (const Hop& hop : trace.hops)
-    if (hop.end == Hop::HopOutcome::processed && (last == nullptr || hop.ended > last->ended))
-      last = &hop;
-  if (last != nullptr)
-    text += "; " + names.of(last->to) + " processed it after " +
-            strings::format_duration(last->ended - trace.request.at);
-  return trace.reason.empty() ? text : text + "; it failed: " + trace.reason;
+    add_moments({hop.asked - hop.held, hop.asked, hop.arrived,
+                 hop.arrived == kNever ? kNever : hop.arrived + hop.waited, hop.replied,
+                 hop.ended});
+  for (const Stall& stall : trace.stalls) add_moments({stall.from, stall.until});
+  Breakdown breakdown;
+  for (auto at = moments.begin(), next = std::next(at); next != moments.end(); at = next++) {
+    const Hop* const hop = active_hop_at(trace, *at);
+    breakdown.add(activity_at(trace, hop, *at, names), hop == nullptr ? core::kNobody : hop->to,
+                  *next - *at);
+  }
+  return breakdown;
+}
+
+// A subscriber's work on a message is like that on a request, which the topic has made.
+Breakdown break_down_delivery(const Trace& trace, std::size_t delivery,
+                              const core::NodeNames& names) {
+  const Hop& first = trace.hops[delivery];
+  Trace part{.request = {},
+             .client = first.from,
+             .asked = {},
+             .hops = {first},
+             .shares = {},
+             .sentence = ""};
+  part.hops.front().message.clear();
+  std::set<std::size_t> inside{delivery};
+  for (std::size_t i = delivery + 1; i < trace.hops.size(); ++i) {
+    if (!inside.contains(trace.hops[i].parent)) continue;
+    inside.insert(i);
+    part.hops.push_back(trace.hops[i]);
+  }
+  for (const Stall& stall : trace.stalls)
+    if (stall.delivery == delivery) part.stalls.emplace_back(stall).delivery = timeline::kNone;
+  Breakdown breakdown = break_down(part, first.arrived, first.ended, names);
+  breakdown.add({Cause::queue, "in the topic"}, first.from, first.held);
+  return breakdown;
 }
 
 bool is_topic(const record::Recording& run, core::NodeId id) {
@@ -124,29 +201,26 @@ void link_to_parent(const std::vector<Hop>& hops, Hop& hop) {
   }
 }
 
-// Sets the shares and the sentence.
+// Sets the shares, the divisions and the sentence.
 void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
-  const core::Time end = trace.request.at + trace.request.took;
-  std::vector<core::Time> moments{trace.request.at, end};
+  const Breakdown own =
+      break_down(trace, trace.request.at, trace.request.at + trace.request.took, names);
+  trace.shares = sort_by_duration(own.places);
+  trace.division = own.division;
+  trace.sentence = strings::format_duration(trace.request.took) + own.text();
+  const Hop* last = nullptr;
   for (const Hop& hop : trace.hops)
-    for (const core::Time at :
-         {hop.asked - hop.held, hop.asked, hop.arrived,
-          hop.arrived == kNever ? kNever : hop.arrived + hop.waited, hop.replied, hop.ended})
-      if (at > trace.request.at && at < end) moments.push_back(at);
-  std::sort(moments.begin(), moments.end());
-  std::map<core::NodeId, core::Duration> breakdown;
-  std::map<std::string, core::Duration> activities;
-  for (std::size_t i = 1; i < moments.size(); ++i) {
-    const core::Duration time = moments[i] - moments[i - 1];
-    if (time == core::Duration{}) continue;
-    const Hop* const hop = active_hop_at(trace, moments[i - 1]);
-    const bool queued = hop != nullptr && moments[i - 1] < hop->arrived + hop->waited;
-    breakdown[hop == nullptr ? core::kNobody : hop->to] += time;
-    activities[queued ? "in the queue of " + names.of(hop->to)
-                      : activity_at(trace, hop, moments[i - 1], names)] += time;
+    if (hop.end == Hop::HopOutcome::processed && (last == nullptr || hop.ended > last->ended))
+      last = &hop;
+  if (last != nullptr)
+    trace.sentence += "; " + names.of(last->to) + " processed it after " +
+                      strings::format_duration(last->ended - trace.request.at);
+  if (last != nullptr && last->is_delivery) {
+    const Breakdown later = break_down_delivery(trace, last - trace.hops.data(), names);
+    trace.message_division = later.division;
+    trace.sentence += later.text();
   }
-  trace.shares = sort_by_duration(breakdown);
-  trace.sentence = format_breakdown(trace, activities, names);
+  if (!trace.reason.empty()) trace.sentence += "; it failed: " + trace.reason;
 }
 
 }  // namespace
@@ -161,6 +235,7 @@ std::optional<Trace> RequestTracer::process_event(std::size_t row, const record:
     if (!follows_messages_) return finish_trace(e.ref, e.at);
   }
   if (e.kind == EventKind::child) on_child(row, e, body);
+  if (e.kind == EventKind::topic && follows_messages_) on_topic_fact(e, body);
   if (e.kind == EventKind::arm && !open_.empty()) on_timer_set(e, body);
   if (e.kind == EventKind::send && !open_.empty())
     if (const auto call = decode_call_ids(line_.recording(), e, body))
@@ -215,10 +290,26 @@ void RequestTracer::on_child(std::size_t row, const record::Event& e, core::Byte
                     .message = "message",
                     .held = e.at - hops[i].arrived,
                     .call = row,
+                    .is_delivery = true,
                     .outlasts_request = true});
     return;
   }
 }
+
+// A subscriber is done with a message.
+void RequestTracer::on_topic_fact(const record::Event& e, core::BytesView body) try {
+  using Stage = core::TopicFact::Stage;
+  const auto fact = core::decode<core::TopicFact>(body);
+  const auto parent = parents_.find(fact.message);
+  if (parent == parents_.end() || (fact.stage != Stage::processed && fact.stage != Stage::failed))
+    return;
+  for (Hop& hop : open_.at(parent->second).hops) {
+    if (!hop.is_delivery || hop.to != e.node || hop.end != Hop::HopOutcome::delivered) continue;
+    hop.replied = hop.ended = e.at;
+    hop.end = fact.stage == Stage::processed ? Hop::HopOutcome::processed : Hop::HopOutcome::failed;
+    return;
+  }
+} catch (const core::Malformed&) {}
 
 void RequestTracer::begin(std::size_t row, const record::Event& e, core::BytesView body) {
   // In a damaged file two may have the same id; the first one is kept.
@@ -480,6 +571,7 @@ Trace trace_request(const timeline::Timeline& line, const Request& request) {
     return Trace{request, run.at(request.row).event.node, {}, {}, request.at + request.took, {},
                  {}};
   find_queue_waits(line, *trace);
+  find_stalls(line, *trace);
   compute_time_breakdown(*trace, run.node_names());
   return std::move(*trace);
 }

@@ -1,6 +1,7 @@
 // Client requests and their paths through the nodes, derived from the recording of either kind of
 // world.
 #pragma once
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -75,11 +76,27 @@ struct Hop {
   bool awaited = false;  // A relay that a call's reply had to wait for.
   // Tells apart the calls that one handler makes to one group. All attempts of a call share it.
   std::uint64_t call = 0;
+  bool is_delivery = false;       // From a topic to the service that subscribes to it.
   bool outlasts_request = false;  // It publishes a message, or follows from one.
   // A call's endpoint or operation, or else its message type; and its key, if it names one.
   std::string name{}, key{};
 };
 inline constexpr core::Time kNever = core::Time::max();
+
+// Where the time of a request goes. `callee` is the rest of the time at another node, or waiting for one.
+enum class Cause : std::uint8_t { cpu, disk, network, queue, lock, callee };
+constexpr auto names(Cause) {
+  return std::array<std::string_view, 6>{"CPU", "disk", "network", "queue", "lock", "callee"};
+}
+
+// A stretch in which a request is held up by one resource of one node.
+struct Stall {
+  core::Time from{}, until{};
+  core::NodeId node{};
+  Cause cause{};
+  bool awaits_core = false;                // For the CPU: it does not have it yet.
+  std::size_t delivery = timeline::kNone;  // The hop whose message it holds up, if not the request.
+};
 
 struct Trace {
   Request request;
@@ -90,8 +107,15 @@ struct Trace {
   core::Time until{};  // When the last hop ended. Relays may outlast the request.
   // Time spent per node, largest first; kNobody: the network, and the client's own waiting.
   std::vector<std::pair<core::NodeId, core::Duration>> shares;
-  std::string sentence;  // "1.52 s: 61 % in the queue of S2, 18 % at S2, 12 % backing off"
+  std::string
+      sentence;  // "1.52 s: 61 % in the queue of S2, 18 % on the CPU of S2, 12 % backing off"
   std::string reason{};  // Where and why it failed, if it did.
+  // Only from trace_request(). Where they overlap, the first counts.
+  std::vector<Stall> stalls{};
+  // By Cause. Each adds up to its time: the request's, and that from its message's arrival at
+  // the topic until the last subscriber has processed it.
+  using Division = std::array<core::Duration, names(Cause{}).size()>;
+  Division division{}, message_division{};
 };
 
 // Traces requests while a run is read. The cost per request is proportional to its messages,
@@ -117,6 +141,7 @@ class RequestTracer {
 
   void begin(std::size_t row, const record::Event& e, core::BytesView body);
   void on_child(std::size_t row, const record::Event& e, core::BytesView body);
+  void on_topic_fact(const record::Event& e, core::BytesView body);
   void on_completion(std::size_t row, const record::Event& e, core::BytesView body);
   void on_call(std::size_t row, const record::Event& e, const core::CallIds& call);
   void on_reply(std::size_t row, const record::Event& e, const core::CallIds& call);

@@ -16,7 +16,7 @@ struct FollowedKey : testing::Test {
   void begin(const char* servers, world::SettingValues settings = {},
              world::SettingValues asks = {}) {
     asks.emplace_back("active", "off");
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.link.delay = 1ms;
     system.groups.push_back({"servers", catalog::find_kind(servers), 3, {}, std::move(settings)});
     system.groups.push_back(
@@ -128,7 +128,7 @@ TEST_F(FollowedKey, AnEntryOfAnIsolatedLeaderStaysUncommittedUntilItIsDiscarded)
 }
 
 TEST_F(FollowedKey, ACacheHasALaneFromItsFillToItsNextMissAndAProxyHasNone) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups.push_back({"store", catalog::find_kind("service"), 1, {}, {}});
   system.groups.push_back({"cache",

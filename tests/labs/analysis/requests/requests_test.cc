@@ -29,16 +29,17 @@ world::Group closed_loop(world::SettingValues settings) {
 // Users, a proxy, two services, and a store behind them.
 struct Followed : testing::Test {
   void play(world::SettingValues store, const std::vector<std::string>& commands = {}) {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.link.delay = 1ms;
     system.groups.push_back(group("stores", "service", 1, {}, std::move(store)));
     system.groups.push_back(group("services", "service", 2, {"stores"},
-                                  {{"time", "1ms"},
+                                  {{"time", "exponential(1ms)"},
                                    {"to.stores.timeout", "50ms"},
                                    {"to.stores.retry.attempts", "3"},
                                    {"to.stores.retry.base", "10ms"}}));
-    system.groups.push_back(group("proxies", "proxy", 1, {"services"},
-                                  {{"time", "1ms"}, {"to.services.health_checks", "off"}}));
+    system.groups.push_back(
+        group("proxies", "proxy", 1, {"services"},
+              {{"time", "exponential(1ms)"}, {"to.services.health_checks", "off"}}));
     system.groups.push_back(
         group("users", "users", 1, {"proxies"}, {{"rate", "20"}, {"deadline", "1s"}}));
     record_for(system, loopback ? 1s : 3s, commands);
@@ -93,7 +94,7 @@ TEST_F(Followed, EveryRequestHasADurationAndAnOutcome) {
 
 TEST_F(Followed, ItsPathIsKnownOverRealSocketsToo) {
   loopback = true;
-  play({{"time", "5ms"}, {"shape", "constant"}});
+  play({{"time", "5ms"}});
   std::size_t traced = 0;
   for (const auto& request : all.all()) {
     if (request.outcome != core::Outcome::ok) continue;
@@ -113,7 +114,7 @@ TEST_F(Followed, ItsPathIsKnownOverRealSocketsToo) {
 }
 
 TEST_F(Followed, ItsPathCoversAllNodesThatWorkedOnIt) {
-  play({{"time", "40ms"}, {"shape", "constant"}, {"workers", "100"}});
+  play({{"time", "40ms"}, {"workers", "100"}});
   const auto trace = requests::trace_request(*line, all.all().at(3));
   ASSERT_EQ(trace.hops.size(), 3u);
   EXPECT_EQ(trace.client, node("users-1"));
@@ -130,12 +131,12 @@ TEST_F(Followed, ItsPathCoversAllNodesThatWorkedOnIt) {
   for (const auto& [who, time] : trace.shares) shared += time;
   EXPECT_EQ(shared, trace.request.took) << "all of its time was spent somewhere";
   EXPECT_EQ(trace.shares.at(0).first, trace.hops[2].to) << "the store is slow";
-  EXPECT_NE(trace.sentence.find(" % at "), std::string::npos) << trace.sentence;
+  EXPECT_NE(trace.sentence.find(" % on the CPU of stores-1"), std::string::npos) << trace.sentence;
 }
 
 TEST_F(Followed, UnansweredAttemptsAreReported) {
   // Responses take 80 ms, and every timeout is at most 50 ms.
-  play({{"time", "80ms"}, {"shape", "constant"}, {"workers", "100"}});
+  play({{"time", "80ms"}, {"workers", "100"}});
   const auto trace = requests::trace_request(*line, slowest());
   std::vector<Hop> tries;
   for (const Hop& hop : trace.hops)
@@ -147,7 +148,7 @@ TEST_F(Followed, UnansweredAttemptsAreReported) {
 }
 
 TEST_F(Followed, QueueingIsDistinguishedFromWork) {
-  play({{"time", "30ms"}, {"shape", "constant"}, {"workers", "1"}});
+  play({{"time", "30ms"}, {"workers", "1"}});
   std::size_t waited = 0;
   std::string sentences;
   for (const auto& request : all.all()) {
@@ -168,14 +169,11 @@ TEST_F(Followed, QueueingIsDistinguishedFromWork) {
 // Its worker is free while it waits for a majority, and the response is sent once the majority has
 // agreed.
 TEST_F(Followed, WaitingForAMajorityIsDistinguishedFromWork) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
-  system.groups.push_back(group("stores", "ranges", 3, {},
-                                {{"ranges", "1"},
-                                 {"workers", "1"},
-                                 {"time", "20ms"},
-                                 {"shape", "constant"},
-                                 {"queue.length", "100"}}));
+  system.groups.push_back(
+      group("stores", "ranges", 3, {},
+            {{"ranges", "1"}, {"workers", "1"}, {"time", "20ms"}, {"queue.length", "100"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"},
                                 {{"to.stores.timeout", "2s"}, {"to.stores.retry.attempts", "1"}}));
   system.groups.push_back(group("users", "users", 1, {"services"},
@@ -199,10 +197,10 @@ TEST_F(Followed, WaitingForAMajorityIsDistinguishedFromWork) {
 }
 
 TEST_F(Followed, AHedgeIsLabeledAndTheSlowerAttemptIsNotAFailure) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
-  system.groups.push_back(group("stores", "service", 3, {},
-                                {{"time", "2ms"}, {"slow_share", "0.1"}, {"slow_factor", "30"}}));
+  system.groups.push_back(
+      group("stores", "service", 3, {}, {{"time", "90%*exponential(2ms)+10%*exponential(60ms)"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"},
                                 {{"to.stores.health_checks", "off"},
                                  {"to.stores.hedge.on", "on"},
@@ -263,7 +261,7 @@ TEST_F(Followed, LostMessagesAreReported) {
 
 TEST_F(Followed, OtherClientsAreFollowedLikewise) {
   for (const char* servers : {"raft", "paxos", "replica", "dynamo"}) {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.link.delay = 1ms;
     system.groups.push_back(group("servers", servers, 3, {}, {}));
     system.groups.push_back(closed_loop({{"sessions", "1"}, {"mix.reads", "0.5"}}));
@@ -288,7 +286,7 @@ TEST_F(Followed, OtherClientsAreFollowedLikewise) {
 
 struct Relayed : Followed {
   void record_store(const char* servers, world::SettingValues settings, world::SettingValues load) {
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.link.delay = 2ms;
     system.groups.push_back(group("servers", servers, 3, {}, std::move(settings)));
     system.groups.push_back(closed_loop(std::move(load)));
@@ -339,7 +337,8 @@ TEST_F(Relayed, OnlySynchronousReplicationIsWaitedFor) {
                  {{"mix.reads", "0"}, {"sessions", "1"}, {"think", "20ms"}});
     for (const auto& trace : traces(core::Function::put, 1s, 1400ms)) {
       EXPECT_EQ(awaits(trace), sync);
-      EXPECT_EQ(trace.sentence.find("% waiting for S") != std::string::npos, sync)
+      EXPECT_EQ(trace.division[static_cast<std::size_t>(requests::Cause::network)],
+                core::Duration(sync ? 8ms : 4ms))
           << trace.sentence;
       EXPECT_EQ(trace.until > trace.request.at + trace.request.took, !sync);
     }
@@ -348,7 +347,7 @@ TEST_F(Relayed, OnlySynchronousReplicationIsWaitedFor) {
 
 // The leader replicates when a worker's timer fires, not when the request arrives.
 TEST_F(Relayed, ReplicationThatATimerStartedIsFoundFromTheReply) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups.push_back(group("stores", "ranges", 3, {}, {{"ranges", "1"}, {"time", "2ms"}}));
   system.groups.push_back(group("services", "service", 1, {"stores"}, {}));
@@ -363,7 +362,7 @@ TEST_F(Relayed, ReplicationThatATimerStartedIsFoundFromTheReply) {
 
 TEST_F(Relayed, ReplicasAreFollowedOverRealSocketsToo) {
   loopback = true;
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.groups.push_back(group("servers", "dynamo", 3, {}, {}));
   system.groups.push_back(closed_loop({{"mix.reads", "0"}, {"sessions", "1"}, {"think", "10ms"}}));
   record_for(system, 100ms);
@@ -382,14 +381,13 @@ TEST_F(Relayed, ReplicasAreFollowedOverRealSocketsToo) {
 }
 
 TEST_F(Relayed, AJobIsFollowedThroughItsQueueAndEveryAttempt) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups.push_back(
       group("queue", "queue", 1, {"workers"}, {{"retry_delay", "30ms"}, {"max_attempts", "100"}}));
   system.groups.push_back(group("producers", "producer", 1, {"queue"}, {{"rate", "30"}}));
   system.groups.push_back(group("workers", "service", 2, {},
                                 {{"time", "20ms"},
-                                 {"shape", "constant"},
                                  {"errors", "0.3"},
                                  {"to.queue.concurrency", "1"},
                                  {"to.queue.retry_pause", "0s"},
@@ -415,7 +413,7 @@ TEST_F(Relayed, AJobIsFollowedThroughItsQueueAndEveryAttempt) {
 }
 
 TEST_F(Relayed, APublicationIsFollowedToEverySubscriber) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups.push_back(group("broker", "topic-broker", 1, {"readers"}, {}));
   system.groups.push_back(group("publisher", "users", 1, {"broker"}, {{"rate", "20"}}));
@@ -423,13 +421,13 @@ TEST_F(Relayed, APublicationIsFollowedToEverySubscriber) {
   record_for(system, 2s);
   for (const auto& trace : traces(core::Function::call, 100ms, 1s)) {
     EXPECT_EQ(trace.hops.at(0).end, Hop::HopOutcome::answered);
-    EXPECT_EQ(receivers(trace, Hop::HopOutcome::delivered),
+    EXPECT_EQ(receivers(trace, Hop::HopOutcome::processed),
               (std::set{node("readers-1"), node("readers-2")}));
   }
 }
 
 TEST_F(Relayed, ARecordIsFollowedToTheReplicasOfItsPartitionAndToItsConsumer) {
-  world::System system;
+  world::System system{.machine = world::ideal_machine()};
   system.link.delay = 1ms;
   system.groups.push_back(group("brokers", "broker", 3, {}, {}));
   system.groups.push_back(group("controller", "controller", 1, {"brokers"}, {}));
@@ -460,7 +458,7 @@ TEST_F(Relayed, ARecordIsFollowedToTheReplicasOfItsPartitionAndToItsConsumer) {
 }
 
 TEST_F(Followed, ATimeoutIsToldFromTheBackOffAfterIt) {
-  play({{"time", "80ms"}, {"shape", "constant"}, {"workers", "100"}});
+  play({{"time", "80ms"}, {"workers", "100"}});
   const auto trace = requests::trace_request(*line, slowest());
   std::vector<Hop> tries;
   std::copy_if(trace.hops.begin(), trace.hops.end(), std::back_inserter(tries),
@@ -478,7 +476,7 @@ TEST_F(Followed, ATimeoutIsToldFromTheBackOffAfterIt) {
 TEST_F(Followed, ACacheSaysWhetherItHadTheKeyAndAFillIsNoRetry) {
   for (const bool aside : {false, true}) {
     all = {};
-    world::System system;
+    world::System system{.machine = world::ideal_machine()};
     system.link.delay = 1ms;
     system.groups.push_back(group("stores", "service", 1, {}, {}));
     if (aside) system.groups.push_back(group("cache", "cache", 1, {}, {}));

@@ -1,0 +1,181 @@
+#include "labs/analysis/requests/critical_path.h"
+
+#include <algorithm>
+#include <map>
+
+#include "labs/engine/catalog/kinds.h"
+#include "mechanisms/core/codec.h"
+
+namespace requests {
+namespace {
+
+using record::Event;
+using record::EventKind;
+
+// A disk may have been busy since before the request began.
+constexpr std::size_t kEarlierRows = 5'000;
+
+// A damaged file may have any number here.
+core::Duration length_of(const Event& e) {
+  const double ms = e.value > 0 ? std::min(e.value, 3600e3) : 0;
+  return core::Duration(static_cast<core::Duration::rep>(ms * 1e6 + 0.5));
+}
+
+class PathWalker {
+ public:
+  PathWalker(const timeline::Timeline& line, Trace& trace)
+      : line_(line), run_(line.recording()), trace_(trace) {}
+
+  void find() {
+    const std::size_t first = trace_.request.row - std::min(trace_.request.row, kEarlierRows);
+    const std::size_t last = std::min({run_.first_at_or_after(trace_.until + core::Duration(1)),
+                                       line_.rows(), first + kTracedRows});
+    std::size_t row = first;
+    if (first < last)
+      run_.visit(first, last,
+                 [&](const Event& e, core::BytesView body) { note_event(row++, e, body); });
+    if (last_client_step_)
+      walk_back(*last_client_step_, trace_.request.at + trace_.request.took, trace_.request.at);
+    for (const auto& [hop, cause] : last_subscriber_steps_) {
+      delivery_ = hop;
+      if (const auto step = event_with_id(cause))
+        walk_back(*step, trace_.hops[hop].ended, trace_.hops[hop].arrived);
+    }
+  }
+
+ private:
+  struct Setting {
+    Event arm;
+    core::Time due;
+  };
+
+  struct Arrival {
+    core::Time at;
+    std::uint64_t send = 0;
+  };
+
+  void note_event(std::size_t row, const Event& e, core::BytesView body) try {
+    if (e.kind == EventKind::arm) {
+      const auto timer = core::decode<record::TimerSetting>(body);
+      armed_[{e.node, e.type, static_cast<double>(timer.key)}] = {e, timer.due};
+    } else if (e.kind == EventKind::timer) {
+      if (const auto set = armed_.extract({e.node, e.type, e.value})) rung_[e.id] = set.mapped();
+    } else if (e.kind == EventKind::busy) {
+      const bool is_cpu = run_.name(e.type) == core::name_of(core::Resource::cpu);
+      if (is_cpu) computing_[e.ref] = length_of(e);
+      else disk_times_[e.node].push_back(e);
+    } else if (e.kind == EventKind::deliver) {
+      Arrival& first = last_arrivals_[{e.peer, e.node}];
+      if (first.send != 0 && first.at == e.at - length_of(e)) held_behind_[e.id] = first.send;
+      else first = {.at = e.at - length_of(e), .send = e.ref};
+    } else if (e.kind == EventKind::topic) {
+      for (std::size_t i = 0; i < trace_.hops.size(); ++i)
+        if (const Hop& hop = trace_.hops[i];
+            hop.is_delivery && hop.to == e.node && hop.ended == e.at)
+          last_subscriber_steps_[i] = e.ref;
+    } else if (e.kind == EventKind::metric && is_lock_wait(e.type)) {
+      if (e.at - length_of(e) >= trace_.request.at)
+        lock_waits_[e.ref] = std::max(lock_waits_[e.ref], length_of(e));
+    }
+    const bool is_step = e.kind == EventKind::deliver || e.kind == EventKind::timer;
+    if (is_step && e.node == trace_.client && row < trace_.request.end &&
+        trace_.request.end != timeline::kNone)
+      last_client_step_ = e;
+  } catch (const core::Malformed&) {}
+
+  bool is_lock_wait(record::NameId name) {
+    const auto [entry, is_new] = lock_metrics_.try_emplace(name);
+    if (const core::Metric* metric = is_new ? catalog::find_metric(run_.name(name)) : nullptr)
+      entry->second = metric->meaning == core::Metric::Meaning::lock_wait;
+    return entry->second;
+  }
+
+  std::optional<Event> event_with_id(std::uint64_t id) const {
+    const std::size_t row = line_.row_of(id);
+    return row < line_.rows() ? std::optional(run_.at(row).event) : std::nullopt;
+  }
+
+  // `released`: when the effects of this step took place.
+  void walk_back(Event step, core::Time released, core::Time stop) {
+    while (released > stop) {
+      add_step(step, released);
+      const std::optional<Event> before = add_arrival(step);
+      const std::optional<Event> cause = before ? event_with_id(before->ref) : std::nullopt;
+      if (!cause || cause->id >= step.id) return;
+      step = *cause;
+      released = before->at;
+    }
+  }
+
+  void add_step(const Event& step, core::Time released) {
+    if (const auto lock = lock_waits_.find(step.id); lock != lock_waits_.end())
+      add({step.at - lock->second, step.at, step.node, Cause::lock});
+    if (const auto cpu = computing_.find(step.id); cpu != computing_.end())
+      add({step.at, step.at + cpu->second, step.node, Cause::cpu});
+    // Its effects wait for the disk or, on a node that has been slowed down, for the step itself.
+    const auto& syncs = disk_times_[step.node];
+    const bool uses_disk = std::ranges::any_of(
+        syncs, [&](const Event& sync) { return sync.at >= step.at && sync.at < released; });
+    add({step.at, released, step.node, uses_disk ? Cause::disk : Cause::cpu});
+  }
+
+  // Returns the send or the setting of a timer that has led to this step.
+  std::optional<Event> add_arrival(const Event& step) {
+    if (step.kind == EventKind::deliver) {
+      add_inbox_wait(step, step.at - length_of(step));
+      const std::optional<Event> send = event_with_id(step.ref);
+      if (send) add_wait_behind(step, *send);
+      return send;
+    }
+    const auto set = rung_.find(step.id);
+    if (set == rung_.end()) return std::nullopt;
+    const auto& [arm, due] = set->second;
+    if (arm.value > 0) {
+      add({due - length_of(arm), due, step.node, Cause::cpu});
+      add({arm.at, due - length_of(arm), step.node, Cause::cpu, true});
+    }
+    add_inbox_wait(step, due);
+    return arm;
+  }
+
+  // A link keeps its order, so a message waits for an earlier one that is still being computed.
+  void add_wait_behind(const Event& delivery, const Event& send) {
+    const auto held = held_behind_.find(delivery.id);
+    const auto earlier = held == held_behind_.end() ? std::nullopt : event_with_id(held->second);
+    const auto cpu = earlier ? computing_.find(earlier->ref) : computing_.end();
+    if (cpu != computing_.end())
+      add({send.at, earlier->at + cpu->second, send.node, Cause::cpu, true});
+  }
+
+  void add_inbox_wait(const Event& step, core::Time since) {
+    for (const Event& sync : disk_times_[step.node])
+      add({std::max(since, sync.at), std::min(step.at, sync.at + length_of(sync)), step.node,
+           Cause::disk});
+    add({since, step.at, step.node, Cause::cpu, true});
+  }
+
+  void add(const Stall& stall) {
+    if (stall.from < stall.until) trace_.stalls.emplace_back(stall).delivery = delivery_;
+  }
+
+  const timeline::Timeline& line_;
+  const record::Recording& run_;
+  Trace& trace_;
+  std::optional<Event> last_client_step_;                       // It has ended the request.
+  std::map<std::size_t, std::uint64_t> last_subscriber_steps_;  // By delivery.
+  std::size_t delivery_ = timeline::kNone;                      // The one that is being walked.
+  std::map<std::tuple<core::NodeId, record::NameId, double>, Setting> armed_;
+  // By the event that began a step.
+  std::map<std::uint64_t, Setting> rung_;
+  std::map<std::uint64_t, core::Duration> computing_, lock_waits_;
+  std::map<std::pair<core::NodeId, core::NodeId>, Arrival> last_arrivals_;  // By link.
+  std::map<std::uint64_t, std::uint64_t> held_behind_;  // A delivery, and the send that led it.
+  std::map<core::NodeId, std::vector<Event>> disk_times_;
+  std::map<record::NameId, bool> lock_metrics_;
+};
+
+}  // namespace
+
+void find_stalls(const timeline::Timeline& line, Trace& trace) { PathWalker(line, trace).find(); }
+
+}  // namespace requests
