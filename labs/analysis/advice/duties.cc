@@ -99,8 +99,8 @@ RequestEffects DutyChecker::own_effects(const CallGraph::Visit& visit) const {
   for (const handlers::ParallelActions& step : visit.handler) {
     core::Duration longest{};  // They share one worker.
     for (const handlers::Action& action : step)
-      if (action.is_work() && !action.is_conditional() && !action.each)
-        longest = std::max(longest, action.work_time());
+      if (action.needs_core() && !action.is_conditional() && !action.each)
+        longest = std::max(longest, action.work_time().mean());
     effects.work += longest;
     if (std::ranges::any_of(step, may_end_handler)) break;
   }

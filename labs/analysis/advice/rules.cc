@@ -34,7 +34,7 @@ std::map<std::string, std::string> fixed_settings(world::Group group) {
 
 std::string changed_group(const world::Group& given, const world::Group* group) {
   const auto shape = [&](const world::Group& g) {
-    return std::tuple(g.kind->name, g.count, g.shards, g.cells,
+    return std::tuple(g.kind->name, g.count, g.shards, g.cells, g.machine,
                       given.place.empty() ? given.place : g.place, fixed_settings(g));
   };
   if (group != nullptr && shape(*group) == shape(given)) return "";
@@ -44,12 +44,12 @@ std::string changed_group(const world::Group& given, const world::Group* group) 
 std::string shortened_time(const world::Group& group) {
   const std::string_view setting = group.kind->descriptor.workers.time;
   const auto info = std::ranges::find(group.kind->settings, setting, &core::SettingInfo::name);
-  core::Duration least{}, time{};
+  core::Distribution least, time;
   if (info == group.kind->settings.end() || !core::parse(info->initial, least)) return "";
   for (const auto& [name, value] : group.settings)
-    if (name == setting && core::parse(value, time) && time < least)
+    if (name == setting && core::parse(value, time) && time.mean() < least.mean())
       return "Faster code is not for sale. Set `" + group.name + "." + name + "` to at least " +
-             info->initial + ".";
+             core::text(least.mean()) + ".";
   return "";
 }
 
@@ -69,6 +69,10 @@ std::string broken_group_rule(const Exercise& exercise, const world::System& sys
   for (const auto& [name, value] : group.settings)
     if (handlers::without_version(name) != name)
       return "An answer has one version. Remove `" + group.name + "." + name + "`.";
+  for (const auto& [name, value] : group.machine)
+    if (name != "cores" || value == "0")
+      return "The machines are given, though you may buy more cores. Remove `" + group.name +
+             ".machine." + name + "`.";
   if (!group.kind->descriptor.generates_load()) return shortened_time(group);
   if (std::ranges::count(exercise.given, group.name) == 0)
     return "The users are given. Remove `" + group.name + "`.";
@@ -107,7 +111,8 @@ std::string broken_rule(const Exercise& exercise, const review::Design& design) 
   const world::System reference =
       guide::parse_system_toml(exercise.solutions.front().system, catalog::kind_resolver());
   if (environment_of(system) != environment_of(reference))
-    return "The network, the disks and the checks are given. Put their settings back as they were.";
+    return "The network, the machines and the checks are given. Put their settings back as they "
+           "were.";
   for (const std::string& name : exercise.given)
     if (auto why = changed_group(*reference.find(name), system.find(name)); !why.empty())
       return why;

@@ -43,8 +43,8 @@ void add_part(const toml::table& part, Candidate& candidate, Blueprint& blueprin
   blueprint.system += text_at(part, "system");
   if (part.contains("layout")) CHECK(core::parse(text_at(part, "layout"), blueprint.layout));
   blueprint.nodes_per_place = part["nodes_per_place"].value_or(blueprint.nodes_per_place);
-  blueprint.read_messages = part["read_messages"].value_or(blueprint.read_messages);
-  blueprint.write_messages = part["write_messages"].value_or(blueprint.write_messages);
+  blueprint.read_cpu = part["read_cpu"].value_or(blueprint.read_cpu);
+  blueprint.write_cpu = part["write_cpu"].value_or(blueprint.write_cpu);
 }
 
 Candidate make_candidate(const toml::table& selection, const toml::table& branch,

@@ -65,12 +65,11 @@ std::vector<std::string> counts_for_peak(const world::System& system, const Need
 
 // How many groups of its size the store needs for the peak.
 std::size_t groups_for(const Blueprint& blueprint, const Needs& needs) {
-  const double messages = (1 - needs.write_share) * blueprint.read_messages +
-                          needs.write_share * blueprint.write_messages;
-  const double step_time = std::chrono::duration<double>(needs.assumptions.step_time).count();
+  const double microseconds =
+      (1 - needs.write_share) * blueprint.read_cpu + needs.write_share * blueprint.write_cpu;
+  const double share = microseconds / 1e6 / world::MachineSpec{}.cores;
   const std::size_t nodes = needs.places(blueprint.layout).size() * blueprint.nodes_per_place;
-  return std::min(units_for(needs.requirements.peak * messages * step_time),
-                  kMaxStoreNodes / nodes);
+  return std::min(units_for(needs.requirements.peak * share), kMaxStoreNodes / nodes);
 }
 
 }  // namespace

@@ -9,8 +9,8 @@ struct Blueprint {
   std::vector<std::string> settings{};  // Likewise: `store.timeout=$timeout`.
   Layout layout{};
   std::size_t nodes_per_place = 1;
-  // How many messages the busiest node of a shard handles for each request.
-  double read_messages = 1, write_messages = 1;
+  // The CPU time of a request at the busiest node of a shard.
+  double read_cpu = 50, write_cpu = 150;  // In microseconds.
 };
 
 std::size_t shards_for(const Blueprint& blueprint, const Needs& needs);

@@ -6,7 +6,6 @@
 
 #include "labs/analysis/capacity/call_graph.h"
 #include "labs/analysis/capacity/hit_rate.h"
-#include "labs/analysis/review/assumptions.h"
 #include "labs/engine/world/mesh/mesh.h"
 
 namespace catalog {
@@ -48,7 +47,9 @@ class CapacityModel {
   std::vector<double> visit_rates(double times, const HitRates& hits) const;
   double hit_rate(std::size_t cache, const std::vector<double>& rates) const;
   std::vector<double> worker_times(const HitRates& hits) const;
-  double workers_of(std::size_t group) const;
+  double cpu_time(const CallGraph::Visit& visit) const;
+  double serving_nodes(std::size_t group) const;
+  double service_capacity(std::size_t group, double worker_time, double cpu) const;
   double closed_loop_capacity(std::size_t store) const;
 
   const world::System& system_;
@@ -135,7 +136,7 @@ std::vector<double> CapacityModel::worker_times(const HitRates& hits) const {
     for (std::size_t step = 0; step < visit.handler.size(); ++step)
       for (const handlers::Action& action : visit.handler[step]) {
         if (!action.is_work()) continue;
-        steps[step] = std::max(steps[step], seconds(action.work_time()));
+        steps[step] = std::max(steps[step], seconds(action.work_time().mean()));
         held_steps = std::max(held_steps, step + 1);
       }
     const auto protocol = load.replication.value_or(core::LoadModel::Replication{});
@@ -148,14 +149,34 @@ std::vector<double> CapacityModel::worker_times(const HitRates& hits) const {
   return held;
 }
 
-double CapacityModel::workers_of(std::size_t group) const {
+double CapacityModel::cpu_time(const CallGraph::Visit& visit) const {
+  const world::Group& group = system_.groups[visit.group];
+  const world::MachineSpec machine = system_.machine_of(group);
+  const core::Costs& costs = group.kind->descriptor.costs;
+  const auto messages = static_cast<double>(2 + 2 * visit.calls.size());
+  double time = service_time(visit.group) +
+                machine.overhead * (messages * seconds(costs.message) + seconds(costs.request));
+  for (const handlers::ParallelActions& step : visit.handler)
+    for (const handlers::Action& action : step)
+      if (action.needs_core()) time += seconds(action.work_time().mean());
+  return machine.slowdown * time;
+}
+
+// Its workers or its cores, whichever are full first.
+double CapacityModel::service_capacity(std::size_t group, double worker_time, double cpu) const {
+  const double by_workers = graph_.loads[group].service->workers / worker_time;
+  const double cores = system_.machine_of(system_.groups[group]).cores;
+  return serving_nodes(group) *
+         (cores > 0 && cpu > 0 ? std::min(by_workers, cores / cpu) : by_workers);
+}
+
+double CapacityModel::serving_nodes(std::size_t group) const {
   const auto& service = *graph_.loads[group].service;
   const world::Group& members = system_.groups[group];
   const auto nodes = static_cast<double>(members.shard_size());
   const auto leaders = static_cast<double>(service.leaders.value_or(members.shard_size()));
   // The node with the most leaders is full first.
-  return leaders / std::ceil(leaders / nodes) *
-         static_cast<double>(members.cluster_count() * service.workers);
+  return leaders / std::ceil(leaders / nodes) * static_cast<double>(members.cluster_count());
 }
 
 // Little's law: throughput is the number of sessions divided by the time each waits for a response.
@@ -176,9 +197,12 @@ double CapacityModel::closed_loop_capacity(std::size_t store) const {
   if (sessions <= 0) return 0;
   const double read_share = reads / sessions;
   const double write_share = 1 - read_share;
+  // A write is synced wherever it stops on its way, and any request may wait for one under way.
+  const double sync = seconds(system_.machine_of(system_.groups[store]).sync);
   const double waits =
       (read_share * replication->read_delays + write_share * replication->write_delays) *
-      mean_delay();
+          mean_delay() +
+      (write_share * replication->write_delays / 2 + 1) * sync;
   if (waits <= 0) return 0;
   const double most = sessions / (waits + rests / sessions);
   return replication->max_write_rate > 0 && write_share > 0
@@ -195,17 +219,19 @@ std::vector<GroupLoad> CapacityModel::loads_at(double times) const {
     rates = visit_rates(times, hits);
   }
   std::vector<GroupLoad> loads(system_.groups.size());
-  std::vector<double> busy_workers(loads.size());
+  std::vector<double> busy_workers(loads.size()), busy_cores(loads.size());
   const std::vector<double> held = worker_times(hits);
   for (std::size_t i = 0; i < rates.size(); ++i) {
     loads[graph_.visits[i].group].offered += rates[i];
     busy_workers[graph_.visits[i].group] += rates[i] * held[i];
+    busy_cores[graph_.visits[i].group] += rates[i] * cpu_time(graph_.visits[i]);
   }
   for (std::size_t i = 0; i < loads.size(); ++i) {
     const double time = loads[i].offered > 0 ? busy_workers[i] / loads[i].offered : service_time(i);
+    const double cpu = loads[i].offered > 0 ? busy_cores[i] / loads[i].offered : time;
     loads[i].asks = graph_.loads[i].source.has_value();
-    loads[i].capacity =
-        graph_.loads[i].service && time > 0 ? workers_of(i) / time : closed_loop_capacity(i);
+    loads[i].capacity = graph_.loads[i].service && time > 0 ? service_capacity(i, time, cpu)
+                                                            : closed_loop_capacity(i);
     if (const auto& model = graph_.loads[i].service; model && model->rate_limit > 0) {
       const double limit = model->rate_limit * nodes_in(i);
       loads[i].capacity = time > 0 ? std::min(loads[i].capacity, limit) : limit;
@@ -235,18 +261,20 @@ std::optional<std::size_t> CapacityModel::unknown_at(double times) const {
     for (const CallGraph::Call& call : visit.calls)
       if (call.action.each || call.action.limit || call.action.operation == handlers::kAcquire)
         return graph_.visits[call.visit].group;
-  const double step_time = seconds(
-      system_.step_time > core::Duration{} ? system_.step_time : review::Assumptions{}.step_time);
   const std::vector<GroupLoad> loads = loads_at(times);
   for (std::size_t i = 0; i < loads.size(); ++i) {
     const world::Group& group = system_.groups[i];
     if (loads[i].asks || loads[i].capacity > 0 ||
         group.kind->descriptor.provides.contains(core::Interface::membership))
       continue;
-    // At worst, one node of a shard gets two messages from each of them for every request.
-    const double messages = 2 * loads[i].offered * static_cast<double>(group.shard_size()) /
-                            static_cast<double>(group.cluster_count());
-    if (messages * step_time > 1) return i;
+    // At worst, every request is a write, and one node of a shard talks to all others for it.
+    const world::MachineSpec machine = system_.machine_of(group);
+    const core::Costs& costs = group.kind->descriptor.costs;
+    const double each = seconds(costs.request + costs.change) +
+                        4 * static_cast<double>(group.shard_size()) * seconds(costs.message);
+    const double cores = machine.slowdown * machine.overhead * each * loads[i].offered /
+                         static_cast<double>(group.cluster_count());
+    if (machine.cores > 0 && cores > machine.cores) return i;
   }
   return std::nullopt;
 }

@@ -1,30 +1,27 @@
 // What a review cannot measure: prices, and how often things fail. A design's `assumptions` block
 // overrides any of them. The defaults are round figures for a public cloud.
 #pragma once
+#include "labs/engine/world/machine/machine_spec.h"
 #include "mechanisms/core/settings.h"
 
 namespace review {
 
 struct Assumptions {
-  double node_price = 140;
-  std::uint32_t node_workers = 8;
+  double node_price = world::MachineSpec{}.monthly_price();
   double storage_price = 0.1;
   double zone_traffic_price = 0.01, region_traffic_price = 0.02, user_traffic_price = 0.09;
   double failed_request_price = 0.002;
   double node_failures = 6, zone_failures = 1, region_failures = 0.25;
   core::Duration repair_time = std::chrono::hours(1);
-  core::Duration step_time = std::chrono::microseconds(20);
   core::Duration warm_up = std::chrono::seconds(1);
   double simulated_rate = 4000;
   std::uint32_t search_runs = 24;
-  FIELDS(Assumptions, node_price, node_workers, storage_price, zone_traffic_price,
-         region_traffic_price, user_traffic_price, failed_request_price, node_failures,
-         zone_failures, region_failures, repair_time, step_time, warm_up, simulated_rate,
-         search_runs)
+  FIELDS(Assumptions, node_price, storage_price, zone_traffic_price, region_traffic_price,
+         user_traffic_price, failed_request_price, node_failures, zone_failures, region_failures,
+         repair_time, warm_up, simulated_rate, search_runs)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"node_price", "0", "1000000", "$/month", "The price of one node."},
-      core::Setting{"node_workers", "1", "10000", "workers",
-                    "A node with more workers than this costs more, in proportion."},
+      core::Setting{"node_price", "0", "1000000", "$/month",
+                    "The price of a medium machine. Other sizes cost more or less, in proportion."},
       core::Setting{"storage_price", "0", "1000", "$/GB",
                     "For a month, and for each copy of the data."},
       core::Setting{"zone_traffic_price", "0", "1000", "$/GB", "For traffic between zones."},
@@ -38,8 +35,6 @@ struct Assumptions {
       core::Setting{"region_failures", "0", "100", "/year", "How often each region is lost."},
       core::Setting{"repair_time", "1m", "24h", "",
                     "How long it takes until any of these is repaired."},
-      core::Setting{"step_time", "0", "10ms", "",
-                    "CPU time for one message, at a node without workers."},
       core::Setting{"warm_up", "100ms", "10min", "",
                     "How long caches and autoscalers get before a load is measured."},
       core::Setting{"simulated_rate", "100", "1000000", "/s",

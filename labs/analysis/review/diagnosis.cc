@@ -47,8 +47,9 @@ const world::Group& slowest_hop(const LoadResult& load, const world::Group& call
   }
   if (slowest != nullptr) return slowest_hop(load, *slowest, slowest_ms, visited);
   const Usage::Node& node = load.usage.nodes[nodes_of(load.system, caller.name).front()];
-  const double work_ms =
-      1000 * node.busy_seconds * number_of(caller, caller.kind->descriptor.workers.count);
+  const double work_ms = 1000 *
+                         node.busy_seconds[static_cast<std::size_t>(core::Resource::workers)] *
+                         number_of(caller, caller.kind->descriptor.workers.count);
   return silent != nullptr && work_ms <= node.answer_ms / 2 ? *silent : caller;
 }
 

@@ -156,13 +156,12 @@ Fix with_warning(Fix fix, const Verdict& broken) {
 }
 
 // One step smaller, with the factor by which that makes the rest busier. 0: it cannot be.
-double shrink_group(world::Group& group, const Assumptions& assumptions, std::size_t fewest) {
-  const std::string setting(group.kind->descriptor.workers.count);
-  if (const double workers = number_of(group, setting); workers > assumptions.node_workers) {
-    change_settings(
-        group, {{setting, std::to_string(std::max(assumptions.node_workers,
-                                                  static_cast<std::uint32_t>(workers * 0.75)))}});
-    return workers / number_of(group, setting);
+double shrink_group(const world::System& system, world::Group& group, std::size_t fewest) {
+  const std::uint32_t usual = machine_to_buy(system.machine).cores;
+  if (const std::uint32_t cores = system.machine_of(group).cores; cores > usual) {
+    const std::uint32_t fewer = std::max(usual, cores * 3 / 4);
+    group.change_machine("cores", std::to_string(fewer));
+    return static_cast<double>(cores) / fewer;
   }
   const std::size_t before = group.count, size = group.shard_size();
   const bool has_copies = !group.kind->calls_interfaces();
@@ -185,15 +184,15 @@ world::System cheaper_system(Examination& original, std::size_t fewest) {
     most = std::max(most, peak.usage.utilization(node));
   }
   const auto busy_if_shrunk = [&](world::Group group) {
-    const double factor = is_users(group) ? 0 : shrink_group(group, design.assumptions, fewest);
+    const double factor = is_users(group) ? 0 : shrink_group(system, group, fewest);
     return factor == 0 ? 1 : busy[group.name] * factor;
   };
   for (double excess = original.cost().total() - *design.requirements.budget; excess > 0;) {
     world::Group& group = *std::ranges::min_element(system.groups, {}, busy_if_shrunk);
     if (busy_if_shrunk(group) > 0.8) break;
-    excess -= price_of_nodes(group, design.assumptions);
-    busy[group.name] *= shrink_group(group, design.assumptions, fewest);
-    excess += price_of_nodes(group, design.assumptions);
+    excess -= price_of_nodes(system, group, design.assumptions);
+    busy[group.name] *= shrink_group(system, group, fewest);
+    excess += price_of_nodes(system, group, design.assumptions);
   }
   return system;
 }
@@ -202,12 +201,12 @@ std::vector<std::string> describe_savings(const world::System& before, const wor
   std::vector<std::string> titles;
   for (const world::Group& group : after.groups) {
     const world::Group& old = *before.find(group.name);
-    const std::string workers =
-        " of " + setting_of(group, group.kind->descriptor.workers.count) + " workers";
-    if (group.count != old.count || group.settings != old.settings)
+    const std::string cores =
+        " of " + strings::format_integer(after.machine_of(group).cores, "core");
+    if (group.count != old.count || group.machine != old.machine)
       titles.push_back("Leave " + wording::group(group.name) + " " +
                        strings::format_integer(group.count, "node") +
-                       (group.settings != old.settings ? workers : ""));
+                       (group.machine != old.machine ? cores : ""));
   }
   return titles;
 }

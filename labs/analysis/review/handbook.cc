@@ -72,6 +72,7 @@ Handbook read_handbook() {
                       .cache_lifetime = text_in(scaling["cache_lifetime"]),
                       .divide = words_in(scaling["divide"]),
                       .multiply = words_in(scaling["multiply"]),
+                      .serial_work = words_in(scaling["serial_work"]),
                       .connections = words_in(scaling["connections"])},
           .remedies = list_in(root["remedy"], remedy_in)};
 }

@@ -50,7 +50,7 @@ struct Handbook {
   } users;
   struct {
     std::string queue, cache_lifetime;
-    std::vector<std::string> divide, multiply;
+    std::vector<std::string> divide, multiply, serial_work;
     std::vector<std::string> connections;  // Their settings to divide.
   } scaling;
   std::vector<Remedy> remedies;

@@ -120,6 +120,16 @@ std::size_t spread_over_regions(world::System& system, const std::vector<core::L
   return regions.size();
 }
 
+// Each gets a core of its own.
+std::size_t set_workers(const world::System& system, world::Group& group, std::size_t count) {
+  const std::string setting(group.kind->descriptor.workers.count);
+  change_settings(group, {{setting, std::to_string(count)}});
+  const auto workers = static_cast<std::size_t>(number_of(group, setting));
+  if (workers > machine_to_buy(system.machine_of(group)).cores)
+    group.change_machine("cores", std::to_string(workers));
+  return workers;
+}
+
 // Returns the number for its title. `group` may be gone afterwards.
 std::size_t act(const Change& change, const Design& design, world::System& system,
                 world::Group& group) {
@@ -143,8 +153,7 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
       resize(group, nodes);
       return group.shards;
     case Action::add_workers:
-      change_settings(group, {{workers, std::to_string(grown(number_of(group, workers)))}});
-      return static_cast<std::size_t>(number_of(group, workers));
+      return set_workers(system, group, grown(number_of(group, workers)));
     case Action::spread_regions:
       return spread_over_regions(system, choose_regions(design, remedy.nodes));
     case Action::spread_zones:

@@ -101,12 +101,10 @@ void draw_verdicts(const review::Report& report, DesignFrame& frame) {
 }
 
 void draw_verdict_notes(const reports::Reviewed& reviewed) {
-  const core::Duration step = reviewed.design.assumptions.step_time;
-  if (step > review::Assumptions{}.step_time)
-    paragraph("These machines are small: a node without workers handles " +
-                  strings::format_integer(static_cast<std::size_t>(std::chrono::seconds(1) / step),
-                                          "message") +
-                  " a second. Real ones hold far more.",
+  if (const double overhead = reviewed.design.system.machine.overhead; overhead > 1)
+    paragraph("These machines are slow: messages and stores cost " +
+                  strings::format_count(overhead) +
+                  " times as much CPU as on real ones, which hold far more.",
               theme().muted, ui().fonts.small);
   const auto lacks_fix = [](const review::Verdict& verdict) {
     return verdict.status == Status::missed && !(verdict.fix && verdict.fix->is_enough);

@@ -27,7 +27,7 @@ double price_of_draft(const Draft& draft) {
       review::parse_assumptions(review::read_entries(draft.source, review::kAssumptionsBlock));
   double dollars = 0;
   for (const world::Group& group : billed_groups(draft))
-    dollars += review::price_of_nodes(group, prices);
+    dollars += review::price_of_nodes(draft.system, group, prices);
   return dollars;
 }
 

@@ -24,11 +24,8 @@ double latency_ms(const outcome::Requests& requests, double share) {
 }
 
 outcome::Account make_account(const world::World& world) {
-  outcome::AccountOptions options{.max_rows = 1 << 24, .max_latency = std::chrono::seconds(10)};
-  for (const record::NodeInfo& node : world.nodes())
-    options.step_times.push_back(
-        world.system().step_time_of(*world.system().find(node.group)->kind));
-  return outcome::Account(world.nodes(), options);
+  return outcome::Account(world.nodes(),
+                          {.max_rows = 1 << 24, .max_latency = std::chrono::seconds(10)});
 }
 
 // The world is built from the text, as it will be when the run is shown.

@@ -121,4 +121,8 @@ void change_actions(world::Group& group, const std::function<void(handlers::Acti
   }
 }
 
+world::MachineSpec machine_to_buy(const world::MachineSpec& machine) {
+  return machine.cores == 0 ? world::MachineSpec{} : machine;
+}
+
 }  // namespace review

@@ -11,6 +11,9 @@ namespace review {
 
 using Nodes = std::vector<core::NodeId>;
 
+// Nobody can buy a machine without limits, so a review takes a medium one in its place.
+world::MachineSpec machine_to_buy(const world::MachineSpec& machine);
+
 inline bool is_users(const world::Group& group) { return group.kind->descriptor.generates_load(); }
 bool is_active(const world::Group& group);  // They are users, who send requests by themselves.
 bool is_cache(const world::Group& group);

@@ -17,9 +17,12 @@ core::Duration stretched(core::Duration time, double factor) {
 }
 
 void multiply_setting(world::Group& group, std::string_view setting, double factor) {
+  const std::string value = setting_of(group, setting);
   core::Duration time{};
-  if (core::parse(setting_of(group, setting), time) && time > core::Duration{})
-    change_settings(group, {{std::string(setting), core::text(stretched(time, factor))}});
+  core::Distribution times;
+  if (core::parse(value, time)) times = stretched(time, factor);
+  else if (core::parse(value, times)) times = times.with_mean(stretched(times.mean(), factor));
+  if (times != core::Distribution()) change_settings(group, {{std::string(setting), times.text()}});
 }
 
 void divide_setting(world::Group& group, std::string_view setting, double scale) {
@@ -27,29 +30,52 @@ void divide_setting(world::Group& group, std::string_view setting, double scale)
   if (divided > 0) change_settings(group, {{std::string(setting), std::to_string(divided)}});
 }
 
-// A node whose workers need no time is as fast as one without any, at two steps for a request.
-void charge_for_free_work(world::Group& group, const Assumptions& assumptions) {
-  const std::string setting(group.kind->descriptor.workers.time);
-  if (core::Duration time{};
-      core::parse(setting_of(group, setting), time) && time == core::Duration{})
-    change_settings(group,
-                    {{setting, core::text(2 * assumptions.node_workers * assumptions.step_time)}});
+std::uint64_t divided(std::uint64_t amount, double scale) {
+  return static_cast<std::uint64_t>(std::ceil(static_cast<double>(amount) / scale));
 }
 
-void scale_group(world::Group& group, double scale) {
-  const core::WorkerSettings workers = group.kind->descriptor.workers;
-  if (const double count = number_of(group, workers.count); count > 0) {
-    divide_setting(group, workers.count, scale);
-    const double slowdown = number_of(group, workers.count) * scale / count;
-    multiply_setting(group, workers.time, slowdown);
-    change_actions(group, [&](handlers::Action& action) {
-      if (action.limit)
-        action.limit =
-            static_cast<std::uint64_t>(std::ceil(static_cast<double>(*action.limit) / scale));
-      if (action.is_work())
-        action.arguments = {core::text(stretched(action.work_time(), slowdown))};
-    });
+// Its cores are at least `slowdown` times slower, which leaves it more of them.
+world::MachineSpec scaled_machine(world::MachineSpec machine, double scale, double slowdown = 1) {
+  const double share = machine.cores / scale;
+  machine.cores = static_cast<std::uint32_t>(std::ceil(share * slowdown - 1e-9));
+  machine.slowdown *= machine.cores / share;
+  machine.disk_bandwidth = divided(machine.disk_bandwidth, scale);
+  machine.network_bandwidth = divided(machine.network_bandwidth, scale);
+  machine.page_read =
+      std::min<core::Duration>(stretched(machine.page_read, scale), std::chrono::seconds(1));
+  return machine;
+}
+
+// Returns how much slower each of the remaining workers has to be.
+double scale_workers(world::Group& group, double scale) {
+  const std::string_view setting = group.kind->descriptor.workers.count;
+  const double count = number_of(group, setting);
+  if (count == 0 || scale == 1) return 1;
+  divide_setting(group, setting, scale);
+  const double slowdown = number_of(group, setting) * scale / count;
+  change_actions(group, [&](handlers::Action& action) {
+    if (action.limit) action.limit = divided(*action.limit, scale);
+    if (const core::Distribution time = action.work_time();
+        action.is_work() && !action.needs_core())
+      action.arguments = {time.with_mean(stretched(time.mean(), slowdown)).text()};
+  });
+  return slowdown;
+}
+
+// `usual`: what the scaled system gives the groups that have no machines of their own.
+void scale_group(world::Group& group, const world::MachineSpec& real,
+                 const world::MachineSpec& usual, double scale) {
+  const world::MachineSpec machine = scaled_machine(real, scale, scale_workers(group, scale));
+  if (!is_users(group)) {
+    group.machine.clear();
+    if (machine != usual) {
+      group.change_machine("size", core::text(machine.size));
+      for (const auto& [name, value] : machine.changes()) group.change_machine(name, value);
+    }
   }
+  if (scale == 1) return;
+  for (const std::string& setting : handbook().scaling.serial_work)
+    multiply_setting(group, setting, scale * real.slowdown / machine.slowdown);
   // So that a value is read as often in its life as it would be.
   if (is_cache(group)) multiply_setting(group, handbook().scaling.cache_lifetime, scale);
   // A much shorter queue would overflow by chance.
@@ -136,13 +162,11 @@ world::System system_under_load(const Design& design, double rate, double scale)
   world::System system = design.system;
   if (std::ranges::any_of(system.groups, is_cache)) preload_where_possible(system);
   system.judge = false;
-  system.step_time = stretched(std::max(system.step_time, design.assumptions.step_time), scale);
+  system.machine = scaled_machine(machine_to_buy(design.system.machine), scale);
   for (std::uint64_t* bandwidth : {&system.link.bandwidth, &system.link.regions.bandwidth})
-    *bandwidth = static_cast<std::uint64_t>(std::ceil(static_cast<double>(*bandwidth) / scale));
-  for (world::Group& group : system.groups) {
-    charge_for_free_work(group, design.assumptions);
-    if (scale > 1) scale_group(group, scale);
-  }
+    *bandwidth = divided(*bandwidth, scale);
+  for (world::Group& group : system.groups)
+    scale_group(group, machine_to_buy(design.system.machine_of(group)), system.machine, scale);
 
   const std::vector<world::Group*> users = active_users(system);
   // A system without places is in one zone, and that is near its users.

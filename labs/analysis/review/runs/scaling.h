@@ -1,5 +1,5 @@
 // Puts a design's system under a load. One that is too high to simulate is divided by a scale, and so is
-// the capacity of every node: it loses workers, and when one is left, that gets slower. All nodes stay,
+// the capacity of every node: it loses workers and cores, and when one is left, that gets slower. All nodes stay,
 // and each is as busy as it would be, so knees and failovers carry over. Latency does only in part:
 // fewer and slower workers mean longer waits, so a scaled run errs on the slow side.
 #pragma once

@@ -30,11 +30,12 @@ double stored_bytes(const Design& design) {
 
 }  // namespace
 
-double price_of_nodes(const world::Group& group, const Assumptions& assumptions) {
+double price_of_nodes(const world::System& system, const world::Group& group,
+                      const Assumptions& assumptions) {
   if (is_users(group) || group.kind->descriptor.is_sidecar) return 0;
-  const double size =
-      number_of(group, group.kind->descriptor.workers.count) / assumptions.node_workers;
-  return static_cast<double>(group.count) * std::max(1.0, size) * assumptions.node_price;
+  const double size = machine_to_buy(system.machine_of(group)).monthly_price() /
+                      world::MachineSpec{}.monthly_price();
+  return static_cast<double>(group.count) * size * assumptions.node_price;
 }
 
 Cost cost_of(const Design& design, const LoadResult& usual) {
@@ -44,7 +45,7 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
   for (const world::Group& group : design.system.groups) {
     if (is_users(group)) continue;
     cost.items.push_back({wording::group(group.name), strings::format_integer(group.count, "node"),
-                          price_of_nodes(group, prices)});
+                          price_of_nodes(design.system, group, prices)});
     cost.nodes += cost.items.back().dollars;
   }
   const auto add_bytes = [&](const char* title, double bytes, double price) {

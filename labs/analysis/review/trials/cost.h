@@ -4,7 +4,8 @@
 
 namespace review {
 
-double price_of_nodes(const world::Group& group, const Assumptions& assumptions);
+double price_of_nodes(const world::System& system, const world::Group& group,
+                      const Assumptions& assumptions);
 Cost cost_of(const Design& design, const LoadResult& usual);
 // Of the requests that fail in a month.
 double cost_of_outages(const Cost& cost, double availability);

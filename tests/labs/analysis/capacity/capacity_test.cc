@@ -64,7 +64,7 @@ settings = { workers = 1, time = "1ms" }
 name = "servers"
 kind = "service"
 count = 3
-settings = { workers = 2, time = "20ms", slow_share = 0.1, slow_factor = 5, queue.length = 50 }
+settings = { workers = 2, time = '90%*20ms+10%*100ms', queue.length = 50 }
 )"},
                            {"a cache before a store", "store", R"(
 [[group]]
@@ -184,7 +184,7 @@ TEST(Capacity, OfClosedLoopUsersIsTheirAchievableRate) {
 name = "servers"
 kind = "service"
 count = 1
-settings = { workers = 1, time = "10ms", shape = "constant" }
+settings = { workers = 1, time = "10ms" }
 [[group]]
 name = "users"
 kind = "users"

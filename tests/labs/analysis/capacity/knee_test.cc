@@ -28,7 +28,7 @@ TEST(CapacityOfHandlers, FollowsWeightsCallsCachesAndTopics) {
   const world::System shop = template_design("shop").system;
   EXPECT_NEAR(load_of(shop, "catalog").offered, 180, 0.01);
   EXPECT_NEAR(load_of(shop, "payment").offered, 20, 0.01);
-  EXPECT_NEAR(load_of(shop, "payment").capacity, 16 / 0.021, 0.01);
+  EXPECT_NEAR(load_of(shop, "payment").capacity, 16 / (0.021 + 2 * 3e-6), 0.01);
   EXPECT_NEAR(load_of(shop, "mail").offered, 20, 0.01);
   EXPECT_NEAR(load_of(shop, "products").offered, 20, 1) << "each edit, and one miss after it";
 }
@@ -38,7 +38,7 @@ TEST(CapacityOfHandlers, AWorkerIsHeldUntilTheLastWork) {
     return load_of(template_design("shop", {"inventory.on.reserve=" + steps}).system, "inventory")
         .capacity;
   };
-  EXPECT_NEAR(capacity("work 1ms; payment.charge"), 16 / 0.002, 0.01);
+  EXPECT_NEAR(capacity("work 1ms; payment.charge"), 16 / (0.002 + 4 * 3e-6), 0.01);
   EXPECT_NEAR(capacity("payment.charge; work 1ms"), 16 / 0.025, 0.01);
 }
 

@@ -22,8 +22,9 @@ TEST(Review, TheKneeIsWhereTheWorkersAreFull) {
 }
 
 TEST(Review, AStoreWithoutWorkersHasAKneeToo) {
-  const LoadTest test =
-      run_load_test(design_of(kOneServer, {{"load", "100/s"}}, {{"step_time", "2ms"}}));
+  Design design = design_of(kOneServer, {{"load", "100/s"}});
+  guide::apply_settings(design.system, {"db.machine.cores=1", "db.machine.overhead=40"});
+  const LoadTest test = run_load_test(design);
   EXPECT_EQ(test.saturates, "db");
   EXPECT_LT(test.knee, 520);
 }
@@ -55,9 +56,7 @@ TEST(Review, AnAnomalyHappensWithinItsRun) {
 
 TEST(Review, CostsFollowTheAssumptions) {
   const Entries required{{"load", "200/s"}, {"data", "100 GB"}};
-  const Cost cost = *quick_review(design_of(kCachedStore, required,
-                                            {{"node_price", "10"}, {"node_workers", "1000"}}))
-                         .cost;
+  const Cost cost = *quick_review(design_of(kCachedStore, required, {{"node_price", "10"}})).cost;
   EXPECT_DOUBLE_EQ(cost.nodes, 90);
   EXPECT_DOUBLE_EQ(cost.storage, 3 * 100 * 0.1);
   EXPECT_GT(
