@@ -49,6 +49,7 @@ class CapacityModel {
   std::vector<double> worker_times(const HitRates& hits) const;
   double cpu_time(const CallGraph::Visit& visit) const;
   double serving_nodes(std::size_t group) const;
+  double imbalance(double nodes) const;
   double service_capacity(std::size_t group, double worker_time, double cpu) const;
   double closed_loop_capacity(std::size_t store) const;
 
@@ -176,7 +177,19 @@ double CapacityModel::serving_nodes(std::size_t group) const {
   const auto nodes = static_cast<double>(members.shard_size());
   const auto leaders = static_cast<double>(service.leaders.value_or(members.shard_size()));
   // The node with the most leaders is full first.
-  return leaders / std::ceil(leaders / nodes) * static_cast<double>(members.cluster_count());
+  const double all =
+      leaders / std::ceil(leaders / nodes) * static_cast<double>(members.cluster_count());
+  return members.kind->descriptor.has_routing_table ? all / imbalance(all) : all;
+}
+
+// Keys fall on nodes by chance, so the busiest has this many times its share: some standard
+// deviations of a binomial distribution more, as the largest of several normal draws has.
+double CapacityModel::imbalance(double nodes) const {
+  double keys = 0;
+  for (const core::LoadModel& load : graph_.loads)
+    if (load.source) keys = std::max(keys, static_cast<double>(load.source->keys.count));
+  if (keys == 0) return 1;
+  return std::min(nodes, 1 + 0.87 * std::sqrt(std::log(nodes) * (nodes - 1) / keys));
 }
 
 // Little's law: throughput is the number of sessions divided by the time each waits for a response.

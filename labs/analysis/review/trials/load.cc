@@ -113,7 +113,7 @@ std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
   const double full = good->rate / std::max(good->utilization, 1 / 16.0);
   if (bad == nullptr)
     return {std::max(0.93 * full, 1.05 * good->rate), 1.07 * std::max(full, 1.1 * good->rate)};
-  if (bad->rate <= (good->utilization > 0.8 ? 1.18 : 1.08) * good->rate) return {};
+  if (bad->rate <= (good->utilization > 0.85 ? 1.18 : 1.08) * good->rate) return {};
   if (1.07 * full < bad->rate) return {0.93 * full, 1.07 * full};
   const double gap = bad->rate - good->rate;
   return {good->rate + gap * 0.4, good->rate + gap * 0.8};

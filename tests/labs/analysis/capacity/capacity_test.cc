@@ -26,7 +26,7 @@ double served(world::System system, double rate) {
   guide::LabState facts(world.nodes());
   facts.limit_retention();
   world.add_listener(&facts);
-  world.run_for(10s);
+  world.run_for(30s);  // A cold cache overloads its store, and then fills only slowly.
   facts.begin_step();
   world.run_for(10s);
   return facts.counter_increase("user_answers_total") /

@@ -56,7 +56,8 @@ TEST(CapacityOfHandlers, SaysWhatItDoesNotKnow) {
   for (const auto& [name, group] :
        {std::pair("news-feed", "db"), std::pair("partitioned-primaries", "db"),
         std::pair("vertical-partitioning", "names")}) {
-    const world::System system = template_design(name).system;
+    world::System system = template_design(name).system;
+    guide::apply_settings(system, {std::string(group) + ".machine.cores=2"});
     EXPECT_EQ(system.groups[catalog::estimate_capacity(system).unknown.value()].name, group);
   }
 }

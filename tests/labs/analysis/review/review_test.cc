@@ -204,7 +204,7 @@ std::vector<Miss> misses() {
       R"(group = [{ kind = "users", to = ["service"] }, { kind = "service" }])";
   return {
       {"load", one, {{"load", "3,000/s"}}},
-      {"latency", one, {{"load", "750/s"}, {"latency", "99 % under 60 ms"}}},
+      {"latency", one, {{"load", "750/s"}, {"latency", "99 % under 30 ms"}}},
       {"distance",
        one,
        {{"load", "150/s"},
