@@ -236,18 +236,18 @@ TEST(DesignJourney, AStepOfThePathIsDoneOnTheCanvas) {
   for (const char* help : {"fix:", "field:load", "button:Suggest", "button:Next step"})
     EXPECT_FALSE(d.shows(help)) << help;
   EXPECT_TRUE(d.shows("text:This step begins with our design"));
-  EXPECT_TRUE(d.shows("text:These machines are small"));
+  EXPECT_TRUE(d.shows("text:These machines are slow"));
   d.press("button:Change it on the canvas");
   EXPECT_TRUE(d.shows("button:Hint"));
   d.press("box:store");
   EXPECT_TRUE(d.shows("text:From one server to a planet"));
-  EXPECT_TRUE(d.shows("text:Its nodes cost $420 a month, including store-monitor"));
+  EXPECT_TRUE(d.shows("text:Its nodes cost $105 a month, including store-monitor"));
   d.fill("value:nodes", "2");
   d.press("button:Review");
   EXPECT_TRUE(d.shows("text:Passed."));
   EXPECT_TRUE(d.shows("text:Our solution: "));
   EXPECT_TRUE(
-      d.shows("text:Your nodes cost $560 a month, and those of our cheapest solution $560"));
+      d.shows("text:Your nodes cost $140 a month, and those of our cheapest solution $140"));
   d.click("button:Next step");
   EXPECT_TRUE(d.until([&] { return d.sees("text:" + advice::exercises()[2].title); }));
   d.start_again();
