@@ -38,6 +38,7 @@ double ping_pong_rate();
 
 void world_bench(Report& report);
 void requests_bench(Report& report);
+void costs_bench(Report& report);
 void ranges_bench(Report& report);
 void checker_bench(Report& report);
 void record_bench(Report& report);

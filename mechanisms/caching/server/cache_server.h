@@ -91,7 +91,7 @@ struct CacheServerSettings {
   static RequestQueue::Settings default_queue() {
     RequestQueue::Settings settings;
     // With its two messages, what Redis takes: `tests/bench/run costs`.
-    settings.work.time = core::Distribution::exponential(std::chrono::microseconds(4));
+    settings.work.time = core::Distribution::exponential(std::chrono::microseconds(7));
     return settings;
   }
 };
