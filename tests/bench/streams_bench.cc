@@ -19,11 +19,8 @@ StreamRates run_stream_job(const char* checkpoint_every) {
                            2,
                            {},
                            {{"rate", "10000000"}, {"keys", "1000"}}});
-  system.groups.push_back({"workers",
-                           catalog::find_kind("stream-worker"),
-                           2,
-                           {"sources"},
-                           {{"capacity", "100000000"}}});
+  system.groups.push_back(
+      {"workers", catalog::find_kind("stream-worker"), 2, {"sources"}, {{"time", "0s"}}});
   const world::SettingValues job{{"checkpoint_every", checkpoint_every},
                                  {"size", "50ms"},
                                  {"tolerance", "0s"},

@@ -1,6 +1,13 @@
 #include "mechanisms/messaging/fanout/fork_join.h"
 
 namespace fanout {
+namespace {
+
+core::Duration share_of(core::Duration work, double share) {
+  return std::chrono::round<core::Duration>(work * share);
+}
+
+}  // namespace
 
 void ForkJoin::start(core::Step& step) {
   if (!is_coordinator()) return;
@@ -8,7 +15,7 @@ void ForkJoin::start(core::Step& step) {
   job_.number = step.rng->next();
   job_.began = step.now;
   step.cancel_timer(TimerKind::backup);
-  step.work(TimerKind::fork, 0, share_of_work(settings_.serial));
+  step.work(TimerKind::fork, 0, share_of(settings_.work.draw(*step.rng), settings_.serial));
 }
 
 // The job starts over, so that each measurement belongs to one set of settings.
@@ -39,10 +46,11 @@ void ForkJoin::fork(core::Step& step) {
 
 void ForkJoin::await_replies(core::Step& step) const {
   if (job_.missing.empty()) return;
-  step.set_timer(TimerKind::backup,
-                 std::max<core::Duration>(
-                     std::chrono::milliseconds(1),
-                     share_of_work((1 - settings_.serial) / job_.tasks * settings_.backup_after)));
+  step.set_timer(
+      TimerKind::backup,
+      std::max<core::Duration>(std::chrono::milliseconds(1),
+                               share_of(settings_.work.mean(), (1 - settings_.serial) / job_.tasks *
+                                                                   settings_.backup_after)));
 }
 
 // Without an idle worker, a task goes to its first worker again: it may have been lost on the way.
@@ -62,7 +70,8 @@ void ForkJoin::on_message(core::Step& step, core::NodeId, const Task& m) {
   if (m.index >= m.count || (task_ && task_->job == m.job)) return;
   task_ = m;
   const double slowdown = step.rng->chance(settings_.stragglers) ? settings_.slowdown : 1;
-  step.work(TimerKind::done, 0, share_of_work((1 - settings_.serial) / m.count * slowdown));
+  step.work(TimerKind::done, 0,
+            share_of(settings_.work.draw(*step.rng), (1 - settings_.serial) / m.count * slowdown));
 }
 
 void ForkJoin::finish_task(core::Step& step) {
@@ -84,7 +93,7 @@ void ForkJoin::on_message(core::Step& step, core::NodeId from, const TaskReply& 
   step.count(kJobs);
   if (const double took = core::to_ms(step.now - job_.began); took > 0) {
     step.timing(kJobTime, took);
-    step.gauge(kSpeedup, core::to_ms(settings_.work) / took);
+    step.gauge(kSpeedup, core::to_ms(settings_.work.mean()) / took);
   }
   step.gauge(kAmdahl, 1 / (settings_.serial + (1 - settings_.serial) / job_.tasks));
   start(step);

@@ -23,7 +23,7 @@ struct JobFlaws {
 
 struct JobSettings {
   std::uint32_t workers = 4;
-  core::Duration work = std::chrono::milliseconds(400);
+  core::Distribution work = std::chrono::milliseconds(400);
   double serial = 0.05;
   double stragglers = 0;
   double slowdown = 10;
@@ -110,9 +110,6 @@ class ForkJoin {
   };
 
   bool is_coordinator() const { return roster_.self == roster_.peers.front(); }
-  core::Duration share_of_work(double share) const {
-    return std::chrono::round<core::Duration>(settings_.work * share);
-  }
   void fork(core::Step& step);
   void send_backup_tasks(core::Step& step);
   void await_replies(core::Step& step) const;

@@ -25,7 +25,7 @@ inline constexpr core::Descriptor kStreamWorker{
     .products = "Flink",
     .purpose = core::NodeCategory::streams,
     .nodes = 3,
-    .main_settings = {"capacity"},
+    .main_settings = {"time"},
     .key_metrics =
         {{{.name = "stream_watermark_lag_ms", .title = "Watermark lag", .caption = "lag"}}},
 };

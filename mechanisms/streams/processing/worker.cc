@@ -8,7 +8,7 @@ void Worker::on_message(Step& step, core::NodeId from, const PollResults& m) {
   if (m.epoch <= failed_) return step.send(from, AttemptFailed{failed_});
   if (m.epoch > epoch_) start_task(step, from, m);
   outbox_.acknowledge(m.next);
-  if (!inputs_.empty()) process_inputs(step);
+  process_inputs(step);
   report_metrics(step);
   step.send(
       from,
@@ -33,7 +33,6 @@ void Worker::start_task(Step& step, core::NodeId job, const PollResults& m) {
   state_ = m.restore.state;
   outbox_ = {};
   closed_ = {};
-  budget_ = 0;
   inputs_.clear();
   std::vector<core::NodeId> sources = sources_;
   std::erase(sources, job);
@@ -54,16 +53,24 @@ void Worker::on_message(Step&, core::NodeId from, const Events& m) {
   }
 }
 
-// Does the work that its capacity allows for the time since the last poll.
+void Worker::on_timer(Step& step, core::Timer<WorkerTimer>) {
+  is_working_ = false;
+  process_inputs(step);
+}
+
+// Takes batches for one turn on a core, and no more until that has ended.
 void Worker::process_inputs(Step& step) {
-  const auto elapsed =
-      std::clamp<core::Duration>(step.now - std::exchange(processed_at_, step.now), 0s, 250ms);
-  budget_ = std::min(budget_, 0.0) + core::to_ms(elapsed) * settings_.capacity / 1000;
+  constexpr core::Duration kTurn = 10ms;
+  if (is_working_ || inputs_.empty()) return;
   double processed = 0;
-  for (auto source = next_input(); source && processed < budget_; source = next_input()) {
+  core::Duration cpu{};
+  for (auto source = next_input(); source && cpu < kTurn; source = next_input()) {
     InputChannel& input = inputs_[*source];
     const EventBatch& batch = input.queue.front();
-    for (const Event& event : batch.events) add_to_windows(state_, task_.query, *source, event);
+    for (const Event& event : batch.events) {
+      add_to_windows(state_, task_.query, *source, event);
+      cpu += settings_.time.draw(*step.rng);
+    }
     processed += static_cast<double>(batch.events.size());
     input.watermark = batch.watermark;
     if (batch.barrier) input.barrier = batch.barrier;
@@ -71,7 +78,8 @@ void Worker::process_inputs(Step& step) {
     input.queue.pop_front();
     if (barrier_count() == inputs_.size()) take_snapshot();
   }
-  budget_ -= processed;
+  is_working_ = cpu > core::Duration{};
+  if (is_working_) step.work(WorkerTimer::processed, 0, cpu);
   if (processed > 0) step.count(metrics::kProcessed, processed);
   emit_closed_windows();
 }

@@ -24,11 +24,11 @@ struct WorkerFlaws {
 };
 
 struct WorkerSettings {
-  std::uint32_t capacity = 1'000'000;
+  core::Distribution time = std::chrono::microseconds(1);
   WorkerFlaws flaws;
-  FIELDS(WorkerSettings, capacity, flaws)
+  FIELDS(WorkerSettings, time, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"capacity", "10", "100000000", "/s", "Events that a worker can process."}};
+      core::Setting{"time", "0", "100ms", "", "The CPU time of an event. A worker uses one core."}};
   // Tells the job which sources it has.
   core::Contract contract(const core::GroupContext& group) const {
     core::Contract result;
@@ -38,13 +38,16 @@ struct WorkerSettings {
   }
 };
 
+enum class WorkerTimer : std::uint8_t { processed };
+constexpr auto names(WorkerTimer) { return std::array<std::string_view, 1>{"processed"}; }
+
 class Worker {
  public:
   using Messages = core::Types<PollResults, Events, AttemptFailed>;
   using Requests = core::Types<FetchEvents>;
   static constexpr bool kUpstreamIsOptional = true;  // The job may read a topic instead.
   using StartupMessages = core::Types<PollResults>;  // From the job.
-  using Timers = core::Types<>;
+  using Timers = core::Types<WorkerTimer>;
   using Settings = WorkerSettings;
   using Step = core::Step;
   struct Durable {
@@ -76,6 +79,7 @@ class Worker {
   void on_message(Step&, core::NodeId, const AttemptFailed& m) {
     failed_ = std::max(failed_, m.epoch);
   }
+  void on_timer(Step& step, core::Timer<WorkerTimer>);
   void on_settings(Step&, const Settings& settings) { settings_ = settings; }
   Insides insides() const { return {state_.size(), barrier_count(), shown_}; }
   core::RoleInfo role_info() const { return {inputs_.empty() ? "spare" : "active", 0}; }
@@ -108,8 +112,7 @@ class Worker {
   std::vector<InputChannel> inputs_;  // By source. Empty while it is a spare.
   WindowState state_;
   Outbox<RowBatch> outbox_;
-  core::Time processed_at_{};
-  double budget_ = 0;  // Events that it may still process. Negative after a large batch.
+  bool is_working_ = false;  // Its core is still busy with the last batches.
   core::TimeWindows closed_, shown_;
 };
 

@@ -66,19 +66,19 @@ TEST(Streams, AToleranceAsLongAsTheDelayTradesDropsForLatency) {
 
 TEST(Streams, OneSlowWorkerSlowsAllAndTheBacklogStaysInTheLog) {
   Scenario s = stream_job("buffer=100");
-  s.run("set W1 capacity=500; wait 2s");
+  s.run("set W1 time=2ms; wait 2s");
   EXPECT_NEAR(s.run("wait 4s").value("gained(stream_events_total)"), 2 * 500 * 4, 300);
   EXPECT_TRUE(
       s.shows("max(stream_buffered_events) <= 250; sum(stream_source_lag_events) > 4000; "
               "max(stream_backpressure) == 1"));
-  EXPECT_TRUE(s.run("set W1 capacity=5000; wait 4s")
+  EXPECT_TRUE(s.run("set W1 time=200us; wait 4s")
                   .shows("sum(stream_source_lag_events) == 0; no violation"));
 }
 
 TEST(Streams, RescalingClearsABacklogUnlessOneKeyCausesIt) {
   Scenario s = stream_job("buffer=100 parallelism=1");
   EXPECT_TRUE(
-      s.run("set workers.capacity=1200; wait 2s").shows("sum(stream_source_lag_events) > 1000"));
+      s.run("set workers.time=830us; wait 2s").shows("sum(stream_source_lag_events) > 1000"));
   EXPECT_TRUE(s.run("set job.parallelism=3; wait 3s").shows("sum(stream_source_lag_events) == 0"));
   EXPECT_TRUE(s.run("set sources.hot=0.8; wait 4s")
                   .shows("sum(stream_source_lag_events) > 1000; no violation"));

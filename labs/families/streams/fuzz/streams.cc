@@ -11,7 +11,7 @@ check::Scenario streams_scenario(core::Rng& rng, const std::vector<std::string>&
                        pick_random<std::size_t>(rng, {3, 4}),
                        {"sources"},
                        {}};
-  workers.settings = {{"capacity", pick_random(rng, {"1000", "100000"})}};
+  workers.settings = {{"time", pick_random(rng, {"1ms", "10us"})}};
   world::Group sources{"sources",
                        require_kind("stream-source"),
                        pick_random<std::size_t>(rng, {1, 2, 2, 3}),
