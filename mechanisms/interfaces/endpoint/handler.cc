@@ -12,8 +12,9 @@ namespace {
 using Tokens = std::span<const std::string>;
 
 constexpr std::size_t kMaxActions = 64;
-constexpr std::array<std::string_view, 9> kOptions{"via",   "fenced", "each", "above", "up-to",
-                                                   "limit", "merge",  "or",   "undo"};
+constexpr std::array<std::string_view, 11> kOptions{
+    "via", "fenced", "each", "above", "up-to", "when", "unless", "limit", "merge", "or", "undo"};
+constexpr std::array<std::string_view, 4> kConditions{"above", "up-to", "when", "unless"};
 
 bool is_option(std::string_view token) { return std::ranges::count(kOptions, token) > 0; }
 
@@ -78,6 +79,26 @@ std::string parse_count(const std::string& option, Tokens& tokens,
   return "";
 }
 
+std::string parse_comparison(const std::string& option, Tokens& tokens, std::string& comparison) {
+  const std::size_t equals = tokens.empty() ? std::string::npos : tokens[0].find('=');
+  if (equals == std::string::npos || tokens[0].find('{') > equals)
+    return "`" + option + "` needs a placeholder and its value, as in `" + option +
+           " {value}=paid`";
+  if (!comparison.empty()) return "an action can have only one `" + option + "`";
+  comparison = tokens[0];
+  tokens = tokens.subspan(1);
+  return check_placeholders(comparison);
+}
+
+bool holds(std::string_view comparison, const Bindings& bindings) {
+  const std::size_t equals = comparison.find('=');
+  const bool is_prefix = comparison.ends_with('*');
+  if (is_prefix) comparison.remove_suffix(1);
+  const std::string left = substitute(comparison.substr(0, equals), bindings),
+                    right = substitute(comparison.substr(equals + 1), bindings);
+  return is_prefix ? left.starts_with(right) : left == right;
+}
+
 std::string parse_merge(Tokens& tokens, Merge& merge) {
   if (tokens.empty() || !core::parse(tokens[0], merge.rule))
     return "`merge` needs one of: union, newest, max, min";
@@ -96,7 +117,7 @@ std::string parse_option(Tokens& tokens, Action& action) {
   tokens = tokens.subspan(1);
   if (!is_option(option))
     return "`" + option +
-           "` is not one of: via, fenced, each, above, up-to, limit, merge, or, undo";
+           "` is not one of: via, fenced, each, above, up-to, when, unless, limit, merge, or, undo";
   if (option == "undo") return parse_invocation(tokens, action.undo.emplace());
   if (option == "fenced" || option == "each") {
     (option == "fenced" ? action.fenced : action.each) = true;
@@ -105,6 +126,8 @@ std::string parse_option(Tokens& tokens, Action& action) {
   if (option == "merge") return parse_merge(tokens, action.merge.emplace());
   if (option == "above") return parse_count(option, tokens, action.above);
   if (option == "up-to") return parse_count(option, tokens, action.up_to);
+  if (option == "when") return parse_comparison(option, tokens, action.when);
+  if (option == "unless") return parse_comparison(option, tokens, action.unless);
   if (option == "limit") return parse_count(option, tokens, action.limit);
   if (tokens.empty())
     return option == "via" ? "`via` needs a cache, or `outbox`"
@@ -114,12 +137,22 @@ std::string parse_option(Tokens& tokens, Action& action) {
   return check_placeholders(action.fallback.value_or(""));
 }
 
-std::string parse_work(Tokens tokens, Action& action) {
+bool ends_with_digit(std::string_view text) {
+  return !text.empty() && text.back() >= '0' && text.back() <= '9';
+}
+
+// Consumes `work TIME` or `wait TIME`, up to the first option.
+std::string parse_work(Tokens& tokens, Action& action) {
   action.operation = tokens[0];
   std::string& time = action.arguments.emplace_back();
-  for (const std::string& token : tokens.subspan(1)) time += token;
+  for (tokens = tokens.subspan(1); !tokens.empty() && !is_option(tokens[0]);
+       tokens = tokens.subspan(1)) {
+    if (ends_with_digit(time) && tokens[0].find_first_of("0123456789") == 0)
+      return "`" + action.operation + "` takes one duration, not `" + time + " " + tokens[0] + "`";
+    time += tokens[0];
+  }
   if (action.work_time().mean() > core::Duration{}) return "";
-  const std::string error = "`" + tokens[0] +
+  const std::string error = "`" + action.operation +
                             "` takes a duration of up to an hour, such as 3ms, or a distribution "
                             "such as exponential(3ms)";
   try {
@@ -133,10 +166,14 @@ std::string parse_work(Tokens tokens, Action& action) {
 std::string parse_action(std::string_view text, Action& action) {
   const std::vector<std::string> split = core::split_words(text);
   Tokens tokens(split);
-  if (!tokens.empty() && (tokens[0] == kWork || tokens[0] == kWait))
-    return parse_work(tokens, action);
-  std::string error = parse_invocation(tokens, action);
-  while (error.empty() && !tokens.empty()) error = parse_option(tokens, action);
+  const bool is_work = !tokens.empty() && (tokens[0] == kWork || tokens[0] == kWait);
+  std::string error = is_work ? parse_work(tokens, action) : parse_invocation(tokens, action);
+  while (error.empty() && !tokens.empty()) {
+    if (is_work && std::ranges::count(kConditions, tokens[0]) == 0)
+      return "`" + action.operation +
+             "` takes a duration, and then only above, up-to, when or unless";
+    error = parse_option(tokens, action);
+  }
   return error;
 }
 
@@ -185,10 +222,12 @@ core::Distribution Action::work_time() const {
   return time;
 }
 
-bool Action::runs_after(std::string_view result) const {
+bool Action::runs_with(const Bindings& bindings) const {
+  if (!is_conditional()) return true;
   std::uint64_t count = 0;  // Also for what is no number, such as an absent counter.
-  if (is_conditional() && !core::parse(result, count)) count = 0;
-  return (!above || count > *above) && (!up_to || count <= *up_to);
+  if (!core::parse(bindings[static_cast<std::size_t>(Placeholder::result)], count)) count = 0;
+  return (!above || count > *above) && (!up_to || count <= *up_to) &&
+         (when.empty() || holds(when, bindings)) && (unless.empty() || !holds(unless, bindings));
 }
 
 std::string parse_handler(std::string_view text, Handler& handler) {
@@ -214,6 +253,8 @@ std::string format_action(const Action& action) {
   if (action.each) text += " each";
   if (action.above) text += " above " + std::to_string(*action.above);
   if (action.up_to) text += " up-to " + std::to_string(*action.up_to);
+  if (!action.when.empty()) text += " when " + quote_if_needed(action.when);
+  if (!action.unless.empty()) text += " unless " + quote_if_needed(action.unless);
   if (action.limit) text += " limit " + std::to_string(*action.limit);
   if (action.merge) text += " merge " + core::text(action.merge->rule);
   if (action.merge && action.merge->separator != ' ')

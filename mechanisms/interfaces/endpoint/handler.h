@@ -23,10 +23,14 @@
 //   fenced        a put is refused once a later holder of the handler's lock has written the key
 //   each          runs once for each word of the last result, in parallel: a fan-out
 //   above N       runs only if the last result is a number above N; `up-to N`: only if it is not
+//   when A=B      runs only if both are the same, as in `when {value}=paid`; `unless A=B`: only if
+//                 they are not. A `*` at the end of B stands for any rest
 //   limit N       rejects the request if this `add` has counted beyond N
 //   merge RULE    how a get makes one value of siblings (merge.h)
 //   or VALUE      if the action fails, the handler goes on with this value
 //   undo ACTION   compensates if the handler fails and this action did or may have happened
+//
+// `work` and `wait` may have `above`, `up-to`, `when` and `unless`.
 //
 // KEY and VALUE are those of the request unless they are given. They may contain kPlaceholders.
 #pragma once
@@ -82,6 +86,7 @@ struct Action : Invocation {
   bool fenced = false;
   bool each = false;
   std::optional<std::uint64_t> above{}, up_to{}, limit{};
+  std::string when{}, unless{};  // `A=B`, or empty.
   std::optional<std::string> fallback{};
   std::optional<Invocation> undo{};
   std::optional<Merge> merge{};
@@ -89,8 +94,9 @@ struct Action : Invocation {
   bool is_work() const { return group.empty(); }  // Of a worker, with or without a core.
   bool needs_core() const { return is_work() && operation == kWork; }
   core::Distribution work_time() const;
-  bool is_conditional() const { return above || up_to; }
-  bool runs_after(std::string_view result) const;
+  bool compares_result() const { return above || up_to; }
+  bool is_conditional() const { return compares_result() || !when.empty() || !unless.empty(); }
+  bool runs_with(const Bindings& bindings) const;
   friend bool operator==(const Action&, const Action&) = default;
 };
 

@@ -53,13 +53,16 @@ const std::string& HandlerRun::fencing_token() const {
 const std::vector<HandlerRun::Task>& HandlerRun::begin_next_step() {
   tasks_.clear();
   for (const PlannedAction& action : plan_->steps[next_step_]) {
-    if (!action.source.runs_after(binding(Placeholder::result))) continue;
     if (!action.source.each) {
-      tasks_.push_back({.action = &action});
+      if (action.source.runs_with(bindings_)) tasks_.push_back({.action = &action});
       continue;
     }
-    for (std::string& item : core::split_words(binding(Placeholder::result)))
-      tasks_.push_back({.action = &action, .item = std::move(item)});
+    for (std::string& item : core::split_words(binding(Placeholder::result))) {
+      binding(Placeholder::item) = item;
+      if (action.source.runs_with(bindings_))
+        tasks_.push_back({.action = &action, .item = std::move(item)});
+    }
+    binding(Placeholder::item).clear();
   }
   ++next_step_;
   if (std::string error = step_error(); !error.empty()) {

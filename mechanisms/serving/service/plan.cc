@@ -73,7 +73,7 @@ class Planner {
   // A result that is compared with a number is a number, and `{result}+{value}` extends a list.
   static void note_use_of_read(PlannedAction& read, PlannedAction& use, bool is_next_step) {
     constexpr std::string_view kResult = "{result}", kSeparators = "+,;|/: ";
-    if (!read.source.merge && is_next_step && use.source.is_conditional())
+    if (!read.source.merge && is_next_step && use.source.compares_result())
       read.merge.rule = handlers::Merge::Rule::max;
     const std::size_t at = use.call.value.find(kResult);
     if (use.call.function != Function::put || at == std::string::npos ||
@@ -214,8 +214,7 @@ class Planner {
     if (!write.call.connection)
       return need + "that row must be in a store. A crash empties `memory`";
     if (write.source.each || write.source.fallback || write.source.is_conditional() || write.undo)
-      return need + shown +
-             " must write exactly one. It cannot have each, or, above, up-to or undo";
+      return need + shown + " must write exactly one. It cannot have each, or, undo or a condition";
     if (write.call.key.find("{id}") == std::string::npos)
       return need + shown + " needs {id} in its key";
     return "";

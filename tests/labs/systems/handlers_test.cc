@@ -50,6 +50,26 @@ TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
   }
 }
 
+TEST(Handlers, AStepCanDependOnTheValueOfAMessage) {
+  SystemRun run(
+      users_of("orders", "rate = 100, values = 4, mix.reads = 0") +
+      service_with("orders", "on.read = []\non.write = ['events.publish changed']") +
+      group("events", "broker", 3) +
+      service_with(
+          "router",
+          R"(on."events.changed" = ["mail.send when {value}=v1 & audit.note unless {value}=v1 & all.note when {value}=v*"])") +
+      service_with("mail", R"(on.send = ["work 1ms"])") +
+      service_with("audit", R"(on.note = ["work 1ms"])") +
+      service_with("all", R"(on.note = ["work 1ms"])"));
+  run.run_for(10s);
+  const auto calls = [&](const std::string& name) {
+    return run.metric(name, "requests_answered_total");
+  };
+  EXPECT_GT(calls("all"), 800);
+  EXPECT_NEAR(calls("mail") + calls("audit"), calls("all"), 3);
+  EXPECT_NEAR(calls("mail") / calls("all"), 0.25, 0.05);
+}
+
 TEST(Handlers, ActionsOfAStepRunInParallelAndStepsInOrder) {
   const auto median = [](const std::string& steps) {
     SystemRun run(users_of("front", "rate = 20") + service_with("front", "on.go = " + steps) +

@@ -27,6 +27,7 @@ TEST(HandlerText, WhatIsFormattedReadsBackTheSame) {
   for (const char* text :
        {"", "db.get a:{key} via cache or \"\"", "db.put k \"a; b & c\" fenced",
         "db.get f:{user}; db.insert in:{item} {id} each undo db.delete in:{item}",
+        "work 3ms when {value}=paid; db.put a unless {key}=vip:* & wait 1s above 2",
         "db.add n:{tenant} limit 9 or 0; db.put a above 3 & db.put b up-to 3",
         "db.put o:{id}; log.publish placed via outbox & work 1s"}) {
     Handler handler;
@@ -41,11 +42,15 @@ TEST(HandlerText, MistakesAreNamed) {
                                                         {"work", "duration"},
                                                         {"db.add n limit many", "number"},
                                                         {"work -1s", "duration"},
+                                                        {"work 1 5ms", "duration"},
                                                         {"db.get {kye}", "{kye}"},
                                                         {"db.get via", "cache"},
                                                         {"db.get or", "value"},
                                                         {"a.b undo", "GROUP.OPERATION"},
                                                         {"a.b &", "GROUP.OPERATION"},
+                                                        {"a.b when paid", "{value}=paid"},
+                                                        {"a.b when value=paid", "placeholder"},
+                                                        {"work 1ms via cache", "only above"},
                                                         {"a.b each k", "`k`"}})
     EXPECT_NE(handler_error(text).find(named), std::string::npos)
         << text << ": " << handler_error(text);

@@ -258,6 +258,8 @@ std::string describe_options(const Action& action) {
   if (action.fenced) options.emplace_back("fenced");
   if (action.above) options.push_back("if above " + std::to_string(*action.above));
   if (action.up_to) options.push_back("if at most " + std::to_string(*action.up_to));
+  if (!action.when.empty()) options.push_back("if " + action.when);
+  if (!action.unless.empty()) options.push_back("unless " + action.unless);
   if (action.limit) options.push_back("reject above " + std::to_string(*action.limit));
   if (action.merge) options.push_back("merge by " + std::string(core::name_of(action.merge->rule)));
   if (action.fallback) options.emplace_back("optional");
