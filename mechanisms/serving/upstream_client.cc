@@ -300,14 +300,15 @@ core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
       breaker.advance(step.now);
       if (breaker.state() == resilience::BreakerState::open) but.push_back(target);
     }
+  const bool is_nearby = settings_.hash_by == HashBy::nearby_key;
   const std::uint64_t hash =
-      settings_.hash_by == HashBy::key
+      settings_.hash_by == HashBy::key || is_nearby
           ? partitioning::position_of(r.key)
           : core::derive_seed(0, "address",
                               settings_.hash_by == HashBy::user ? r.user : r.connection);
   if (settings_.shuffle_shard > 0)
     exclude_all_but(balancing::deal_hand(hash, targets_, settings_.shuffle_shard), but);
-  if (!step.locations.empty() && !uses_hash(settings_.balance.policy))
+  if (!step.locations.empty() && (is_nearby || !uses_hash(settings_.balance.policy)))
     exclude_distant_regions(step, but);
   return pool_.pick(step.now, *step.rng, hash, but);
 }

@@ -33,9 +33,9 @@ constexpr auto names(ReadFrom) {
 }
 
 // What hash-based balancers hash on.
-enum class HashBy : std::uint8_t { key, user, connection };
+enum class HashBy : std::uint8_t { key, user, connection, nearby_key };
 constexpr auto names(HashBy) {
-  return std::array<std::string_view, 3>{"key", "user", "connection"};
+  return std::array<std::string_view, 4>{"key", "user", "connection", "nearby_key"};
 }
 
 // Known bugs, each read at exactly one `if`. They are in a node's code, so in all its connections.
@@ -119,7 +119,9 @@ struct ConnectionSettings {
                     "With table routing: read from the owner only, or also from replicas (in "
                     "turn, least busy or nearest). Replicas may "
                     "be stale."},
-      core::Setting{"hash_by", "", "", "", "What hash-based balancers hash on."},
+      core::Setting{
+          "hash_by", "", "", "",
+          "What hash-based balancers hash on. nearby_key: the key, within the nearest region."},
       core::Setting{"shuffle_shard", "0", "100", "nodes",
                     "Shuffle sharding: each key or user has this many of the targets, and never "
                     "uses the others. 0: all."},

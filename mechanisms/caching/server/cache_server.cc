@@ -26,6 +26,8 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
     result = RoutingSettings{}.forwarding_contract(group);
     offer.operations = offer.operations - core::kQueryOperations;
     offer.connection_defaults = group.declared.connection_defaults;
+    // Write-back keeps a key at one node in the world, since no other would see its writes.
+    if (mode != CacheMode::write_back) offer.connection_defaults += " hash_by=nearby_key";
     offer_interchangeable_nodes(offer, group);
     revoke_guarantee(offer, Property::linearizable,
                      name + " is a cache, which can serve an old value");

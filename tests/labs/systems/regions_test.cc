@@ -49,6 +49,17 @@ TEST(Regions, CommitTimesMatchTheTableWhereverTheLeaderIsPreferred) {
     }
 }
 
+TEST(Regions, UsersGetTheNearestEdgeCacheAndAnotherWhenItFails) {
+  SystemRun run(users_in("ap-northeast-1", "rate = 100, keys.count = 20, mix.reads = 1", "edge") +
+                group("edge", "cache", 6, kThree + "to = ['db']\nsettings.ttl = '1h'") +
+                group("db", "raft", 3, "place = ['us-east-1']\npreload = 20"));
+  settled_latency(run);
+  EXPECT_LT(run.stats.percentile("user_latency_ms", 0.99), 5);
+  EXPECT_EQ(run.metric("edge", "cache_entries"), 20);
+  for (const std::size_t in_asia : {2, 5}) run.apply("crash " + run.nodes_of("edge")[in_asia]);
+  EXPECT_GT(settled_latency(run), 100);
+}
+
 TEST(Regions, TheLeaderLeavesAFailedRegionAndComesBack) {
   SystemRun run(users_in("eu-west-1") +
                 group("db", "raft", 3, kThree + R"(settings.leader_region = "eu-west-1")"));
