@@ -183,8 +183,11 @@ std::string Invariants::after(std::span<const Server* const> servers, std::size_
   if (broken.empty()) broken = check_leader_append_only(server, before, first_new);
   if (broken.empty()) broken = check_log_matching(facts_, server, prints, first_new);
   if (broken.empty()) broken = check_leader_completeness(facts_, server, before, prints);
-  if (broken.empty())
-    broken = check_committed_kept(facts_, server, before.known ? before.commit : 0, prints);
+  // A server is out of sight during every sync. Only fingerprints that are new since then, or a new
+  // base just before them, can differ from what was checked.
+  const Index checked =
+      before.known ? before.commit : std::min(before.commit, std::max<Index>(first_new, 2) - 2);
+  if (broken.empty()) broken = check_committed_kept(facts_, server, checked, prints);
   if (broken.empty()) broken = check_acknowledged_kept(facts_, server, before, prints);
   summaries_[stepped] = {true,       server.is_leader(),    server.term(),     log.last(),
                          log.base(), server.commit_index(), log.change_count()};
