@@ -208,6 +208,7 @@ Queue::Insides Queue::insides() const {
 }
 
 // After a pause, timers wait their turn behind messages, so only time spent working counts.
+// An overloaded queue is always late with some job, but not for long with the same.
 std::optional<JobId> QueueInvariants::find_forgotten_job(const Queue& node, LastState& last,
                                                          const core::GroundTruth& truth) {
   constexpr core::Duration kLongestStep = std::chrono::milliseconds(100), kGrace = 3 * kLongestStep;
@@ -217,15 +218,17 @@ std::optional<JobId> QueueInvariants::find_forgotten_job(const Queue& node, Last
   if (std::exchange(last.times_set, times_set) != times_set)
     last.old_deadlines = node.hidden_jobs();
   const core::Duration passed = truth.now() - std::exchange(last.checked, truth.now());
+  std::optional<JobId> oldest;
+  core::Time deadline = truth.clock(node.id());
   for (const auto& [job, back] : node.hidden_jobs()) {
     const auto old = last.old_deadlines.find(job);
-    if (truth.clock(node.id()) <= back || (old != last.old_deadlines.end() && old->second == back))
-      continue;
-    last.overdue_for += std::min(passed, kLongestStep);
-    return last.overdue_for > kGrace ? std::optional(job) : std::nullopt;
+    if (back >= deadline || (old != last.old_deadlines.end() && old->second == back)) continue;
+    oldest = job;
+    deadline = back;
   }
-  last.overdue_for = {};
-  return std::nullopt;
+  const bool is_same = oldest && std::exchange(last.oldest_overdue, deadline) == deadline;
+  last.overdue_for = is_same ? last.overdue_for + std::min(passed, kLongestStep) : core::Duration{};
+  return last.overdue_for > kGrace ? oldest : std::nullopt;
 }
 
 std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::size_t stepped,

@@ -228,7 +228,8 @@ class QueueInvariants {
     std::uint64_t times_set = 0;                // Of its clock, likewise.
     std::map<JobId, core::Time> old_deadlines;  // Its hidden jobs when the clock was last set.
     core::Time checked{};
-    core::Duration overdue_for{};  // How long it has worked with a job overdue.
+    core::Time oldest_overdue{};   // The earliest deadline that has passed,
+    core::Duration overdue_for{};  // and how long it has worked since that is so.
     std::uint32_t max_attempts = 0;
     std::set<std::pair<JobId, std::uint32_t>> old_attempts;  // Begun under an earlier limit.
   };
