@@ -126,7 +126,8 @@ std::vector<NodeLoad> NodeUsage::loads(core::Time from, core::Time until, core::
                  .shed = after.count_since(before, column(id, kShed))});
     load.calls = after.count_since(before, column(id, kCalls)) +
                  after.count_since(before, column(id, kRetries));
-    auto shares = nodes_[id].shares;
+    // What it has last reported says nothing about an earlier moment.
+    auto shares = until < totals.last_tick() ? Node{}.shares : nodes_[id].shares;
     for (std::size_t r = 0; r < shares.size(); ++r) {
       const std::size_t busy = column(id, kBusySeconds) + r;
       if (counted > from) shares[r] = (complete[busy] - before[busy]) / in_seconds(counted - from);

@@ -125,7 +125,10 @@ NodeProblem worst_problem(const RunView& view, const NameCache& names, const rec
   if (auto fails = top_failure(view, names, node.id, *kind); !fails.words.empty()) return fails;
   if (const auto& loads = view.line.recent_outcome(view.at).nodes;
       node.id <= loads.size() && loads[node.id - 1].is_machine_full()) {
-    const std::string full = std::string(core::name_of(loads[node.id - 1].fullest)) + " full";
+    // "Disk full" would be taken for its space.
+    const core::Resource resource = loads[node.id - 1].fullest;
+    const std::string full = std::string(core::name_of(resource)) +
+                             (resource == core::Resource::disk ? " too busy" : " full");
     return {full, false, false, full};
   }
   if (doubted.size() == 1) return {"suspected by " + node_name(view.run, doubted.front())};

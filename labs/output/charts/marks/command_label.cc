@@ -179,7 +179,7 @@ struct CommandLabeler {
 
   std::string operator()(const world::SlowCommand& c) const {
     if (c.cpu_divisor != 1)
-      return fill_in("Left {0} 1/{1} of its CPU",
+      return fill_in("Left {0} 1/{1} of the CPU",
                      {names(c.who), strings::format_count(c.cpu_divisor)});
     return fill_in(
         c.each_step == core::Duration{} ? "Restored the speed of {0}" : "Slowed {0} by {1}",
