@@ -1,6 +1,7 @@
 // Maintenance of old segments: retention, compaction, and detecting and repairing disk corruption.
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "mechanisms/messaging/log/replica.h"
 
@@ -11,6 +12,12 @@ void Replica::clean_log(Step& step) {
   if (leads_) enforce_retention(step);
   if (!indexed_) rebuild_producer_state();  // The damaged segment may have expired.
   transactions_.forget_before(log_.start());
+  // Every restart makes a new producer. As after its own restart, the broker forgets those whose
+  // records have all expired.
+  constexpr std::size_t kAlwaysRemembered = 32;
+  if (producers_.size() > kAlwaysRemembered)
+    std::erase_if(producers_,
+                  [&](const auto& entry) { return entry.second.offset < log_.start(); });
   if (settings_.cleanup == CleanupPolicy::compact) compact(step);
   if (damaged_) request_repair(step);
   else scrub_next_segment(step);
@@ -69,6 +76,9 @@ void Replica::compact(Step& step) {
   };
   std::vector<Segment> shorter;
   std::size_t removed = 0;
+  // Empty segments in a row become one, or they would pile up.
+  bool follows_empty = false;
+  Offset base = 0;
   for (const Segment& segment : log_.segments()) {
     if (!closed(segment)) continue;
     Segment compacted(segment.base());
@@ -78,7 +88,11 @@ void Replica::compact(Step& step) {
           return true;
         }))
       return mark_corrupt(step, segment.base());
-    if (removed > before) shorter.emplace_back(segment.base(), segment.end(), compacted.data());
+    const bool is_empty = compacted.data().empty();
+    const bool merges = std::exchange(follows_empty, is_empty) && is_empty;
+    if (!merges) base = segment.base();
+    if (merges && !shorter.empty() && shorter.back().base() == base) shorter.pop_back();
+    if (merges || removed > before) shorter.emplace_back(base, segment.end(), compacted.data());
   }
   for (Segment& segment : shorter) {
     step.persist(SaveSegment{.base = segment.base(), .end = segment.end(), .data = segment.data()});

@@ -138,6 +138,9 @@ void SegmentedLog::drop_before(Offset start) {
 }
 
 void SegmentedLog::put(Segment segment) {
+  std::erase_if(segments_, [&](const Segment& covered) {
+    return covered.base() > segment.base() && covered.base() < segment.end();
+  });
   for (Segment& item : segments_)
     if (item.base() == segment.base()) {
       item = std::move(segment);
