@@ -46,7 +46,7 @@ constexpr Theme kLight{
     .good = rgb(0x006f50),
     .warn = rgb(0x7c4900),
     .bad = rgb(0xa53118),
-    .series = {rgb(0x0070d8), rgb(0x682a00), rgb(0x048400), rgb(0x691c6f), rgb(0x8a5fab),
+    .series = {rgb(0x006be3), rgb(0x682a00), rgb(0x048400), rgb(0x691c6f), rgb(0x8a5fab),
                rgb(0x0834a2), rgb(0xbe4a50), rgb(0x4b4a56)},
 };
 
