@@ -119,9 +119,10 @@ struct Step : Effects {
   Rng* rng = nullptr;
   UniqueNumbers* numbers = nullptr;
   const Crypto* crypto = nullptr;
-  Location here{};        // Where this node is now,
-  Locations locations{};  // and all others.
-  Duration page_read{};   // How long its machine takes to read a page from the disk.
+  Location here{};           // Where this node is now,
+  Locations locations{};     // and all others.
+  Duration page_read{};      // How long its machine takes to read a page from the disk.
+  std::uint64_t memory = 0;  // That of its machine, in bytes. 0: no limit.
 
   template <Described M>
   void send(NodeId to, const M& message) {

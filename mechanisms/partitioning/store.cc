@@ -11,7 +11,7 @@ const std::string* Store::get(std::string_view point) const {
 
 void Store::put(const Row& row) {
   const auto it = rows_.find(row.point);
-  if (it != rows_.end()) bytes_ -= row.point.size() + it->second.size();
+  if (it != rows_.end()) bytes_ -= row.point.size() + core::full_size(it->second);
   if (!row.value) {
     if (it != rows_.end()) rows_.erase(it);
     return;
@@ -59,7 +59,7 @@ std::string Store::median_point(KeyOrder order) const {
       last = cut;
       if (2 * sum >= bytes_) return cut;
     }
-    sum += point.size() + value.size();
+    sum += point.size() + core::full_size(value);
   }
   return last;
 }

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/partitioning/table.h"
 
@@ -21,7 +22,7 @@ struct Row {
   std::string point{};
   std::optional<std::string> value{};
   FIELDS(Row, point, value)
-  std::uint64_t bytes() const { return point.size() + (value ? value->size() : 0); }
+  std::uint64_t bytes() const { return point.size() + (value ? core::full_size(*value) : 0); }
 };
 
 class Store {

@@ -1,5 +1,7 @@
 #include "mechanisms/caching/paths/read_path.h"
 
+#include "mechanisms/core/containers/sized_value.h"
+
 namespace caching {
 
 ReadPath::LookupResult ReadPath::lookup(const std::string& key, core::Time now, core::Rng& rng) {
@@ -99,7 +101,7 @@ ReadPath::FillResult ReadPath::store(const std::string& key, std::string value, 
       (jitter > core::Duration{} ? rng.between({}, jitter) : core::Duration{});
   const core::Time expires =
       fresh_until + std::max(settings_.stale_while_revalidate, settings_.stale_if_error);
-  const std::uint64_t bytes = key.size() + value.size();
+  const std::uint64_t bytes = key.size() + core::full_size(value);
   return cache_.put(key, {std::move(value), version, now, fresh_until, took, age}, bytes, expires,
                     now, eviction_callback())
              ? FillResult::stored

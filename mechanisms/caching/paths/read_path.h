@@ -132,6 +132,7 @@ class ReadPath {
   // Starts numbering leases after `after`, following a restart. Earlier leases count as stale,
   // because their invalidations are lost.
   void begin(Lease after) { last_ = floor_ = std::max(last_, after); }
+  void limit_memory(std::uint64_t bytes) { cache_.limit_memory(bytes); }
 
   LookupResult lookup(const std::string& key, core::Time now, core::Rng& rng);
   // Stores what the lease holder fetched, with the fetch's duration and the value's prior age.

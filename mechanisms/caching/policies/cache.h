@@ -58,6 +58,8 @@ class Cache {
       : settings_(settings), slab_(settings.capacity_unit()), policy_(settings) {
     CHECK(settings.conflict().empty());
   }
+  // Whatever its settings say, it never holds more. Before the first put(); 0: no limit.
+  void limit_memory(std::uint64_t bytes) { memory_ = bytes; }
 
   // Returns the value, or nullptr on a miss, and counts the lookup. The value is mutable and valid
   // until the next call.
@@ -144,7 +146,7 @@ class Cache {
   }
   bool fits(std::uint64_t entries, std::uint64_t bytes) const {
     return (settings_.entries == 0 || entries <= settings_.entries) &&
-           (settings_.bytes == 0 || bytes <= settings_.bytes);
+           (settings_.bytes == 0 || bytes <= settings_.bytes) && (memory_ == 0 || bytes <= memory_);
   }
   template <class Gone>
   void make_room(std::uint64_t entries, std::uint64_t bytes, core::Time now, const Gone& gone) {
@@ -185,6 +187,7 @@ class Cache {
   }
 
   Settings settings_;
+  std::uint64_t memory_ = 0;
   Slab slab_;
   HashIndex index_;
   std::vector<Item> items_;  // By slot.

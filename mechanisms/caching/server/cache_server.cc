@@ -4,6 +4,7 @@
 
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/check.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/serving/routing.h"
 #include "mechanisms/serving/shadow_writes.h"
@@ -59,6 +60,7 @@ void CacheServer::start(Step& step) {
   queue_.start(step);
   // A node never grants more than one lease per nanosecond of uptime.
   path_.begin(static_cast<caching::Lease>(step.now.time_since_epoch().count()));
+  path_.limit_memory(step.memory);
   store_.start(step);
 }
 
@@ -192,7 +194,8 @@ void CacheServer::answer(Step& step, Ticket ticket, Reply reply) {
   step.timing(is_write(open.request.function) ? caching::kSetLatency : caching::kGetLatency,
               core::to_ms(step.now - open.came));
   callers_[open.from] = step.now;
-  unreported_bytes_ += open.request.key.size() + open.request.value.size() + reply.value.size();
+  unreported_bytes_ +=
+      open.request.key.size() + core::full_size(open.request.value) + core::full_size(reply.value);
   queue_.answer(step, ticket, std::move(reply));
 }
 

@@ -37,8 +37,8 @@ inline constexpr Costs kBrokerCosts{.request = std::chrono::microseconds(20)};
 // What one step has done besides sending and writing.
 struct Effort {
   std::uint32_t requests = 0, changes = 0;
-  std::uint64_t pages = 0;  // Read from the disk.
-  Duration cpu{};           // The mechanism's own.
+  std::uint64_t pages = 0, read_bytes = 0;  // From the disk: scattered, and in a row.
+  Duration cpu{};                           // The mechanism's own.
   friend bool operator==(const Effort&, const Effort&) = default;
 };
 

@@ -2,6 +2,7 @@
 // passed a write.
 #include <algorithm>
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/messaging/log/replica.h"
 
 namespace messaging {
@@ -26,7 +27,8 @@ void Replica::become_leader(Step& step) {
 
 Status Replica::validate(const Produce& m) const {
   for (const Message& message : m.messages)
-    if (settings_.max_message_bytes > 0 && message.value.size() > settings_.max_message_bytes)
+    if (settings_.max_message_bytes > 0 &&
+        core::full_size(message.value) > settings_.max_message_bytes)
       return Status::too_large;
   if (!m.transaction) return Status::ok;
   if (!indexed_) return Status::not_leader;  // The writer retries until the segment is repaired.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/check.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/fingerprint.h"
 
 namespace messaging {
@@ -42,7 +43,7 @@ Segment tail_from(const Segment& segment, Offset offset) {
 }  // namespace
 
 Segment::Segment(Offset base, Offset end, core::Bytes data)
-    : base_(base), end_(end), data_(std::move(data)) {
+    : base_(base), end_(end), data_(std::move(data)), unheld_(core::unheld_size(data_)) {
   for (std::size_t at = 0; at < data_.size();) {
     const std::size_t begin = at;
     const auto record = read_record(at);
@@ -58,6 +59,7 @@ void Segment::append(const Record& record) {
   Frame frame{0, core::encode(record)};
   frame.checksum = checksum_of(frame.body);
   core::encode(frame, data_);
+  unheld_ += core::unheld_size(record.value);
   end_ = record.offset + 1;
   newest_ = std::max(newest_, record.at);
 }
@@ -164,7 +166,7 @@ std::vector<Record> SegmentedLog::read(Offset from, Offset until, std::size_t by
   const auto enough = [&] { return size >= bytes && (found.empty() || found.back().more == 0); };
   const auto collect = [&](const Record& r) {
     if (r.offset >= until || enough()) return false;
-    size += r.key.size() + r.value.size() + 16;
+    size += r.key.size() + core::full_size(r.value) + 16;
     found.push_back(r);
     return true;
   };

@@ -61,7 +61,7 @@ class Segment {
 
   Offset base() const { return base_; }  // Its records are in
   Offset end() const { return end_; }    // [base, end).
-  std::size_t bytes() const { return data_.size(); }
+  std::size_t bytes() const { return data_.size() + unheld_; }
   const core::Bytes& data() const { return data_; }
   core::Time newest_timestamp() const { return newest_; }
   std::size_t index_points() const { return index_.size(); }
@@ -91,6 +91,7 @@ class Segment {
 
   Offset base_ = 0, end_ = 0;
   core::Bytes data_;
+  std::uint64_t unheld_ = 0;  // What the large values in it leave out.
   std::vector<IndexPoint> index_;
   core::Time newest_{};
 };
@@ -131,7 +132,7 @@ class SegmentedLog {
   // Restarts the log at `start`, without records. The epochs are kept: they are still part of its
   // history.
   void restart(Offset start) { segments_ = {Segment(start)}; }
-  // Replaces the segment with the same base, or appends it.
+  // Replaces the segment with the same base and those that it covers, or appends it.
   void put(Segment segment);
   // As Segment::damage. Null: there is no such record.
   const Segment* corrupt(Offset offset);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/fingerprint.h"
 #include "mechanisms/interfaces/store/perform.h"
 
@@ -17,9 +18,9 @@ std::uint64_t pair_fingerprint(const std::string& key, const std::string& value)
 std::uint64_t size_of(const Entry& entry) {
   std::uint64_t bytes = 16;
   if (const auto* command = std::get_if<Command>(&entry.payload)) {
-    bytes += command->key.size() + command->value.size() + command->expected.size();
+    bytes += command->key.size() + core::full_size(command->value) + command->expected.size();
   } else if (const auto* repair = std::get_if<RepairEntry>(&entry.payload)) {
-    for (const auto& [key, value] : repair->data) bytes += key.size() + value.size();
+    for (const auto& [key, value] : repair->data) bytes += key.size() + core::full_size(value);
   }
   return bytes;
 }

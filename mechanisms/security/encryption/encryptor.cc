@@ -1,5 +1,6 @@
 #include "mechanisms/security/encryption/encryptor.h"
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/routing.h"
@@ -103,7 +104,8 @@ void Encryptor::forward_request(Step& step, serving::Ticket ticket) {
                             name_ + " is locked until the key service unwraps its keys"));
   if (request.function == Function::put || request.function == Function::create)
     request.value =
-        seal(*step.crypto, keys_.plain(), request.key, request.operation, request.value);
+        seal(*step.crypto, keys_.plain(), request.key, request.operation, request.value) +
+        core::size_mark(core::unheld_size(request.value));
   upstreams_[store_].call(step, ticket, std::move(request), open.until);
   queue_.release_worker(step, ticket);
 }
@@ -130,7 +132,7 @@ bool Encryptor::decrypt_reply(const Step& step, const serving::Request& request,
 bool Encryptor::decrypt_value(const Step& step, const std::string& key, std::string& value) const {
   const std::uint64_t preloaded = upstreams_.connections()[store_].offer.preloaded;
   if (value == interfaces::kPreloadedValue && interfaces::is_preloaded(key, preloaded)) return true;
-  const auto plaintext = unseal(*step.crypto, keys_.plain(), key, value);
+  const auto plaintext = unseal(*step.crypto, keys_.plain(), key, core::without_last_mark(value));
   if (plaintext) value = *plaintext;
   return plaintext.has_value();
 }

@@ -1,5 +1,6 @@
 #include "mechanisms/serving/gateway/response_cache.h"
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/serving/gateway/body.h"
 
 namespace serving {
@@ -14,7 +15,7 @@ std::string join_key_parts(std::initializer_list<std::string_view> parts) {
 }
 
 std::size_t entry_bytes(const std::string& key, const ResponseCache::Entry& entry) {
-  return 2 * key.size() + entry.audience.size() + entry.reply.value.size();
+  return 2 * key.size() + entry.audience.size() + core::full_size(entry.reply.value);
 }
 
 }  // namespace

@@ -1,13 +1,15 @@
 #include "mechanisms/serving/service/memory_store.h"
 
+#include "mechanisms/core/containers/sized_value.h"
+
 namespace serving {
 
 std::size_t MemoryStore::bytes_after(const WriteResult& result) const {
   std::size_t bytes = bytes_;
   for (const auto& [key, value] : result.writes) {
     if (const auto old = values_.find(key); old != values_.end())
-      bytes -= key.size() + old->second.first.size();
-    if (value) bytes += key.size() + value->size();
+      bytes -= key.size() + core::full_size(old->second.first);
+    if (value) bytes += key.size() + core::full_size(*value);
   }
   return bytes;
 }

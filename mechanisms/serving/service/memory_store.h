@@ -10,7 +10,7 @@ namespace serving {
 
 class MemoryStore {
  public:
-  // Beyond this, writes that need more room fail, as in Redis with `noeviction`.
+  // With what large values leave out. Beyond this, writes that need more room fail, as in Redis with `noeviction`.
   static constexpr std::size_t kMaxBytes = 256 << 20;
 
   Reply execute(Step& step, const Request& request);

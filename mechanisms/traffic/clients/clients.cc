@@ -1,5 +1,6 @@
 #include "mechanisms/traffic/clients/clients.h"
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/transaction.h"
 
@@ -39,10 +40,8 @@ core::Duration next_arrival_delay(core::Rng& rng, double rate) {
 }
 
 std::string OperationGenerator::value(std::uint64_t life, std::uint32_t bytes) {
-  std::string value =
-      std::to_string(id_) + "." + std::to_string(life) + "." + std::to_string(++values_);
-  if (value.size() < bytes) value.resize(bytes, '-');
-  return value;
+  return core::padded_value(
+      std::to_string(id_) + "." + std::to_string(life) + "." + std::to_string(++values_), bytes);
 }
 
 KvOperation OperationGenerator::draw_transaction(core::Rng& rng, workload::KeyGenerator& keys,

@@ -36,8 +36,9 @@ std::string format_expected_commands(std::span<const core::AdminCommand> forms);
 
 // --- Automatic load.
 
-inline constexpr core::Setting kValueBytes{"value_bytes", "0", "64KiB", "bytes",
-                                           "Values are padded to this size."};
+inline constexpr core::Setting kValueBytes{
+    "value_bytes", "0", "4GB", "bytes",
+    "The size of a value. Beyond 64 KiB, it costs the same but is not held."};
 
 // How long until the next operation of an open loop.
 core::Duration next_arrival_delay(core::Rng& rng, double rate);
