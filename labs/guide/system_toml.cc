@@ -183,11 +183,16 @@ std::vector<core::Location> parse_places(const toml::node& node, int first_line)
   return places;
 }
 
+std::string set_data(world::Group& group, std::string_view text) {
+  const bool is_valid = core::parse(text, group.data) && group.data <= world::kMaxData;
+  return is_valid ? "" : "`data` takes a size of up to a million terabytes, such as \"500GB\"";
+}
+
 world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
                               Assignments& assignments) {
   reject_unknown_keys(table, first_line,
                       {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings",
-                       "on", "place", "cells", "machine"},
+                       "on", "place", "cells", "machine", "data"},
                       "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
@@ -216,6 +221,9 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
   group.count = parse_count(table, "count", first_line) * group.cluster_count();
   if (const auto* place = table.get("place")) group.place = parse_places(*place, first_line);
   group.machine = parse_machine(table, first_line);
+  if (const auto* data = table.get("data"))
+    if (const auto why = set_data(group, scalar_text(*data, first_line, "data")); !why.empty())
+      fail_at(*data, first_line, why);
   group.preload = parse_count(table, "preload", first_line, 0, interfaces::kMaxPreloaded);
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
@@ -477,6 +485,10 @@ void apply_setting(world::System& system, std::string_view assignment) {
       group.count = count;
       continue;
     }
+    if (setting == "data") {
+      if (const auto why = set_data(group, value); !why.empty()) refuse(why);
+      continue;
+    }
     if (constexpr std::string_view kMachine = "machine."; setting.starts_with(kMachine)) {
       const std::string name = setting.substr(kMachine.size());
       if (const auto why = world::MachineSpec{}.set(name, value); !why.empty()) refuse(why);
@@ -508,6 +520,7 @@ void apply_settings(world::System& system, const std::vector<std::string>& assig
       throw BadLab("the settings of `" + group.name + "` conflict: " + why);
     if (const auto cycle = world::find_call_cycle(system, group); !cycle.message.empty())
       throw BadLab(cycle.message);
+    if (const auto why = world::data_error(system, group); !why.empty()) throw BadLab(why);
   }
   if (const auto why = world::zone_error(system).message; !why.empty()) throw BadLab(why);
 }

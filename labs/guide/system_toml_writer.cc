@@ -60,6 +60,17 @@ std::string format_handler_line(const std::string& name, const std::string& text
          format_list(steps) + "\n";
 }
 
+// Exactly, in the largest unit that allows it.
+std::string size_text(std::uint64_t bytes) {
+  std::string_view unit;
+  for (const std::string_view larger : {"kB", "MB", "GB", "TB"}) {
+    if (bytes % 1000 != 0) break;
+    bytes /= 1000;
+    unit = larger;
+  }
+  return std::to_string(bytes).append(unit);
+}
+
 std::string format_group(const world::System& system, const world::Group& group) {
   const world::Kind* const plain = group.kind->unreplicated;
   std::string out = "[[group]]\nname = " + toml_quoted(group.name) +
@@ -74,6 +85,7 @@ std::string format_group(const world::System& system, const world::Group& group)
   if (!places.empty()) out += "place = " + format_list(places) + "\n";
   out += format_machine(group.machine);
   if (plain != nullptr) out += "replicated = true\n";
+  if (group.data > 0) out += "data = " + toml_quoted(size_text(group.data)) + "\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
   std::vector<std::string> to = group.to;
   std::erase_if(to, [&](const std::string& name) {

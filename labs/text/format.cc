@@ -59,6 +59,7 @@ std::string format_count(std::uint64_t value, std::string_view noun) {
 }
 
 std::string format_bytes(double bytes) {
+  if (bytes >= 1e12) return fmt::format("{:.1f} TB", bytes / 1e12);
   if (bytes >= 1e9) return fmt::format("{:.1f} GB", bytes / 1e9);
   if (bytes >= 1e6) return fmt::format("{:.1f} MB", bytes / 1e6);
   if (bytes >= 1e3) return fmt::format("{:.0f} kB", bytes / 1e3);

@@ -99,7 +99,7 @@ SettingPicker::SettingPicker(const RunView& view) : system_(view.lab.system) {
   add("link", "delay", world::delay_text(link.delay, link.distribution),
       "How long every message takes: a time, or a distribution such as pareto(1ms,2.5).");
   add("link", "jitter", core::text(link.jitter), "Adds a random delay up to this value.");
-  add("machine", "sync", core::text(system_.machine.sync),
+  add("machine", "sync", system_.machine.sync.text(),
       "How long a disk write takes to become durable.");
 }
 

@@ -211,7 +211,7 @@ double CapacityModel::closed_loop_capacity(std::size_t store) const {
   const double read_share = reads / sessions;
   const double write_share = 1 - read_share;
   // A write is synced wherever it stops on its way, and any request may wait for one under way.
-  const double sync = seconds(system_.machine_of(system_.groups[store]).sync);
+  const double sync = seconds(system_.machine_of(system_.groups[store]).sync.mean());
   const double waits =
       (read_share * replication->read_delays + write_share * replication->write_delays) *
           mean_delay() +

@@ -11,6 +11,7 @@
 #include "labs/engine/outcome/subscription_log.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/core/containers/sized_value.h"
 
 namespace outcome {
 namespace {
@@ -113,7 +114,7 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
   switch (event.kind) {
     case EventKind::send:
       if (measures_nodes && members.has(event.peer))
-        nodes.on_send(event, body.size(), members, totals);
+        nodes.on_send(event, core::full_size(body), members, totals);
       return;
     case EventKind::metric:
       return on_metric(event, body);

@@ -261,7 +261,7 @@ void CommandExecutor::operator()(const SlowCommand& c) {
   for (const auto id : who) {
     const NodeEnvironment before = world_.environment_of(id);
     world_.slot(id).slow = c.each_step;
-    world_.slot(id).machine.divide_cpu(c.cpu_divisor, world_.now_);
+    world_.divide_cpu(id, c.cpu_divisor);
     world_.record_environment(id, before);
     // What has waited for a core may have one now.
     for (InboxItem& item : world_.slot(id).inbox) item.ready = std::max(item.ready, world_.now_);

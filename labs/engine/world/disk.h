@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "labs/engine/world/byzantine_mode.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/rng.h"
@@ -13,7 +14,7 @@
 
 namespace world {
 
-constexpr std::string_view kTornWrite = "torn write";
+constexpr std::string_view kTornWrite = "torn write", kDiskFull = "disk full";
 
 struct DiskFaults {
   core::Duration slow{};  // Added to every durable write.
@@ -54,7 +55,7 @@ class Disk {
   // Why this write fails, or an empty string. A database that cannot write its log must stop, so
   // the node crashes.
   std::string_view roll_write_failure(core::Rng& rng) {
-    if (faults.full) return "disk full";
+    if (faults.full) return kDiskFull;
     if (rng.chance(faults.failing)) return "disk error";
     if (faults.torn) {
       faults.torn = false;
@@ -64,18 +65,20 @@ class Disk {
   }
 
   void append(core::Bytes write) {
-    bytes_ += write.size();
+    bytes_ += core::full_size(write);
     writes_.push_back(std::move(write));
     if (!faults.lossy) synced_ = writes_.size();
   }
   // What a restart finds.
   const std::vector<core::Bytes>& writes() const { return writes_; }
   std::size_t synced_count() const { return synced_; }
+  bool is_synced() const { return synced_ == writes_.size(); }
+  std::uint64_t size() const { return bytes_; }  // With what large values leave out.
 
   // Returns how many writes were lost.
   std::size_t crash() {
     const std::size_t lost = writes_.size() - synced_;
-    for (std::size_t i = synced_; i < writes_.size(); ++i) bytes_ -= writes_[i].size();
+    for (std::size_t i = synced_; i < writes_.size(); ++i) bytes_ -= core::full_size(writes_[i]);
     writes_.resize(synced_);
     return lost;
   }
@@ -90,13 +93,13 @@ class Disk {
   // amortized cost low. Never while writes are unsynced, since compaction would have to decide
   // which are lost.
   bool needs_compaction() const {
-    return bytes_ > 1024 * 1024 && bytes_ > 2 * compacted_bytes_ && synced_ == writes_.size();
+    return bytes_ > 1024 * 1024 && bytes_ > 2 * compacted_bytes_ && is_synced();
   }
   void replace(std::vector<core::Bytes> writes) {
     writes_ = std::move(writes);
     synced_ = writes_.size();
     bytes_ = 0;
-    for (const auto& write : writes_) bytes_ += write.size();
+    for (const auto& write : writes_) bytes_ += core::full_size(write);
     compacted_bytes_ = bytes_;
   }
 

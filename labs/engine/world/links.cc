@@ -79,9 +79,11 @@ void Links::set_faults(core::NodeId from, core::NodeId to, const LinkFaults& fau
 core::Time Links::transmission_end(Link& link, std::uint64_t bandwidth, std::size_t bytes,
                                    core::Time now) {
   if (bandwidth == 0) return now;
-  const std::uint64_t ns = (static_cast<std::uint64_t>(bytes) * 1'000'000'000ULL) / bandwidth;
-  link.busy_until =
-      std::max(link.busy_until, now) + core::Duration(static_cast<core::Duration::rep>(ns));
+  constexpr core::Duration kLongest = std::chrono::hours(24);  // So that no time overflows.
+  const double ns = std::min(1e9 * static_cast<double>(bytes) / static_cast<double>(bandwidth),
+                             static_cast<double>(kLongest.count()));
+  const core::Duration length(static_cast<core::Duration::rep>(ns));
+  link.busy_until = std::min(std::max(link.busy_until, now) + length, now + kLongest);
   return link.busy_until;
 }
 

@@ -34,6 +34,7 @@ struct ArmedTimer {
   core::Time due{};               // When it fires,
   core::Time planned = kNoEntry;  // and when its queue entry comes up, which is never later.
   std::uint64_t generation = 0;   // That entry's generation; older entries are ignored.
+  core::Duration work{};          // The CPU time that it stands for, if it is work.
   static std::size_t hash(const TimerId& of) { return core::Rng(of.key * 1021 + of.kind).next(); }
 };
 

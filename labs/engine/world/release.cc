@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "labs/engine/world/world.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/transport.h"
 
 namespace world {
@@ -73,7 +74,9 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
   if (links_.queues().is_full(from, to))
     return emit_drop(from, to, intern_name("link full"), send_id, stamps_[from]);
   Machine& machine = slot(from).machine;
-  if (machine.send_backlog(now_) > Machine::kLongestWait)
+  const std::uint64_t unheld = core::unheld_size(bytes);
+  const auto streamed = unheld == 0 ? now_ : charge_stream(from, to, unheld);
+  if (!streamed || machine.send_backlog(now_) > Machine::kLongestWait)
     return emit_drop(from, to, intern_name("overloaded"), send_id, stamps_[from]);
   const auto make_packet = [&] {
     const std::uint32_t index = new_packet();
@@ -92,7 +95,8 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
   const std::uint32_t original = make_packet();  // First, while the link is still being prefetched.
   // Plus one, since even an empty message takes space.
   const std::size_t size = bytes.size() + 1 + ((type & kEncrypted) != 0 ? kEncryptionOverhead : 0);
-  const TransitResult passage = links_.transmit(from, to, size, machine.send(now_, size));
+  const TransitResult passage =
+      links_.transmit(from, to, size + unheld, std::max(*streamed, machine.send(now_, size)));
   if (passage.fate == TransitResult::Outcome::cut) return drop_packet(original, from, to, cut_);
   if (passage.fate == TransitResult::Outcome::lost) return drop_packet(original, from, to, lost_);
   packets_[original].corrupt = passage.fate == TransitResult::Outcome::corrupt;
@@ -160,6 +164,7 @@ void World::change_timer(NodeSlot& from, core::NodeId node, std::uint32_t kind,
                 now_ + from.clock.to_world_duration(std::max(change.after, core::Duration{})), {}};
   const bool changes = !found || at->due != due;
   at->due = due;
+  at->work = change.is_work ? change.after : core::Duration{};
   if (at->planned == kNoEntry || at->planned > at->due) schedule_timer(*at, node);
   if (changes) say(due, cpu);
 }

@@ -11,6 +11,7 @@
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/engine/world/wiring.h"
+#include "labs/text/format.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -259,6 +260,20 @@ const Group* System::find(std::string_view name) const {
   return found == groups.end() ? nullptr : &*found;
 }
 
+// A store that outlives any node has the data on all, unless a setting says on how many.
+double Group::copies() const {
+  const auto nodes = static_cast<double>(shard_size());
+  if (const std::uint64_t wanted = copies_wanted(*this); wanted > 0)
+    return std::min(static_cast<double>(wanted), nodes);
+  return kind->descriptor.properties.contains(core::Property::available) ? nodes : 1;
+}
+
+std::uint64_t Group::data_per_node() const {
+  if (data == 0) return 0;
+  return static_cast<std::uint64_t>(static_cast<double>(data) * copies() /
+                                    static_cast<double>(count));
+}
+
 void Group::change_machine(const std::string& setting, const std::string& value) {
   std::erase_if(machine,
                 [&](const auto& change) { return setting == "size" || change.first == setting; });
@@ -320,10 +335,23 @@ std::string connection_error(const Group& from, const Group& to,
          list_matching_kinds(kinds, [&](const Kind& kind) { return can_call(*from.kind, kind); });
 }
 
+std::string data_error(const System& system, const Group& group) {
+  if (group.data == 0) return "";
+  if (!can_be_preloaded(*group.kind))
+    return describe_group(group) + " cannot have `data`: only a store can";
+  const std::uint64_t disk = system.machine_of(group).disk;
+  if (disk == 0 || group.data_per_node() < disk) return "";
+  return "the data of " + describe_group(group) + " does not fit: each node would hold " +
+         strings::format_bytes(static_cast<double>(group.data_per_node())) + " on a disk of " +
+         strings::format_bytes(static_cast<double>(disk)) +
+         "; give it more shards or larger machines";
+}
+
 WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& group : system.groups) {
     if (auto why = sharding_error(system, group); !why.empty()) return {why, group.name};
     if (auto why = position_error(system, group); !why.empty()) return {why, group.name};
+    if (auto why = data_error(system, group); !why.empty()) return {why, group.name};
     if (auto cycle = find_call_cycle(system, group); !cycle.message.empty()) return cycle;
     if (group.preload > 0 && !can_be_preloaded(*group.kind))
       return {describe_group(group) + " cannot have `preload`: only a store can", group.name};

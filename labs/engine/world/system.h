@@ -49,6 +49,7 @@ struct GatewayLimits {
 };
 
 inline constexpr std::size_t kMaxCells = 64;
+inline constexpr std::uint64_t kMaxData = 1'000'000'000'000'000'000;
 
 struct Group {
   std::string name;  // "servers"
@@ -64,6 +65,8 @@ struct Group {
   // Its `count` nodes form this many copies, each with all shards. A copy calls only the same cell of other groups.
   std::size_t cells = 1;
   SettingValues machine{};  // How its machines differ from those of the system, the size first.
+  std::uint64_t data =
+      0;  // For a store: the bytes that it holds from the start, without their copies.
 
   // Set by connect_groups().
   std::vector<core::Connection> connections{};
@@ -72,6 +75,9 @@ struct Group {
 
   // With a valid value. A new size undoes all other changes.
   void change_machine(const std::string& setting, const std::string& value);
+  // On how many nodes of a shard each key is kept.
+  double copies() const;
+  std::uint64_t data_per_node() const;
   std::size_t cluster_count() const { return cells * shards; }
   std::size_t shard_size() const { return count / cluster_count(); }
 };
@@ -107,7 +113,9 @@ std::string connection_error(const Group& from, const Group& to,
 // The same for all groups of a system, after connect_groups(). Also reports a group that would never
 // start because no group sends what it awaits, or whose settings and connections do not fit.
 WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds);
-// One of those: a handler of this group that calls itself, by however many others.
+// One of those: why its initial data cannot be. Empty if it can.
+std::string data_error(const System& system, const Group& group);
+// Another: a handler of this group that calls itself, by however many others.
 WiringError find_call_cycle(const System& system, const Group& group);
 
 }  // namespace world

@@ -12,6 +12,7 @@
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/codec.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/transport.h"
 
 namespace world {
@@ -33,6 +34,24 @@ System connected(System system) {
 void seed_node(NodeSlot& s, std::uint64_t seed) {
   s.rng = core::Rng(core::derive_seed(seed, "node", s.roster.self));
   s.liar.rng = core::Rng(core::derive_seed(seed, "lies", s.roster.self));
+}
+
+// 0 while a fault slows the node down: that only delays its input, and keeps its order.
+core::Duration wait_for_machine(const NodeSlot& s, const InboxItem& item, core::Time now) {
+  const bool is_faulty = s.condition != RunState::up || s.slow > core::Duration{} ||
+                         s.disk.faults.slow > core::Duration{};
+  return is_faulty || s.machine.spec().size == MachineSize::ideal ? core::Duration{}
+                                                                  : now - item.ready;
+}
+
+// As in an event loop, a timer does not wait for a long backlog of messages.
+void enqueue(NodeSlot& s, const InboxItem& item, core::Time now) {
+  constexpr core::Duration kLongBacklog = std::chrono::milliseconds(100);
+  if (!item.is_timer) return s.inbox.push_back(item);
+  const auto message = std::ranges::find(s.inbox, false, &InboxItem::is_timer);
+  if (message != s.inbox.end() && wait_for_machine(s, *message, now) > kLongBacklog)
+    s.inbox.insert(message, item);
+  else s.inbox.push_back(item);
 }
 
 }  // namespace
@@ -99,7 +118,7 @@ void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
     s.roster = roster;
     s.roster.self = roster.peers[i];
     s.settings = group.settings;
-    s.machine = Machine(system_.machine_of(group), group.kind->descriptor.costs);
+    s.machine = Machine(system_.machine_of(group), group.kind->descriptor, group.data_per_node());
   }
   checkers_.emplace_back(system_.judge ? group.kind->make_checker() : nullptr);
 }
@@ -206,8 +225,7 @@ void World::on_packet_arrival(std::uint32_t packet_index) {
     return drop_packet(packet_index, packet.to, packet.from, intern_name("forged"));
   NodeSlot& s = slot(packet.to);
   if (s.machine.receive_backlog(now_) > Machine::kLongestWait ||
-      (!s.inbox.empty() &&
-       s.machine.core_free_at() > s.inbox.front().ready + Machine::kLongestWait))
+      s.machine.core_free_at() > now_ + Machine::kLongestWait)
     return drop_packet(packet_index, packet.to, packet.from, intern_name("overloaded"));
   handle_or_enqueue(packet.to,
                     {false, packet_index, {}, s.machine.receive(now_, packet.bytes.size())});
@@ -218,7 +236,7 @@ void World::handle_or_enqueue(core::NodeId node, const InboxItem& waiting) {
   NodeSlot& s = slot(node);
   if (s.condition != RunState::up || s.busy || !s.inbox.empty() ||
       std::max(s.machine.core_free_at(), waiting.ready) > now_) {
-    s.inbox.push_back(waiting);
+    enqueue(s, waiting, now_);
     if (s.inbox.size() == 1) drain_inbox(node);
     return;
   }
@@ -291,7 +309,8 @@ void World::step(core::NodeId node, std::uint64_t cause, StepInput input, const 
   scratch_.rng = &s.rng;
   scratch_.numbers = &s.numbers;
   scratch_.crypto = crypto_;
-  scratch_.page_read = s.machine.spec().page_read;
+  scratch_.page_read = s.machine.mean_page_read();
+  scratch_.memory = s.machine.spec().memory;
   if (!locations().empty()) {
     scratch_.here = locations().of(node);
     scratch_.locations = locations();
@@ -309,11 +328,13 @@ void World::step(core::NodeId node, std::uint64_t cause, StepInput input, const 
   }
   const core::Time computed = charge_step(node, cause, input);
   const bool writes = !scratch_.writes.empty();
-  const bool at_once = s.pending.empty() && s.slow == core::Duration{} &&
-                       scratch_.effort.pages == 0 &&
-                       !links_.queues().is_sender_blocked(node, now_) &&
-                       (!writes || (s.machine.spec().sync == core::Duration{} &&
-                                    has_instant_sync() && s.disk.faults == DiskFaults{}));
+  const bool at_once =
+      s.pending.empty() && s.slow == core::Duration{} &&
+      scratch_.effort.pages + scratch_.effort.read_bytes == 0 &&
+      !links_.queues().is_sender_blocked(node, now_) &&
+      (!writes ||
+       (!s.machine.waits_for_sync() && has_instant_sync() && s.disk.faults == DiskFaults{} &&
+        s.machine.has_room_for(s.disk.size() + core::full_size(scratch_.bytes))));
   if (!at_once) return hold_effects(node, cause, computed);
   if (writes) append_writes(node, scratch_, cause);
   release_effects(node, scratch_, cause);
@@ -376,9 +397,9 @@ std::string World::setting(core::NodeId id, std::string_view name) const {
 void World::commit_pending(core::NodeId node) {
   NodeSlot& s = slot(node);
   if (s.condition == RunState::down || s.busy || s.pending.empty()) return;
-  const bool writes =
-      std::any_of(s.pending.begin(), s.pending.end(),
-                  [](const PendingEffects& item) { return !item.effects.writes.empty(); });
+  const Machine::DiskWork work = pending_disk_work(node);
+  const bool writes = work.written_bytes > 0;
+  if (writes && !make_room(node, work)) return stop_node(node, kDiskFull);
   if (writes) {
     const NodeEnvironment before = environment_of(node);
     const auto failure = s.disk.roll_write_failure(s.rng);
@@ -388,7 +409,7 @@ void World::commit_pending(core::NodeId node) {
   }
   core::Time computed = now_;
   for (const PendingEffects& item : s.pending) computed = std::max(computed, item.computed);
-  const core::Duration takes = computed - now_ + charge_disk(node) +
+  const core::Duration takes = computed - now_ + charge_disk(node, work) +
                                s.slow * static_cast<core::Duration::rep>(s.pending.size());
   s.in_sync = s.pending.size();
   if (takes == core::Duration{} && (!writes || has_instant_sync())) return finish_batch(node);
@@ -473,7 +494,9 @@ void World::drain_inbox(core::NodeId node) {
     for (std::size_t n = batch_size(s.slow); n > 0 && can_step(); --n) {
       const InboxItem waiting = s.inbox.front();
       s.inbox.pop_front();
-      handle_inbox_item(node, waiting);
+      if (!waiting.is_timer && wait_for_machine(s, waiting, now_) > Machine::kLongestWait)
+        drop_packet(waiting.packet, node, packets_[waiting.packet].from, intern_name("overloaded"));
+      else handle_inbox_item(node, waiting);
     }
     commit_pending(node);
   }
@@ -488,6 +511,7 @@ void World::start_node(core::NodeId node) {
   const auto cause = emit(record::EventKind::restart, node);
   s.condition = RunState::up;
   s.machine.restart(now_);
+  s.machine.set_written(s.disk.size());
   s.tallies.clear();
   s.tally_indexes = {};
   s.shown.clear();
@@ -544,6 +568,7 @@ void World::append_writes(core::NodeId node, const core::Effects& effects, std::
     if (write.type == core::kRemoved) remove_part(node, part, cause);
   }
   if (s.disk.needs_compaction()) compact_disk(node);
+  s.machine.set_written(s.disk.size());
 }
 
 void World::compact_disk(core::NodeId node) {

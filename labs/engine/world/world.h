@@ -230,7 +230,12 @@ class World {
 
   // Machines (machine/charging.cc).
   core::Time charge_step(core::NodeId node, std::uint64_t cause, const StepInput& input);
-  core::Duration charge_disk(core::NodeId node);
+  Machine::DiskWork pending_disk_work(core::NodeId node) const;
+  bool make_room(core::NodeId node, const Machine::DiskWork& work);
+  core::Duration charge_disk(core::NodeId node, const Machine::DiskWork& work);
+  std::optional<core::Time> charge_stream(core::NodeId from, core::NodeId to, std::uint64_t bytes);
+  void keep_measuring(core::NodeId node);
+  void divide_cpu(core::NodeId node, double times);
   Machine::Work charge_work(core::NodeId node, core::Duration cpu);
   void emit_busy(core::NodeId node, core::Resource resource, core::Duration length,
                  std::uint64_t cause);

@@ -15,10 +15,9 @@ TEST(Machine, CoresAndWorkersEachMakeAnMMcQueue) {
   for (const std::string limit : {"workers=4", "workers=1000 machine.cores=4"}) {
     Scenario system({"s service 1 time=exponential(10ms) queue.length=100000 " + limit,
                      users_of_s("rate=280 keys.count=5")});
-    system.run("wait 300s");
-    double mean = 0;
-    for (int i = 0; i < 1000; ++i)
-      mean += system.facts.percentile("request_duration_ms", (i + 0.5) / 1000) / 1000;
+    const guide::LabState at_first(system.world.nodes());
+    const double mean =
+        system.run("wait 600s").facts.mean_since("request_duration_ms", at_first).value();
     EXPECT_NEAR(mean / 10, 1.357, 0.03 * 1.357) << limit;
   }
 }
@@ -75,11 +74,123 @@ TEST(Machine, ADiskOrANetworkCardCanBeTheLimit) {
   }
 }
 
+TEST(Machine, ASyncTakesAnyDistribution) {
+  Scenario system({"s replica 1 machine.sync=90%*1ms+10%*50ms",
+                   "users users 1 >s rate=0 sessions=1 think=0s mix.reads=0"});
+  EXPECT_TRUE(system.run("wait 5s").shows("p50(user_latency_ms) < 5; p99(user_latency_ms) > 50"));
+}
+
+// --- Data has a size.
+
+std::size_t held_bytes(const world::Disk& disk) {
+  std::size_t bytes = 0;
+  for (const core::Bytes& write : disk.writes()) bytes += write.size();
+  return bytes;
+}
+
+TEST(DataSize, AGigabyteTakesItsTimeOnTheCardAndOnTheDiskWithoutBeingHeld) {
+  Scenario system(
+      {"s replica 1",
+       users_of_s(
+           "rate=0 sessions=1 think=1h mix.reads=0 value_bytes=1GB to.s.attempt_timeout=1m")});
+  EXPECT_TRUE(system.run("wait 5s").shows("ops ok == 1; no violation"));
+  EXPECT_NEAR(system.value("p50(user_latency_ms)"), 1e12 / 1.25e9 + 1e12 / 500e6, 30);
+  EXPECT_GT(system.world.disk(core::NodeId(1)).size(), 1'000'000'000u);
+  EXPECT_LT(held_bytes(system.world.disk(core::NodeId(1))), 1000u);
+}
+
+TEST(DataSize, ALargeValueDelaysNoSmallOneOfAnotherCaller) {
+  Scenario system({"s cache 1", "users users 1 >s rate=50 mix.reads=0",
+                   "video users 1 >s rate=0 sessions=2 think=0s mix.reads=0 value_bytes=1GB "
+                   "to.s.timeout=1h deadline=1h"});
+  system.run("wait 4100ms");
+  EXPECT_GT(system.value("max(machine_network_percent)"), 95);
+  EXPECT_TRUE(system.shows("ops ok > 150"));
+  EXPECT_LT(system.facts.percentile("user_latency_ms", 0.95), 3);
+  EXPECT_NEAR(system.value("user_answers_total of V1"), 5, 1);
+}
+
+TEST(DataSize, WhatIsNotInMemoryIsReadFromTheDisk) {
+  const auto served = [](const std::string& data) {
+    Scenario system({"s replica 1 machine.page_read=1ms machine.memory=10GB data=" + data,
+                     "users users 1 >s rate=0 sessions=20 think=0s mix.reads=1"});
+    return system.run("wait 1s").run("wait 1s").value("gained(user_answers_total)");
+  };
+  EXPECT_GT(served("9GB"), 9000);
+  EXPECT_NEAR(served("20GB"), 2000, 200);
+  EXPECT_NEAR(served("900GB"), 1010, 100);
+}
+
+TEST(DataSize, ANodeStopsWhenItsDiskIsFullButNotForWhatIsOverwritten) {
+  const auto disk_after = [](const std::string& keys) {
+    Scenario system(
+        {"s dynamo 1 n=1 r=1 w=1 machine.disk=100MB",
+         "users users 1 >s rate=0 sessions=1 think=10ms mix.reads=0.5 value_bytes=1MB keys.count=" +
+             keys});
+    system.run("wait 10s");
+    EXPECT_GT(system.value("gained(user_answers_total)"), 100);
+    return system.value("count(down)");
+  };
+  EXPECT_EQ(disk_after("5"), 0);
+  EXPECT_EQ(disk_after("100000"), 1);
+}
+
+TEST(DataSize, ACacheKeepsNoMoreThanItsMemory) {
+  Scenario system(
+      {"s cache 1 machine.memory=100MB", "users users 1 >s rate=50 mix.reads=0 value_bytes=9MB"});
+  EXPECT_EQ(system.run("wait 3s").value("max(cache_entries)"), 11);
+}
+
+TEST(DataSize, InitialDataIsSpreadOverTheNodesAndMustFit) {
+  const auto error = [](const std::string& group) -> std::string {
+    try {
+      const std::string text = "group = [{ name = 's', " + group + " }]";
+      const auto resolver = catalog::kind_resolver();
+      guide::parse_system_toml(guide::format_system_toml(guide::parse_system_toml(text, resolver)),
+                               resolver);
+      return "";
+    } catch (const guide::BadLab& bad) {
+      return bad.what();
+    }
+  };
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "each node would hold 2.0 TB on a disk of 1.0 TB",
+                      error("kind = 'raft', count = 3, data = '2TB'"));
+  EXPECT_EQ(error("kind = 'raft', count = 3, data = '2TB', machine = 'large'"), "");
+  EXPECT_EQ(error("kind = 'raft', count = 3, shards = 3, data = '2TB'"), "");
+  EXPECT_EQ(error("kind = 'dynamo', count = 7, data = '2TB'"), "");
+  EXPECT_NE(error("kind = 'dynamo', count = 5, data = '2TB'"), "");
+  EXPECT_NE(error("kind = 'service', data = '1GB'"), "");
+  EXPECT_NE(error("kind = 'raft', data = 'much'"), "");
+}
+
 TEST(Machine, RecoversAtOnceWhenItGetsItsCpuBack) {
   Scenario system({"s replica 1", "users users 1 >s rate=200"});
   EXPECT_TRUE(system.run("wait 1s; slow s 4000x; wait 8s").shows("max(machine_cpu_percent) > 99"));
   system.run("slow s off; wait 3s").run("wait 1s");
   EXPECT_TRUE(system.shows("p99(user_latency_ms) < 5; max(machine_cpu_percent) < 1; no violation"));
+}
+
+TEST(Machine, WasNotFullAtTheStartOfARunThatEndsOverloaded) {
+  Scenario system({"s replica 1", "users users 1 >s rate=200"});
+  const outcome::Account& account = system.run("wait 1s; slow s 4000x; wait 3s").facts.account();
+  const core::Time now = system.world.now();
+  EXPECT_TRUE(account.between(now - std::chrono::seconds(1), now).nodes[0].is_machine_full());
+  EXPECT_FALSE(account.between(core::kStart, core::kStart).nodes[0].is_machine_full());
+}
+
+TEST(Machine, WorkThatHasBegunEndsSoonWhenItGetsItsCpuBack) {
+  Scenario system({"s service 1", users_of_s("rate=50")});
+  system.run("wait 1s; slow s 100000x; wait 3s; slow s off; wait 500ms").run("wait 1s");
+  EXPECT_TRUE(system.shows("ops ok > 30; p99(user_latency_ms) < 5"));
+}
+
+TEST(Machine, ShedsABacklogAtItsCoresOrItsDiskInsteadOfWorkingItOff) {
+  for (const std::string limit : {"machine.size=tiny", "machine.page_read=2ms data=900GB"}) {
+    Scenario system({"s replica 1 " + limit, "users users 1 >s rate=5000 mix.reads=1 deadline=1s"});
+    // Working it off would take more than half a minute.
+    system.run("wait 8s; set users.rate=50; wait 14s").run("wait 1s");
+    EXPECT_TRUE(system.shows("ops ok > 30; p99(user_latency_ms) < 20")) << limit;
+  }
 }
 
 TEST(Machine, IsWrittenAsItIsReadAndBadOnesAreRefused) {

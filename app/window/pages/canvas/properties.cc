@@ -221,12 +221,12 @@ std::optional<std::uint64_t> PropertiesPanel::draw_number(const std::string& nam
                                .type = core::SettingInfo::Type::count,
                                .low = low,
                                .high = high,
-                               .unit = "",
+                               .unit = std::string(range.unit),
                                .help = help,
                                .initial = low,
                                .choices = {}};
   const auto validate = [](const void* of, std::string_view, std::string_view typed) {
-    const auto [least, most] = *static_cast<const NumberRange*>(of);
+    const auto [least, most, unit] = *static_cast<const NumberRange*>(of);
     std::uint64_t number = 0;
     return core::parse(typed, number) && number >= least && number <= most
                ? std::string()
@@ -262,11 +262,14 @@ void PropertiesPanel::draw_store_layout(world::Group& group) {
       group.count = group.shard_size() * group.cells * *shards;
       group.shards = *shards;
     }
-  if (world::can_be_preloaded(*group.kind))
-    group.preload =
-        draw_number("preload", group.preload, {0, interfaces::kMaxPreloaded},
-                    "How many keys it has from the start. It then has only get and put.")
-            .value_or(group.preload);
+  if (!world::can_be_preloaded(*group.kind)) return;
+  group.data =
+      draw_number("data", group.data, {0, world::kMaxData, "bytes"},
+                  "How much it holds from the start. What is not in memory is read from the disk.")
+          .value_or(group.data);
+  group.preload = draw_number("preload", group.preload, {0, interfaces::kMaxPreloaded},
+                              "How many keys it has from the start. It then has only get and put.")
+                      .value_or(group.preload);
 }
 
 void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info,

@@ -31,6 +31,7 @@ class PropertiesPanel {
   void draw_replacement(Draft& draft);
   struct NumberRange {
     std::uint64_t low, high;
+    std::string_view unit{};
   };
   std::optional<std::uint64_t> draw_number(const std::string& name, std::uint64_t value,
                                            NumberRange range, const std::string& help);

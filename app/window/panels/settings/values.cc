@@ -51,7 +51,9 @@ double round_to_digits(double value, int digits) {
 }
 
 std::string bytes_text(double bytes) {
-  for (const auto& [size, unit] : {std::pair{1048576.0, " MiB"}, std::pair{1024.0, " KiB"}})
+  for (const auto& [size, unit] :
+       {std::pair{1e12, " TB"}, std::pair{1e9, " GB"}, std::pair{1e6, " MB"},
+        std::pair{1073741824.0, " GiB"}, std::pair{1048576.0, " MiB"}, std::pair{1024.0, " KiB"}})
     if (bytes >= size && std::floor(bytes / size * 10) == bytes / size * 10)
       return strings::format_general(bytes / size, 4) + unit;
   return strings::format_count(bytes) + " bytes";

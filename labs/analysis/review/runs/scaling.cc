@@ -41,8 +41,8 @@ world::MachineSpec scaled_machine(world::MachineSpec machine, double scale, doub
   machine.slowdown *= machine.cores / share;
   machine.disk_bandwidth = divided(machine.disk_bandwidth, scale);
   machine.network_bandwidth = divided(machine.network_bandwidth, scale);
-  machine.page_read =
-      std::min<core::Duration>(stretched(machine.page_read, scale), std::chrono::seconds(1));
+  machine.page_read = machine.page_read.with_mean(std::min<core::Duration>(
+      stretched(machine.page_read.mean(), scale), std::chrono::seconds(1)));
   return machine;
 }
 

@@ -9,23 +9,16 @@ namespace {
 
 constexpr double kHoursInMonth = 730, kGigabyte = 1e9;
 
-// A store that outlives any node has the data on all, unless a setting says on how many.
-double copies_in(const world::Group& store) {
-  const auto nodes = static_cast<double>(store.shard_size());
-  if (const double copies = number_of(store, store.kind->descriptor.copies_setting); copies > 0)
-    return std::min(copies, nodes);
-  return store.kind->descriptor.properties.contains(core::Property::available) ? nodes : 1;
-}
-
-// The stores share the data equally.
+// The stores share the required data equally, unless they hold more already.
 double stored_bytes(const Design& design) {
-  double stores = 0, copies = 0;
+  double stores = 0, copies = 0, held = 0;
   for (const world::Group& group : design.system.groups) {
     if (!holds_data(group) || is_cache(group)) continue;
     ++stores;
-    copies += copies_in(group);
+    held += static_cast<double>(group.data) * group.copies();
+    copies += group.copies();
   }
-  return design.requirements.data_bytes * (stores > 0 ? copies / stores : 1);
+  return std::max(held, design.requirements.data_bytes * (stores > 0 ? copies / stores : 1));
 }
 
 }  // namespace
@@ -54,7 +47,7 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
     return bytes / kGigabyte * price;
   };
   cost.storage = add_bytes("Storage, with all copies", stored_bytes(design), prices.storage_price);
-  if (design.requirements.data_bytes == 0)
+  if (stored_bytes(design) == 0)
     cost.items.push_back({"Storage", "no size of the data is given", 0});
   const double runs_in_month =
       usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usual.usage.length);

@@ -13,6 +13,11 @@ core::Duration from_ns(double ns) {
   return core::Duration(static_cast<core::Duration::rep>(std::min(ns, 3600e9)));
 }
 
+// 0 if the whole has no limit.
+double share_of(std::uint64_t part, std::uint64_t whole) {
+  return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
+}
+
 // A load that hardly changes is not recorded again. A small one keeps one digit, down to `least`.
 double rounded_percent(double share, double least) {
   const double percent = 100 * std::clamp(share, 0.0, 1.0);
@@ -24,18 +29,24 @@ double rounded_percent(double share, double least) {
 
 }  // namespace
 
-Machine::Machine(const MachineSpec& spec, const core::Costs& costs)
+Machine::Machine(const MachineSpec& spec, const core::Descriptor& kind, std::uint64_t initial_data)
     : ns_per_byte_(spec.network_bandwidth == 0 ? 0
                                                : 1e9 / static_cast<double>(spec.network_bandwidth)),
-      message_ns_(spec.overhead * ns_of(costs.message)),
-      request_ns_(spec.overhead * ns_of(costs.request)),
-      change_ns_(spec.overhead * ns_of(costs.change)),
+      message_ns_(spec.overhead * ns_of(kind.costs.message)),
+      request_ns_(spec.overhead * ns_of(kind.costs.request)),
+      change_ns_(spec.overhead * ns_of(kind.costs.change)),
+      waits_for_sync_(spec.sync != core::Distribution()),
+      is_store_(kind.provides.contains(core::Interface::store)),
+      mean_page_read_(spec.page_read.mean()),
+      initial_data_(initial_data),
       spec_(spec) {
+  set_written(0);
   restart(core::kStart);
 }
 
 void Machine::restart(core::Time now) {
-  step_done_ = sent_until_ = received_until_ = now;
+  step_done_ = now;
+  out_ = in_ = {};
   was_idle_ = true;
   arrange_cores(now);
 }
@@ -78,32 +89,62 @@ Machine::Work Machine::begin_work(core::Time now, core::Duration cpu) {
   return {.end = work_.occupy(now, length), .cpu = length};
 }
 
-core::Duration Machine::use_disk(std::uint64_t pages, std::size_t bytes, std::size_t steps) {
-  double moving = ns_of(spec_.page_read) * static_cast<double>(pages);
-  const double syncing = bytes > 0 ? ns_of(spec_.sync) : 0;
-  if (syncing > 0 && spec_.disk_bandwidth > 0)
-    moving += 1e9 * static_cast<double>(bytes) / static_cast<double>(spec_.disk_bandwidth);
+void Machine::set_written(std::uint64_t bytes) {
+  stored_ = initial_data_ + bytes;
+  const bool misses = is_store_ && spec_.memory > 0 && stored_ > spec_.memory;
+  miss_share_ = misses ? 1 - share_of(spec_.memory, stored_) : 0;
+}
+
+std::uint64_t Machine::count_misses(std::uint32_t requests) {
+  double pages = 0;
+  misses_ = std::modf(misses_ + miss_share_ * requests, &pages);
+  return static_cast<std::uint64_t>(pages);
+}
+
+core::Duration Machine::use_disk(const DiskWork& work, core::Rng& rng) {
+  const bool syncs = work.written_bytes > 0 && waits_for_sync_;
+  const double syncing = syncs ? ns_of(spec_.sync.draw(rng)) : 0;
+  const std::uint64_t written = syncs ? new_bytes(work) : 0;
+  unwritten_ -= std::min(work.unheld_bytes, unwritten_);
+  double moving = 1e9 * share_of(work.read_bytes + written, spec_.disk_bandwidth);
+  if (work.pages > 0) moving += ns_of(spec_.page_read.draw(rng)) * static_cast<double>(work.pages);
   // A disk that syncs all the time is not full yet, as long as more steps can share each sync.
-  used_.disk += from_ns(moving + syncing * static_cast<double>(steps) / kMaxBatch);
+  used_.disk += from_ns(moving + syncing * static_cast<double>(work.steps) / kMaxBatch);
   return from_ns(moving + syncing);
+}
+
+std::optional<core::Time> Machine::stream(core::Time now, std::uint64_t bytes, Machine* receiver) {
+  if (out_.backlog(now) > kLongestWait ||
+      (receiver != nullptr && receiver->in_.backlog(now) > kLongestWait))
+    return std::nullopt;
+  const core::Time sent = out_.pass_large(now, transfer_time(bytes, used_.sending));
+  if (receiver == nullptr) return sent;
+  receiver->unwritten_ += bytes;
+  const core::Duration length = receiver->transfer_time(bytes, receiver->used_.receiving);
+  return std::max(sent, receiver->in_.pass_large(now, length));
 }
 
 std::optional<Machine::Loads> Machine::measure(core::Time now) {
   constexpr core::Duration kLongest = std::chrono::seconds(1);
   constexpr double kIdle = 1;  // Percent.
   next_measurement_ = now + kMeasured;
-  const Usage left{.cpu = std::min(used_.cpu, steps_.time_left(now) + work_.time_left(now)),
+  // While no core is idle, the steps are part of the work: see run_step().
+  const core::Duration steps = steps_.time_left(now), work = work_.time_left(now);
+  const core::Duration cpu_left = work_.next_free() > now ? std::max(steps, work) : steps + work;
+  const Usage left{.cpu = std::min(used_.cpu, cpu_left),
                    .disk = std::max(used_.disk - (now - measured_), core::Duration{}),
-                   .sending = std::max(sent_until_, now) - now,
-                   .receiving = std::max(received_until_, now) - now};
+                   .sending = out_.backlog(now),
+                   .receiving = in_.backlog(now)};
   const double period = ns_of(now - measured_);
   const double cpu = core_count_ == 0 ? 0 : ns_of(used_.cpu - left.cpu) / core_count_;
   const core::Duration network =
       std::max(used_.sending - left.sending, used_.receiving - left.receiving);
   const Loads loads{rounded_percent(cpu / period, 1e-5),
                     rounded_percent(ns_of(used_.disk) / period, 0.1),
-                    rounded_percent(ns_of(network) / period, 0.1)};
-  const bool is_idle = std::ranges::max(loads) < kIdle;
+                    rounded_percent(ns_of(network) / period, 0.1),
+                    rounded_percent(share_of(stored_, spec_.memory), 0.1),
+                    rounded_percent(share_of(stored_, spec_.disk), 0.1)};
+  const bool is_idle = std::max({loads[0], loads[1], loads[2]}) < kIdle;
   if (is_idle && was_idle_ && now - measured_ < kLongest) return std::nullopt;
   was_idle_ = is_idle;
   used_ = left;

@@ -10,6 +10,8 @@
 
 #include "labs/engine/world/machine/cores.h"
 #include "labs/engine/world/machine/machine_spec.h"
+#include "labs/engine/world/machine/port.h"
+#include "mechanisms/core/descriptor.h"
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/timing/costs.h"
 
@@ -22,23 +24,31 @@ inline constexpr core::Metric kDiskBusy = core::utilization_of(
 inline constexpr core::Metric kNetworkBusy =
     core::utilization_of(core::Resource::network, "machine_network_percent",
                          "Share of its network card's bandwidth that is in use.");
-inline constexpr std::array kMachineMetrics{&kCpuBusy, &kDiskBusy, &kNetworkBusy};
+inline constexpr core::Metric kMemoryUsed{"machine_memory_percent", core::Metric::Kind::gauge,
+                                          "percent",
+                                          "Share of its memory that the data on its disk takes."};
+inline constexpr core::Metric kSpaceUsed{"machine_disk_space_percent", core::Metric::Kind::gauge,
+                                         "percent", "Share of its disk's space that is in use."};
+inline constexpr std::array kMachineMetrics{&kCpuBusy, &kDiskBusy, &kNetworkBusy, &kMemoryUsed,
+                                            &kSpaceUsed};
 
 // The most steps that share one durable write.
 inline constexpr std::size_t kMaxBatch = 256;
 
 class Machine {
  public:
-  // Messages are dropped while those before them wait longer for a core or for the network card.
+  // A message is dropped that has to wait longer for a core, the disk or the network card.
   static constexpr core::Duration kLongestWait = std::chrono::seconds(5);
 
-  Machine() : Machine(ideal_machine(), {}) {}
-  Machine(const MachineSpec& spec, const core::Costs& costs);
+  Machine() : Machine(ideal_machine(), {}, 0) {}
+  // `initial_data`: the bytes that are on its disk before the node writes any.
+  Machine(const MachineSpec& spec, const core::Descriptor& kind, std::uint64_t initial_data);
 
   const MachineSpec& spec() const { return spec_; }
   // A fault: something else leaves the node only one part in `times` of its CPU.
   void divide_cpu(double times, core::Time now);
   double cpu_divisor() const { return cpu_divisor_; }
+  double slowdown() const { return slowdown_; }
   // Whatever was under way is gone.
   void restart(core::Time now);
 
@@ -55,23 +65,48 @@ class Machine {
   };
   Work begin_work(core::Time now, core::Duration cpu);
 
-  // --- Disk.
+  // --- Memory and disk.
 
-  // How long these take, if they come from `steps` steps and share a sync. No bytes: no sync.
-  core::Duration use_disk(std::uint64_t pages, std::size_t bytes, std::size_t steps);
+  core::Duration mean_page_read() const { return mean_page_read_; }
+  bool waits_for_sync() const { return waits_for_sync_; }
+  bool has_room_for(std::uint64_t written) const {
+    return spec_.disk == 0 || initial_data_ + written <= spec_.disk;
+  }
+  // The node's own writes take up this much of the disk.
+  void set_written(std::uint64_t bytes);
+  // How much of a store's data is not in memory. Any key is taken to be as likely as any other.
+  double miss_share() const { return miss_share_; }
+  // Returns how many of these requests have to read a page.
+  std::uint64_t count_misses(std::uint32_t requests);
+  struct DiskWork {
+    std::uint64_t pages = 0, read_bytes = 0;
+    std::uint64_t written_bytes = 0;  // With one sync, unless there are none.
+    std::uint64_t unheld_bytes = 0;   // Of those.
+    std::size_t steps = 0;
+  };
+  // A large value is written once. Log, table and snapshots then refer to it (Lu and others, WiscKey, 2016).
+  std::uint64_t new_bytes(const DiskWork& work) const {
+    return work.written_bytes - work.unheld_bytes + std::min(work.unheld_bytes, unwritten_);
+  }
+  core::Duration use_disk(const DiskWork& work, core::Rng& rng);
 
   // --- Network card.
 
   // Returns when a message of the last step has left.
   core::Time send(core::Time now, std::size_t bytes) {
-    return std::max(step_done_, transfer(now, bytes, sent_until_, used_.sending));
+    return std::max(step_done_,
+                    out_.pass_small(now, transfer_time(bytes + kHeaders, used_.sending)));
   }
   // Returns when the node can have it.
   core::Time receive(core::Time now, std::size_t bytes) {
-    return std::max(now, transfer(now, bytes, received_until_, used_.receiving) - kBuffered);
+    return std::max(
+        now, in_.pass_small(now, transfer_time(bytes + kHeaders, used_.receiving)) - kBuffered);
   }
-  core::Duration send_backlog(core::Time now) const { return sent_until_ - now; }
-  core::Duration receive_backlog(core::Time now) const { return received_until_ - now; }
+  core::Duration send_backlog(core::Time now) const { return out_.small_backlog(now); }
+  core::Duration receive_backlog(core::Time now) const { return in_.small_backlog(now); }
+  // What a message leaves out of its values (sized_value.h) passes both cards at once. Returns when
+  // it has, or nothing if either has too much to do. `receiver` is null if the link is cut.
+  std::optional<core::Time> stream(core::Time now, std::uint64_t bytes, Machine* receiver);
 
   // --- How busy it is.
 
@@ -93,16 +128,18 @@ class Machine {
     core::Duration cpu{}, disk{}, sending{}, receiving{};
   };
 
-  core::Time transfer(core::Time now, std::size_t bytes, core::Time& until, core::Duration& used) {
-    const core::Duration time(
-        static_cast<core::Duration::rep>(static_cast<double>(bytes + kHeaders) * ns_per_byte_));
+  core::Duration transfer_time(std::uint64_t bytes, core::Duration& used) const {
+    constexpr double kLongest = 3600e9;  // So that no sum of times overflows.
+    const core::Duration time(static_cast<core::Duration::rep>(
+        std::min(static_cast<double>(bytes) * ns_per_byte_, kLongest)));
     used += time;
-    return until = std::max(until, now) + time;
+    return time;
   }
   void arrange_cores(core::Time now);
 
   Cores steps_, work_;  // The same cores, as steps and work each find them.
-  core::Time step_done_{}, sent_until_{}, received_until_{};
+  Port out_, in_;
+  core::Time step_done_{};
   core::Time next_measurement_{}, measured_{};
   Usage used_;
   double slowdown_ = 1;  // Of each core that is left, with the fault.
@@ -110,6 +147,12 @@ class Machine {
   double message_ns_ = 0, request_ns_ = 0, change_ns_ = 0;
   std::uint32_t core_count_ = 0;
   bool was_idle_ = true;
+  bool waits_for_sync_, is_store_;
+  core::Duration mean_page_read_;
+  std::uint64_t initial_data_, stored_ = 0;
+  std::uint64_t unwritten_ = 0;  // Of the unheld bytes that it has received.
+  double miss_share_ = 0;
+  double misses_ = 0;  // The fraction of a page that earlier requests have left over.
   double cpu_divisor_ = 1;
   MachineSpec spec_;
 };

@@ -3,11 +3,14 @@
 namespace world {
 
 MachineSpec MachineSpec::of_size(MachineSize size) {
+  constexpr std::uint64_t kGigabyte = 1'000'000'000;
   switch (size) {
     case MachineSize::ideal:
       return {.size = size,
               .cores = 0,
               .overhead = 0,
+              .memory = 0,
+              .disk = 0,
               .sync = {},
               .page_read = {},
               .disk_bandwidth = 0,
@@ -16,6 +19,8 @@ MachineSpec MachineSpec::of_size(MachineSize size) {
       return {.size = size,
               .cores = 1,
               .overhead = 20,
+              .memory = 4 * kGigabyte,
+              .disk = 50 * kGigabyte,
               .sync = std::chrono::milliseconds(5),
               .page_read = std::chrono::milliseconds(2),
               .disk_bandwidth = 10'000'000,
@@ -23,6 +28,8 @@ MachineSpec MachineSpec::of_size(MachineSize size) {
     case MachineSize::small:
       return {.size = size,
               .cores = 2,
+              .memory = 8 * kGigabyte,
+              .disk = 250 * kGigabyte,
               .disk_bandwidth = 125'000'000,
               .network_bandwidth = 312'500'000};
     case MachineSize::medium:
@@ -30,11 +37,15 @@ MachineSpec MachineSpec::of_size(MachineSize size) {
     case MachineSize::large:
       return {.size = size,
               .cores = 32,
+              .memory = 128 * kGigabyte,
+              .disk = 4000 * kGigabyte,
               .disk_bandwidth = 2'000'000'000,
               .network_bandwidth = 3'125'000'000};
     case MachineSize::huge:
       return {.size = size,
               .cores = 128,
+              .memory = 512 * kGigabyte,
+              .disk = 16000 * kGigabyte,
               .disk_bandwidth = 8'000'000'000,
               .network_bandwidth = 12'500'000'000};
   }

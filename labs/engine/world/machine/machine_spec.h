@@ -24,12 +24,14 @@ struct MachineSpec {
   std::uint32_t cores = 8;
   double slowdown = 1;
   double overhead = 1;
-  core::Duration sync = std::chrono::microseconds(500);
-  core::Duration page_read = std::chrono::microseconds(200);
+  std::uint64_t memory = 32'000'000'000;
+  std::uint64_t disk = 1'000'000'000'000;
+  core::Distribution sync = std::chrono::microseconds(500);
+  core::Distribution page_read = std::chrono::microseconds(200);
   std::uint64_t disk_bandwidth = 500'000'000;
   std::uint64_t network_bandwidth = 1'250'000'000;
-  FIELDS(MachineSpec, size, cores, slowdown, overhead, sync, page_read, disk_bandwidth,
-         network_bandwidth)
+  FIELDS(MachineSpec, size, cores, slowdown, overhead, memory, disk, sync, page_read,
+         disk_bandwidth, network_bandwidth)
   static constexpr auto kDeclared = std::array{
       core::Setting{"size", "", "", "",
                     "From tiny to huge: 1, 2, 8, 32 or 128 cores. An ideal machine has no limits."},
@@ -38,6 +40,10 @@ struct MachineSpec {
                     "How much longer a core takes for anything."},
       core::Setting{"overhead", "0", "10000", "times",
                     "What messages and a store's operations cost, against a real machine."},
+      core::Setting{"memory", "0", "1000TB", "bytes",
+                    "A store reads the rest of its data from the disk. 0: no limit."},
+      core::Setting{"disk", "0", "1000000TB", "bytes",
+                    "A node stops when its disk is full. 0: no limit."},
       core::Setting{"sync", "0", "1h", "",
                     "How long a durable write takes. 0: the node does not wait for its disk."},
       core::Setting{"page_read", "0", "1s", "", "How long it takes to read a page from the disk."},
@@ -53,8 +59,8 @@ struct MachineSpec {
   // What must be set in a default machine to get this one.
   core::SettingValues changes() const;
 
-  // In dollars.
-  constexpr double monthly_price() const { return 17.5 * cores; }
+  // In dollars. Storage is paid for by the gigabyte that is used.
+  double monthly_price() const { return 13.5 * cores + static_cast<double>(memory) / 1e9; }
 };
 
 inline MachineSpec ideal_machine() { return MachineSpec::of_size(MachineSize::ideal); }

@@ -20,17 +20,6 @@ void locate_group(const Group& group, const std::vector<core::Location>& places,
   }
 }
 
-// 0 if its kind has no such setting.
-std::uint64_t copies_wanted(const Group& group) {
-  const std::string_view setting = group.kind->descriptor.copies_setting;
-  std::uint64_t copies = 0;
-  for (const core::SettingInfo& info : group.kind->settings)
-    if (info.name == setting) core::parse(info.initial, copies);
-  for (const auto& [name, value] : group.settings)
-    if (name == setting) core::parse(value, copies);
-  return copies;
-}
-
 std::size_t count_zones(const Group& group) {
   std::vector<core::Location> nodes;
   locate_group(group, group.place, nodes);
@@ -41,6 +30,16 @@ std::size_t count_zones(const Group& group) {
 }
 
 }  // namespace
+
+std::uint64_t copies_wanted(const Group& group) {
+  const std::string_view setting = group.kind->descriptor.copies_setting;
+  std::uint64_t copies = 0;
+  for (const core::SettingInfo& info : group.kind->settings)
+    if (info.name == setting) core::parse(info.initial, copies);
+  for (const auto& [name, value] : group.settings)
+    if (name == setting) core::parse(value, copies);
+  return copies;
+}
 
 bool spans_regions(const System& system) {
   std::set<core::Region> regions;

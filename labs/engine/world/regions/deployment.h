@@ -18,6 +18,8 @@ core::Locations locate_nodes(const System& system);
 void add_wide_area_defaults(System& system);
 void remove_wide_area_defaults(Group& group);
 
+// In how many zones it is to keep each key. 0 if its kind has no such setting.
+std::uint64_t copies_wanted(const Group& group);
 // Why a store cannot keep its copies in different zones; empty if all can.
 WiringError zone_error(const System& system);
 

@@ -1,5 +1,6 @@
 // What a world does only if its nodes have locations.
 #include "labs/engine/world/world.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/key_fact.h"
 
 namespace world {
@@ -17,7 +18,7 @@ void World::meter_traffic(core::NodeId node, const core::Effects& effects, std::
   for (const core::Effects::Send& sent : effects.sends)
     if (sent.to <= slots_.size() && !links_.faults(node, sent.to).cut)
       meter.on_send(locations().of(node), locations().of(sent.to),
-                    effects.view(sent.message).size());
+                    core::full_size(effects.view(sent.message)));
 }
 
 // Every store and cache reports what it keeps, so this one check covers them all.

@@ -27,7 +27,7 @@ check::Scenario paxos_scenario(core::Rng& rng, const std::vector<std::string>& f
   // A ballot takes two round trips. If timeouts differ by less than that, proposers duel (section
   // 2.4).
   const core::Duration trip =
-      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync;
+      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync.mean();
   const core::Duration shortest = std::max(timeout, 6 * trip);
   setting("election_timeout", core::text(shortest) + ".." + core::text(shortest * 2 + 6 * trip));
   setting("heartbeat", core::text(scale_duration(timeout, pick_random(rng, {0.15, 0.3, 0.3}))));

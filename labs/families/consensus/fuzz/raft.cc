@@ -75,7 +75,7 @@ check::Scenario raft_scenario(core::Rng& rng, const std::vector<std::string>& fl
         pick_random(rng, {0.02, 0.1, draw.system.link.delay < timeout / 20 ? 0.25 : 0.05}));
   // If timeouts differ by less than a round trip, votes split repeatedly (section 5.6).
   const core::Duration trip =
-      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync;
+      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync.mean();
   const core::Duration longest = std::max(
       scale_duration(timeout, pick_random(rng, {1.1, 1.5, 2.0, 2.0, 3.0})), timeout + 4 * trip);
   setting("election_timeout", core::text(timeout) + ".." + core::text(longest));

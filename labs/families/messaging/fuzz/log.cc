@@ -147,7 +147,7 @@ check::Scenario log_scenario(core::Rng& rng, const std::vector<std::string>& fla
                      {"clog leader", "clog all off"}, {"crash $", "restart all"},
                      {"crash $", "restart all"},      {"partition leader | $", "heal"}};
   draw.taken_share = pick_random(rng, {0.0, 0.4, 0.95});
-  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync) *
+  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync.mean()) *
               pick_random(rng, {1, 2, 3});
   return draw;
 }

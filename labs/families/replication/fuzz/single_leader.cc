@@ -203,7 +203,7 @@ check::Scenario single_leader_scenario(core::Rng& rng, const std::vector<std::st
                                         {"partition leader | $", "heal"}},
                                        "primary");
   draw.taken_share = pick_random(rng, {0.0, 0.4, 0.95});
-  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync) *
+  draw.soon = (draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync.mean()) *
               pick_random(rng, {1, 2, 3});
   return draw;
 }

@@ -18,9 +18,9 @@ check::Scenario on_replicated_ranges(check::Scenario draw, core::Rng& rng) {
   // round trips to a majority.
   draw.system.link.delay /= 4;
   draw.system.link.jitter /= 4;
-  draw.system.machine.sync /= 4;
+  draw.system.machine.sync = draw.system.machine.sync.mean() / 4;
   const core::Duration hop =
-      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync;
+      draw.system.link.delay + draw.system.link.jitter + draw.system.machine.sync.mean();
   const core::Duration election =
       std::max<core::Duration>({hop * 10, draw.safety / 20, std::chrono::milliseconds(10)});
   const world::SettingValues settings{
