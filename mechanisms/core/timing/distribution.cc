@@ -82,8 +82,10 @@ double sample_normal(Rng& rng) {
 Distribution::Distribution(std::string_view written) {
   if (written.size() > kMaxText)
     throw_bad_distribution("a distribution can have at most 4096 characters");
-  std::string plain(written);
-  std::erase(plain, ' ');
+  std::string without_spaces(written);
+  std::erase(without_spaces, ' ');
+  // Given a std::string and a Duration, an unqualified call of parse finds std::chrono::parse.
+  const std::string_view plain = without_spaces;
   if (plain.empty()) return;
   std::vector<std::string_view> pieces{plain};
   if (Duration time{}; !parse(plain, time)) pieces = split_at(plain, '+');
