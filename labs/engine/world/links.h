@@ -24,13 +24,12 @@ struct WideAreaConfig {
   double price = 0.02;
   double zone_price = 0.01;
   FIELDS(WideAreaConfig, bandwidth, price, zone_price)
-  static constexpr auto kDeclared =
-      std::array{core::Setting{"bandwidth", "1", "1024GiB", "bytes",
-                               "Per second, on each link between two regions."},
-                 core::Setting{"price", "0", "1000", "dollars",
-                               "For a gigabyte that is sent to another region."},
-                 core::Setting{"zone_price", "0", "1000", "dollars",
-                               "For a gigabyte that is sent to another zone of the region."}};
+  static constexpr auto kDeclared = std::array{
+      core::Setting{"bandwidth", "1", "1024GiB", "bytes/s", "On each link between two regions."},
+      core::Setting{"price", "0", "1000", "dollars",
+                    "For a gigabyte that is sent to another region."},
+      core::Setting{"zone_price", "0", "1000", "dollars",
+                    "For a gigabyte that is sent to another zone of the region."}};
 };
 
 // The properties of a lab's links without faults.

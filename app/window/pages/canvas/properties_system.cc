@@ -87,13 +87,14 @@ void PropertiesPanel::draw_link_settings(world::System& system) {
   length("link jitter", "2s", "Adds a random delay between 0 and this value.", link.jitter);
   auto bandwidth = make_setting_info("link bandwidth", Type::count, "1GiB",
                                      "Bytes per second on each link; 0 means unlimited.");
-  bandwidth.unit = "bytes";
+  bandwidth.unit = "bytes/s";
   const std::string value = std::to_string(link.bandwidth);
-  const std::string shown =
-      link.bandwidth == 0 ? "no limit" : display_value(bandwidth, value) + "/s";
-  if (const auto chosen = amount_control(
-          "link bandwidth", bandwidth, {"bandwidth", value, false, false, validate_amount, nullptr},
-          holding_, shown, bandwidth.help))
+  if (const auto chosen = setting_control(bandwidth,
+                                          {.key = "bandwidth",
+                                           .value = value,
+                                           .refuse = validate_amount,
+                                           .zero_is_unlimited = true},
+                                          holding_))
     core::parse(*chosen, link.bandwidth);
   toggle("Real files", system.disk.files,
          "In loopback runs, store disks in real, synced files instead of memory.");
@@ -108,13 +109,20 @@ std::optional<std::pair<std::string, std::string>> PropertiesPanel::draw_machine
       (machine.cores > 0 ? ", " + strings::format_integer(machine.cores, "core") : "");
   if (!collapsible_header("machine", machine_, summary)) return std::nullopt;
   std::optional<std::pair<std::string, std::string>> change;
+  // Only what differs from the chosen size is marked as changed, and is reset to that size.
+  world::MachineSpec plain =
+      machine.size == usual.size ? usual : world::MachineSpec::of_size(machine.size);
+  plain.size = usual.size;
   for (const core::SettingInfo& info : core::describe_settings<world::MachineSpec>()) {
     const std::string value = core::get_setting(machine, info.name), key = "machine." + info.name;
-    const std::string first = core::get_setting(usual, info.name);
-    if (const auto chosen = setting_control(
-            info, {key, value, false, value != first, validate_machine_setting, nullptr, first},
-            holding_))
-      change = {info.name, *chosen};
+    const std::string first = core::get_setting(plain, info.name);
+    const ControlOptions how{.key = key,
+                             .value = value,
+                             .changed = value != first,
+                             .refuse = validate_machine_setting,
+                             .first = first,
+                             .zero_is_unlimited = info.type == core::SettingInfo::Type::count};
+    if (const auto chosen = setting_control(info, how, holding_)) change = {info.name, *chosen};
   }
   return change;
 }

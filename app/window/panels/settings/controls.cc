@@ -28,6 +28,12 @@ std::string value_after_reset(const SettingInfo& info, const ControlOptions& how
   return how.first.empty() ? info.initial : std::string(how.first);
 }
 
+std::string shown_value(const SettingInfo& info, const ControlOptions& how,
+                        std::string_view value) {
+  return how.zero_is_unlimited && setting_to_number(info, value) == 0 ? "no limit"
+                                                                      : display_value(info, value);
+}
+
 // The line above a track: the label on the left, marked if changed, and the value on the right,
 // which opens a text field.
 struct ControlHeader {
@@ -118,7 +124,7 @@ std::optional<std::string> slider_control(const ControlRow& row, const SettingIn
   const std::string value(mine ? holding.value : how.value);
   ControlRow shown = row;
   if (mine) {
-    shown.shown = display_value(info, value);
+    shown.shown = shown_value(info, how, value);
     shown.mixed = false;
   }
   const ControlHeader head = draw_control_header(shown, true);
@@ -214,12 +220,12 @@ void draw_section_heading_if_new(const SettingInfo& info, std::string& part) {
 std::optional<std::string> setting_control(const SettingInfo& info, const ControlOptions& how,
                                            ActiveEdit& holding) {
   ControlRow row{how.label.empty() ? setting_label(info.name) : std::string(how.label),
-                 display_value(info, how.value),
+                 shown_value(info, how, how.value),
                  setting_tooltip(info, how),
                  how.changed,
                  how.mixed,
                  (how.first.empty() ? "default: " : "lab default: ") +
-                     display_value(info, value_after_reset(info, how))};
+                     shown_value(info, how, value_after_reset(info, how))};
   std::optional<std::string> result;
   ImGui::PushID(how.key.data(), how.key.data() + how.key.size());
   switch (info.type) {

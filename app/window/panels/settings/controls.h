@@ -29,6 +29,7 @@ struct ControlOptions {
   const void* who = nullptr;
   std::string_view first{};  // The reset value; empty: the default.
   std::string_view label{};  // Empty: from the setting's name.
+  bool zero_is_unlimited = false;
 };
 // Draws a heading if the setting belongs to a different part than `part`, and updates `part`.
 void draw_section_heading_if_new(const core::SettingInfo& info, std::string& part);

@@ -157,6 +157,7 @@ static bool is_share(const SettingInfo& info) {
 
 std::string value_from_typed(const SettingInfo& info, std::string typed) {
   if (info.type != Type::text) std::erase(typed, ' ');
+  if (info.unit == "bytes/s" && typed.ends_with("/s")) typed.resize(typed.size() - 2);
   const bool has_sign = typed.ends_with('%');
   double number = 0;
   if (!core::parse(typed.substr(0, typed.size() - has_sign), number)) return typed;
@@ -195,6 +196,7 @@ std::string display_value(const SettingInfo& info, std::string_view text) {
     }
     case Type::count:
       if (info.unit == "bytes") return bytes_text(number);
+      if (info.unit == "bytes/s") return bytes_text(number) + "/s";
       return strings::format_count(number) +
              (info.unit.empty() ? ""
                                 : " " + (number == 1 ? strings::singular(info.unit) : info.unit));

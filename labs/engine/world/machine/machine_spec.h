@@ -47,9 +47,9 @@ struct MachineSpec {
       core::Setting{"sync", "0", "1h", "",
                     "How long a durable write takes. 0: the node does not wait for its disk."},
       core::Setting{"page_read", "0", "1s", "", "How long it takes to read a page from the disk."},
-      core::Setting{"disk_bandwidth", "0", "1024GiB", "bytes", "Written per second. 0: no limit."},
-      core::Setting{"network_bandwidth", "0", "1024GiB", "bytes",
-                    "Per second in each direction, over all links. 0: no limit."}};
+      core::Setting{"disk_bandwidth", "0", "1024GiB", "bytes/s", "Read or written. 0: no limit."},
+      core::Setting{"network_bandwidth", "0", "1024GiB", "bytes/s",
+                    "In each direction, over all links. 0: no limit."}};
 
   static MachineSpec of_size(MachineSize size);
   // Returns an error, or an empty string. Setting the size resets everything else.

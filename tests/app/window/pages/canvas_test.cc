@@ -63,6 +63,29 @@ struct Building {
   Tester tester;
 };
 
+TEST(Canvas, AMachineSaysItsLimitsAndIsResetToItsSize) {
+  Building b;
+  const world::MachineSpec& machine = b.canvas.draft.system.machine;
+  b.tester.click("fold:machine");
+  EXPECT_NE(b.tester.all().find("500 MB/s"), std::string::npos) << b.tester.all();
+  b.tester.click("choice:ideal");
+  EXPECT_EQ(machine, world::ideal_machine());
+  for (const char* nothing : {"0 cores", "0 bytes"})
+    EXPECT_EQ(b.tester.all().find(nothing), std::string::npos) << b.tester.all();
+
+  b.tester.click("choice:huge");
+  EXPECT_FALSE(b.tester.sees("reset:cores")) << "only the size was changed";
+  for (const auto& [name, typed] : {std::pair{"cores", "6"}, {"disk bandwidth", "40 MB/s"}}) {
+    b.tester.click(std::string("value:") + name);
+    b.tester.type(typed);
+    b.tester.key({kEnter});
+  }
+  EXPECT_EQ(machine.cores, 6u);
+  EXPECT_EQ(machine.disk_bandwidth, 40'000'000u);
+  b.tester.click("reset:cores");
+  EXPECT_EQ(machine.cores, 128u);
+}
+
 TEST(Canvas, ALoginAndASidecarNeedOneLineEachFromTheService) {
   Building b;
   b.tester.click("template:Empty");
