@@ -214,7 +214,8 @@ void paint_arrow_labels(Painter& p, const SpaceTimeChart& chart, LabelPlacer& sp
         chart.lanes.all.begin(), chart.lanes.all.end(),
         [&](const Lane& l) { return l.y > box.top - p.px(2) && l.y < box.bottom + p.px(2); });
     if (on_lane || !space.try_reserve(box)) continue;
-    p.rect(box, faded(p.theme.ground, 0.88f), p.px(3));
+    // Opaque, or the label's contrast would depend on the arrows below it.
+    p.rect(box, p.theme.ground, p.px(3));
     p.text({x, y}, name, arrow_style(p.theme, name).color);
   }
 }

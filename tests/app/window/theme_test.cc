@@ -56,9 +56,9 @@ TEST(Theme, GoodAndBadColorsAreLegibleOnTheirOwnTint) {
   }
 }
 
-TEST(Theme, MessageColorsAreLegibleOnALightBackground) {
-  for (const Color words : light_theme().series)
-    EXPECT_GE(contrast(words, light_theme().ground), 4.5);
+TEST(Theme, MessageColorsAreLegibleAsText) {
+  for (const Theme* t : kThemes)
+    for (const Color words : t->series) EXPECT_GE(contrast(words, t->ground), 4.5) << t->name;
 }
 
 using Rgb = std::array<double, 3>;

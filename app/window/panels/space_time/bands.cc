@@ -107,8 +107,7 @@ class BandPainter {
       const charts::Area box{at.x - px(2), at.y, at.x + text_size(reading.label, font).x + px(2),
                              bottom_};
       if (!space.try_reserve(box)) continue;
-      list_.AddRectFilled({box.left, box.top}, {box.right, box.bottom},
-                          faded(theme().ground, 0.88f), px(2));
+      list_.AddRectFilled({box.left, box.top}, {box.right, box.bottom}, theme().ground, px(2));
       draw_text(list_, at, reading.label, usual ? theme().muted : theme().text, font);
     }
   }
