@@ -422,6 +422,11 @@ std::vector<std::string> read_kind_names(std::string_view text, int first_line) 
 
 namespace {
 
+bool sets_machine_size(std::string_view assignment) {
+  const std::string_view name = assignment.substr(0, assignment.find('='));
+  return name == "machine.size" || name.substr(name.find('.') + 1) == "machine.size";
+}
+
 void apply_setting(world::System& system, std::string_view assignment) {
   const auto equals = assignment.find('='), dot = assignment.find('.');
   if (equals == std::string_view::npos || dot == std::string_view::npos || dot > equals)
@@ -508,7 +513,10 @@ void apply_setting(world::System& system, std::string_view assignment) {
 }  // namespace
 
 void apply_settings(world::System& system, const std::vector<std::string>& assignments) {
-  for (const auto& assignment : assignments) apply_setting(system, assignment);
+  // As in parse_machine(), sizes come first.
+  std::vector<std::string> ordered = assignments;
+  std::ranges::stable_partition(ordered, sets_machine_size);
+  for (const auto& assignment : ordered) apply_setting(system, assignment);
   if (count_nodes(system) > kMaxNodes)
     throw BadLab("a lab has at most " + std::to_string(kMaxNodes) + " nodes");
   world::add_implied_parts(system, [](std::string_view) { return nullptr; });

@@ -193,6 +193,16 @@ TEST(Machine, ShedsABacklogAtItsCoresOrItsDiskInsteadOfWorkingItOff) {
   }
 }
 
+TEST(Machine, ASizeDoesNotUndoASettingThatIsGivenWithIt) {
+  for (const std::string machine : {"machine", "raft.machine"}) {
+    world::System system =
+        guide::parse_system_toml("group = [{ kind = 'raft' }]", catalog::kind_resolver());
+    guide::apply_settings(system, {machine + ".sync=50ms", machine + ".size=large"});
+    EXPECT_EQ(system.machine_of(system.groups[0]).cores, 32u) << machine;
+    EXPECT_EQ(system.machine_of(system.groups[0]).sync, std::chrono::milliseconds(50)) << machine;
+  }
+}
+
 TEST(Machine, IsWrittenAsItIsReadAndBadOnesAreRefused) {
   const auto parse = [](const std::string& text) {
     return guide::parse_system_toml(text, catalog::kind_resolver());
