@@ -40,11 +40,11 @@ std::optional<double> Connection::mean_answer_ms() const {
   return answer_ms / static_cast<double>(calls - failed);
 }
 
-// A node that answers nothing is stuck, however busy its workers look.
 bool NodeLoad::is_machine_full() const {
   return utilization >= 0.95 && fullest != core::Resource::workers;
 }
 
+// A node that answers nothing is stuck, however busy its workers look.
 bool NodeLoad::is_overloaded() const {
   return shed >= 3 || is_machine_full() || (utilization >= 0.95 && answered > 0);
 }
