@@ -515,7 +515,7 @@ void apply_setting(world::System& system, std::string_view assignment) {
 void apply_settings(world::System& system, const std::vector<std::string>& assignments) {
   // As in parse_machine(), sizes come first.
   std::vector<std::string> ordered = assignments;
-  std::ranges::stable_partition(ordered, sets_machine_size);
+  std::stable_partition(ordered.begin(), ordered.end(), sets_machine_size);
   for (const auto& assignment : ordered) apply_setting(system, assignment);
   if (count_nodes(system) > kMaxNodes)
     throw BadLab("a lab has at most " + std::to_string(kMaxNodes) + " nodes");
