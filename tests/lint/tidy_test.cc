@@ -149,6 +149,15 @@ TEST(Tidy, NoCodeUsesCoroutines) {
         << "g++ 12.2 destroys temporaries twice";
 }
 
+// The builds with clang belong to slower tiers, so the quick one would not notice.
+TEST(Tidy, NoCodeUsesViewsOrSubranges) {
+  const std::string pattern =
+      R"re(\bviews::|\branges::(\w+_view|subrange|(stable_)?partition|remove(_if)?|unique|rotate|equal_range|search(_n)?|find_end)\b)re";
+  for (const char* folder : {"mechanisms", "labs", "app", "tests"})
+    EXPECT_EQ(matches(folder, pattern, "tidy_test.cc"), "")
+        << "clang 14 cannot compile these with libstdc++ 12: use the algorithm on iterators";
+}
+
 TEST(Tidy, WorldsUseNoOrderThatDiffersBetweenMachines) {
   EXPECT_EQ(matches("labs/engine/world", R"re(std::unordered_|std::\w+_distribution)re"), "");
 }
