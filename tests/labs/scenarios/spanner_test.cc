@@ -118,11 +118,10 @@ TEST(TimeServers, OfStratumTwoPassOnTheTimeWithTheirOwnError) {
 
 TEST(SpannerClocks, DriftWhileTimeServersAreDownWidensTheBoundAndCommitsWaitLonger) {
   Scenario bank(
-      {"stores spanner 3 >time ntp.poll=100ms ntp.max_drift_ppm=10000 ntp.compensate_drift=off",
+      {"stores spanner 3 >time machine.size=ideal ntp.poll=100ms ntp.max_drift_ppm=10000 "
+       "ntp.compensate_drift=off",
        "time ntp 3", kSpannerLoad});
-  // Slowly enough for NTP to keep up, so that the bound grows only while it has no servers.
-  bank.run("drift S1 +0.01%; drift S2 -0.01%; wait 1500ms");
-  EXPECT_TRUE(bank.run("wait 1500ms").shows("ops ok > 20"));
+  EXPECT_TRUE(bank.run("drift S1 +1%; drift S2 -1%; wait 1500ms").shows("ops ok > 20"));
   const double wait = bank.value("p50(spanner_commit_wait_ms)"),
                error = bank.value("max(spanner_clock_error_ms)");
   bank.run("crash time; wait 1500ms").run("wait 1s");
