@@ -192,7 +192,7 @@ TEST(WhatIfInTheWindow, InvalidInputIsReportedWhileTyping) {
   whole.click("field:time");
   whole.key({kCtrl, kA});
   whole.type("99s");
-  EXPECT_NE(whole.all().find("this run goes from 0s to "), std::string::npos) << whole.all();
+  EXPECT_NE(whole.all().find("this run goes from 0s to 2.998s"), std::string::npos) << whole.all();
   whole.key({kCtrl, kA});
   whole.type("soon");
   EXPECT_NE(whole.all().find("expected a time such as"), std::string::npos) << whole.all();
