@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "mechanisms/storage/engine/engine.h"
+#include "mechanisms/core/local_store/engine/engine.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/scratch.h"
 

@@ -3,9 +3,9 @@
 #include <map>
 #include <utility>
 
+#include "mechanisms/core/local_store/engine/durable.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/messages.h"
-#include "mechanisms/storage/engine/durable.h"
 
 namespace leaderless {
 

@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/insides.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/replication/leaderless/durable.h"
-#include "mechanisms/storage/engine/insides.h"
 
 namespace leaderless {
 

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/invariants.h"
 #include "mechanisms/replication/leaderless/replica.h"
-#include "mechanisms/storage/engine/invariants.h"
 
 namespace leaderless {
 

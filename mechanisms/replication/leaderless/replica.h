@@ -41,12 +41,12 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/engine.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/durable.h"
 #include "mechanisms/replication/leaderless/in_flight.h"
 #include "mechanisms/replication/leaderless/metrics.h"
 #include "mechanisms/replication/leaderless/settings.h"
-#include "mechanisms/storage/engine/engine.h"
 
 namespace leaderless {
 

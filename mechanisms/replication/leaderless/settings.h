@@ -3,9 +3,9 @@
 #include <array>
 
 #include "mechanisms/core/load_model.h"
+#include "mechanisms/core/local_store/engine/settings.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
-#include "mechanisms/storage/engine/settings.h"
 
 namespace leaderless {
 

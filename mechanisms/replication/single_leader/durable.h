@@ -1,10 +1,10 @@
 // A replica's durable state: the latest epoch it has seen, whether it is that epoch's primary, its
 // log, and a snapshot of its data.
 #pragma once
+#include "mechanisms/core/local_store/engine/durable.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/replication/single_leader/log.h"
-#include "mechanisms/storage/engine/durable.h"
 
 namespace single_leader {
 

@@ -1,8 +1,8 @@
 // The state that a replica exposes for display, and its timers.
 #pragma once
+#include "mechanisms/core/local_store/engine/insides.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/replication/single_leader/types.h"
-#include "mechanisms/storage/engine/insides.h"
 
 namespace single_leader {
 

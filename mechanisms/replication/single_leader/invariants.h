@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/invariants.h"
 #include "mechanisms/replication/single_leader/replica.h"
-#include "mechanisms/storage/engine/invariants.h"
 
 namespace single_leader {
 

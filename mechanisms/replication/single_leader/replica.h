@@ -55,6 +55,7 @@
 #include <variant>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/engine.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/single_leader/durable.h"
 #include "mechanisms/replication/single_leader/insides.h"
@@ -63,7 +64,6 @@
 #include "mechanisms/replication/single_leader/roles.h"
 #include "mechanisms/replication/single_leader/settings.h"
 #include "mechanisms/replication/single_leader/store.h"
-#include "mechanisms/storage/engine/engine.h"
 
 namespace single_leader {
 

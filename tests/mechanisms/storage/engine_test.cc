@@ -1,5 +1,5 @@
 // The storage engine against a map, with a crash at every write.
-#include "mechanisms/storage/engine/engine.h"
+#include "mechanisms/core/local_store/engine/engine.h"
 
 #include <gtest/gtest.h>
 

@@ -4,10 +4,10 @@
 #include <cmath>
 #include <set>
 
-#include "mechanisms/storage/sketches/bloom_filter.h"
+#include "mechanisms/core/local_store/filters/bloom_filter.h"
+#include "mechanisms/core/local_store/filters/quotient_filter.h"
 #include "mechanisms/storage/sketches/count_min.h"
 #include "mechanisms/storage/sketches/hyperloglog.h"
-#include "mechanisms/storage/sketches/quotient_filter.h"
 
 namespace storage {
 namespace {

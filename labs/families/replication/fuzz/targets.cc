@@ -1,5 +1,5 @@
 #include "labs/analysis/fuzz/scenarios.h"
-#include "mechanisms/storage/engine/settings.h"
+#include "mechanisms/core/local_store/engine/settings.h"
 
 namespace catalog {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "mechanisms/storage/engine/durable.h"
+#include "mechanisms/core/local_store/engine/durable.h"
 
 namespace storage {
 

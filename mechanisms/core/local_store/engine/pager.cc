@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/pager.h"
+#include "mechanisms/core/local_store/engine/pager.h"
 
 namespace storage {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/local_store/engine/settings.h"
 #include "mechanisms/core/step.h"
-#include "mechanisms/storage/engine/settings.h"
 
 namespace storage {
 

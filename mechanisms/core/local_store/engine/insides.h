@@ -1,7 +1,7 @@
 // What a storage engine shows of itself.
 #pragma once
+#include "mechanisms/core/local_store/engine/durable.h"
 #include "mechanisms/core/picture.h"
-#include "mechanisms/storage/engine/durable.h"
 
 namespace storage {
 

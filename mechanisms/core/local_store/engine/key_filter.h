@@ -3,9 +3,9 @@
 #pragma once
 #include <variant>
 
-#include "mechanisms/storage/engine/insides.h"
-#include "mechanisms/storage/sketches/bloom_filter.h"
-#include "mechanisms/storage/sketches/quotient_filter.h"
+#include "mechanisms/core/local_store/engine/insides.h"
+#include "mechanisms/core/local_store/filters/bloom_filter.h"
+#include "mechanisms/core/local_store/filters/quotient_filter.h"
 
 namespace storage {
 

@@ -4,7 +4,7 @@
 // As in WiredTiger and LMDB, a page is never overwritten (Rodeh, B-trees, Shadowing, and Clones, 2008):
 // it is copied along with its ancestors, so a crash cannot leave a split half done.
 #pragma once
-#include "mechanisms/storage/engine/tree.h"
+#include "mechanisms/core/local_store/engine/tree.h"
 
 namespace storage {
 

@@ -1,4 +1,4 @@
-#include "mechanisms/storage/sketches/quotient_filter.h"
+#include "mechanisms/core/local_store/filters/quotient_filter.h"
 
 #include <algorithm>
 #include <utility>

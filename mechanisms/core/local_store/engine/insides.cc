@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/insides.h"
+#include "mechanisms/core/local_store/engine/insides.h"
 
 namespace storage {
 namespace {

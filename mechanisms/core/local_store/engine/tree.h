@@ -7,8 +7,8 @@
 //   KeyValues scan(const Pager&)
 //   std::vector<LevelSummary> summarize(const Pager&)
 #pragma once
-#include "mechanisms/storage/engine/key_filter.h"
-#include "mechanisms/storage/engine/pager.h"
+#include "mechanisms/core/local_store/engine/key_filter.h"
+#include "mechanisms/core/local_store/engine/pager.h"
 
 namespace storage {
 

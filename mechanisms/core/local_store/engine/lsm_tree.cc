@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/lsm_tree.h"
+#include "mechanisms/core/local_store/engine/lsm_tree.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/b_tree.h"
+#include "mechanisms/core/local_store/engine/b_tree.h"
 
 #include <algorithm>
 

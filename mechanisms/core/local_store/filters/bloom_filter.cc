@@ -1,4 +1,4 @@
-#include "mechanisms/storage/sketches/bloom_filter.h"
+#include "mechanisms/core/local_store/filters/bloom_filter.h"
 
 #include <algorithm>
 

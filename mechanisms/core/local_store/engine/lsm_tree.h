@@ -5,7 +5,7 @@
 //
 // Not implemented: compaction in the background. It takes no time here, so writes never stall.
 #pragma once
-#include "mechanisms/storage/engine/tree.h"
+#include "mechanisms/core/local_store/engine/tree.h"
 
 namespace storage {
 

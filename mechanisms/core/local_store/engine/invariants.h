@@ -2,7 +2,7 @@
 #pragma once
 #include <algorithm>
 
-#include "mechanisms/storage/engine/engine.h"
+#include "mechanisms/core/local_store/engine/engine.h"
 
 namespace storage {
 

@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/engine.h"
+#include "mechanisms/core/local_store/engine/engine.h"
 
 namespace storage {
 

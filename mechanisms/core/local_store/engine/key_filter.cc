@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/key_filter.h"
+#include "mechanisms/core/local_store/engine/key_filter.h"
 
 #include "mechanisms/core/fingerprint.h"
 

@@ -15,9 +15,9 @@
 #include <functional>
 #include <variant>
 
-#include "mechanisms/storage/engine/b_tree.h"
-#include "mechanisms/storage/engine/lsm_tree.h"
-#include "mechanisms/storage/engine/metrics.h"
+#include "mechanisms/core/local_store/engine/b_tree.h"
+#include "mechanisms/core/local_store/engine/lsm_tree.h"
+#include "mechanisms/core/local_store/engine/metrics.h"
 
 namespace storage {
 

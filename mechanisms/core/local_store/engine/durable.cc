@@ -1,4 +1,4 @@
-#include "mechanisms/storage/engine/durable.h"
+#include "mechanisms/core/local_store/engine/durable.h"
 
 #include <algorithm>
 
