@@ -132,6 +132,7 @@ void Service::answer_pending_request(Step& step, const Connection& c,
     return reply(step, c, std::move(response));
   }
   const Read& wanted = *waiting.read;
+  if (storage::has_engine(step)) storage::look_up(step, key_at(wanted.path));
   const Tree::Node* const node = state_.tree().find(wanted.path);
   if (wanted.at != 0) {
     auto then = state_.tree().data_as_of(wanted.path, wanted.at);

@@ -92,6 +92,9 @@ class Server {
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return agreement().role_info(); }
+  void list_rows(storage::Listing& rows) const {
+    list_keys(service_.state().tree(), service_.state().index(), rows);
+  }
 
   // For invariants and tests.
   const Agreement& agreement() const { return *agreement_.find(0); }

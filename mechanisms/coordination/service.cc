@@ -44,6 +44,7 @@ void Service::apply(Step& step, Index index, const core::Packed& packed) {
   const auto applied =
       state_.apply(index, *command, settings_.flaws.repeat_calls, settings_.flaws.keep_ephemerals);
   if (state_.has_space_alarm() && !alarm) step.log("out of space: only deletes are allowed now");
+  commit_keys(step, state_.tree(), applied.happened, index, storage::Origin::ordered);
   const SessionId session = command->session;
   notify_watchers(step, applied.happened, command->action == CommandType::change ? session : 0);
   const auto it = connections_.find(session);
@@ -91,6 +92,7 @@ void Service::restore_snapshot(Step& step, const core::Bytes& bytes) {
         happened.push_back(node_event);
   for (const auto& [path, node] : state_.tree().nodes())
     if (before.tree().find(path) == nullptr) happened.push_back({EventType::created, path});
+  commit_keys(step, state_.tree(), happened, state_.index(), storage::Origin::copied);
   notify_watchers(step, happened, 0);
   std::vector<SessionId> ended;
   for (const auto& [session, connection] : connections_)

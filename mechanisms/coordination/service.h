@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/coordination/keys.h"
 #include "mechanisms/coordination/messages.h"
 #include "mechanisms/coordination/settings.h"
 #include "mechanisms/core/step.h"

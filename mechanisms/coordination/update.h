@@ -10,12 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/coordination/keys.h"
 #include "mechanisms/coordination/session_client.h"
 #include "mechanisms/interfaces/store/kv_operation.h"
 
 namespace coordination {
-
-inline std::string path_of(const std::string& key) { return "/" + key; }
 
 class OptimisticUpdate {
  public:

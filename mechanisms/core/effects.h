@@ -59,8 +59,9 @@ struct Effects {
   struct LogLine {
     std::uint32_t part = 0;
     std::string text;
-    bool refusal = false;  // Explains why something was refused; shown on the node.
-    bool alert = false;    // Calls for a person; marked on the timeline.
+    bool refusal = false;    // Explains why something was refused; shown on the node.
+    bool alert = false;      // Calls for a person; marked on the timeline.
+    bool violation = false;  // Names an invariant that does not hold.
   };
   struct Sample {
     std::uint32_t part = 0;

@@ -17,6 +17,10 @@ std::string tail_of(std::string_view value) {
 
 void Step::log(std::string text) { notes.push_back({part_, std::move(text), false}); }
 void Step::refuse(std::string why) { notes.push_back({part_, std::move(why), true}); }
+void Step::report_violation(std::string invariant) {
+  notes.push_back({.part = part_, .text = std::move(invariant), .violation = true});
+}
+
 void Step::alert(std::string text) { notes.push_back({part_, std::move(text), false, true}); }
 
 void Step::record_key_fact(bool proposed, std::string_view key, std::string_view value,

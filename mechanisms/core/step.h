@@ -33,6 +33,8 @@
 //       For clients: an external request. Returns the operation's ID, or 0 if it is not supported.
 //   std::uint64_t insides_version() const;
 //       For large insides: they are only looked at when this number or the role has changed.
+//   void list_rows(storage::Listing&) const;
+//       It is a store, and gets a local store: local_store/orders.h.
 //   using Requests = core::Types<..>;
 //       What it sends upstream. Only kinds that handle all of these can be its upstreams.
 //   using OtherRequests = core::Types<..>;
@@ -77,6 +79,10 @@
 #include "mechanisms/core/roster.h"
 #include "mechanisms/core/time.h"
 #include "mechanisms/core/types.h"
+
+namespace storage {
+struct Orders;  // local_store/orders.h
+}
 
 namespace core {
 
@@ -123,6 +129,7 @@ struct Step : Effects {
   Locations locations{};     // and all others.
   Duration page_read{};      // How long its machine takes to read a page from the disk.
   std::uint64_t memory = 0;  // That of its machine, in bytes. 0: no limit.
+  storage::Orders* local_store = nullptr;  // Null unless it has one that is in use.
 
   template <Described M>
   void send(NodeId to, const M& message) {
@@ -165,6 +172,8 @@ struct Step : Effects {
   void log(std::string text);
   void refuse(std::string why);
   void alert(std::string text);
+  // For what runs inside other nodes, and so has no `Invariants` of its own.
+  void report_violation(std::string invariant);
   void count(const Metric& metric, double more = 1) { samples.push_back({part_, &metric, more}); }
   void gauge(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
   void timing(const Metric& metric, double value) { samples.push_back({part_, &metric, value}); }
@@ -212,6 +221,7 @@ struct Step : Effects {
   void clear() {
     Effects::clear();
     part_ = 0;
+    local_store = nullptr;
   }
 
   // Attributes the effects of `act` to that part of the node.

@@ -17,8 +17,7 @@ double own_table_bytes() {
   core::Step step;
   core::Rng rng(1);
   storage::Engine engine;
-  engine.configure(step, {.engine = storage::EngineType::lsm, .log_size = kLsmTableBytes},
-                   [] { return storage::KeyValues(); });
+  engine.configure(step, {.engine = storage::EngineType::lsm, .log_size = kLsmTableBytes}, {});
   double bytes = 0;
   for (std::uint32_t i = 0; i < kLsmWrites; ++i) {
     std::string key = std::to_string(rng.below(kLsmWrites));

@@ -62,12 +62,14 @@ list(TRANSFORM gateways REPLACE "/[^/]*$" "")
 list(REMOVE_DUPLICATES gateways)
 
 execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
-units(sessions mechanisms/core mechanisms/core/containers mechanisms/core/timing mechanisms/interfaces mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
+units(sessions mechanisms/core mechanisms/core/containers mechanisms/core/timing
+      mechanisms/core/local_store mechanisms/core/local_store/engine mechanisms/core/local_store/filters
+      mechanisms/interfaces mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/replication/crdt mechanisms/replication/multi_leader
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback labs/engine/world/regions ${gateways} labs/engine/session
-      labs/engine/world/attacker labs/engine/world/crypto labs/engine/world/machine labs/engine/world/mesh labs/engine/world/topics
+      labs/engine/world/attacker labs/engine/world/crypto labs/engine/world/layers labs/engine/world/machine labs/engine/world/mesh labs/engine/world/topics
       labs/analysis/subject labs/engine/outcome labs/engine/timeline labs/engine/catalog/body_text.cc
       labs/output/exports/derived_metrics.cc labs/output/exports/metric_stream.cc
       mechanisms/interfaces/telemetry mechanisms/serving/telemetry mechanisms/observability/logs mechanisms/observability/slo

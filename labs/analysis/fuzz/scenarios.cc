@@ -159,7 +159,8 @@ std::vector<std::string> flaws_of(std::initializer_list<const char*> kinds) {
   std::vector<std::string> flaws;
   const auto add_flaws = [&](const world::Kind& kind) {
     for (const auto& setting : kind.settings)
-      if (setting.flaw && std::ranges::count(flaws, setting.name.substr(5)) == 0)
+      if (setting.flaw && std::ranges::count(kind.layer_flaws, setting.name) == 0 &&
+          std::ranges::count(flaws, setting.name.substr(5)) == 0)
         flaws.push_back(setting.name.substr(5));
   };
   for (const char* name : kinds) {

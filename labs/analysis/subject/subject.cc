@@ -63,8 +63,23 @@ const std::vector<Word>& vocabulary() {
   return all;
 }
 
+// What is on a node's disk, or guards it, belongs to the layers under the node.
+void add_layer_pictures(const timeline::Timeline& line, const world::Kind& kind, core::NodeId id,
+                        core::Time at, core::Picture& picture) {
+  const record::Recording& run = line.recording();
+  for (const std::size_t row :
+       line.part_state_rows(id, run.first_at_or_after(at + core::Duration(1)))) {
+    const std::string name = run.name(run.at(row).event.type);
+    const auto layer =
+        kind.layer_picture(name.substr(0, name.rfind(core::kInside)), run.at(row).body);
+    if (!layer) continue;
+    picture.files.insert(picture.files.end(), layer->files.begin(), layer->files.end());
+    picture.accuracy.insert(picture.accuracy.end(), layer->accuracy.begin(), layer->accuracy.end());
+  }
+}
+
 SceneNode scene_node(const timeline::Timeline& line, const timeline::NodeSnapshot& snapshot,
-                     core::NodeId id) {
+                     core::NodeId id, core::Time at) {
   const record::Recording& run = line.recording();
   const timeline::StateInterval& state = snapshot.spell;
   SceneNode node{.row = {.name = run.node(id)->name, .node = id, .is_down = !state.up},
@@ -82,9 +97,12 @@ SceneNode scene_node(const timeline::Timeline& line, const timeline::NodeSnapsho
     node.row.tone = Tone::bad;
   }
   std::size_t shown = state.shown;
-  if (!state.up && state.since > core::kStart)
-    shown = line.snapshot_at(state.since - core::Duration(1)).nodes[id - 1].spell.shown;
+  if (!state.up && state.since > core::kStart) {
+    at = state.since - core::Duration(1);
+    shown = line.snapshot_at(at).nodes[id - 1].spell.shown;
+  }
   if (shown < run.size()) node.picture = kind->picture(run.at(shown).body, false);
+  add_layer_pictures(line, *kind, id, at, node.picture);
   return node;
 }
 
@@ -122,7 +140,8 @@ Board BoardReader::board_at(const timeline::ClusterSnapshot& moment, core::Time 
   if (moment.nodes.size() != line_->recording().header().nodes.size()) return {};
   Scene scene{.run = line_->recording(), .moment = moment, .since = since, .keys = subject_.keys};
   for (const core::NodeId id : nodes_) {
-    Row& row = scene.nodes.emplace_back(scene_node(*line_, moment.nodes[id - 1], id)).row;
+    Row& row =
+        scene.nodes.emplace_back(scene_node(*line_, moment.nodes[id - 1], id, moment.at)).row;
     if (row.note.empty() && subject_.groups.size() > 1) row.note = scene.run.node(id)->group;
   }
   return build_(scene);

@@ -2,6 +2,7 @@
 #pragma once
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/kind_of.h"
+#include "labs/engine/world/layers/layered_kind.h"
 
 // Each family's library defines this.
 extern "C" [[gnu::visibility("default")]] void faultline_kinds(catalog::KindList& kinds);
@@ -23,7 +24,7 @@ const world::Kind* library_kind() {
 // `Library`: the client library that runs inside its callers (mechanisms/interfaces/call.h).
 template <class Node, class Library = void>
 void add(KindList& kinds, const core::Descriptor& descriptor) {
-  auto* const kind = new world::KindOf<Node>(descriptor);
+  world::Kind* const kind = world::with_layers(new world::KindOf<Node>(descriptor));
   if constexpr (!std::is_void_v<Library>) kind->library = library_kind<Library>();
   kinds.push_back({.kind = kind});
   if constexpr (core::MadeOfParts<Node>)

@@ -146,6 +146,7 @@ const core::Metric* find_metric(std::string_view name) {
 
 core::Picture part_picture(const world::Kind& kind, std::string_view part, core::BytesView bytes) {
   const std::string prefix = unnumbered_part_prefix(part);
+  if (auto picture = kind.unconnected().layer_picture(part, bytes)) return std::move(*picture);
   try {
     for (const auto& [name, family] : current_registry().families)
       for (const ListedKind& listed : family)

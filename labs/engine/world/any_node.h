@@ -27,6 +27,10 @@ namespace core {
 struct Picture;  // picture.h: only drawing code needs the definition.
 }
 
+namespace storage {
+struct Change;  // local_store/change.h
+}
+
 namespace world {
 
 // The prefix of the text for an undecodable message.
@@ -86,6 +90,12 @@ class AnyNode {
   virtual std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const = 0;
   // False if its role and insides are known to be as at the last call, so they need no encoding.
   virtual bool take_changed() = 0;
+
+  // These three are for the layers around a node: layers/layered_node.h.
+  virtual void list_rows(std::vector<storage::Change>&) const {}
+  virtual void reapply_settings(core::Step&) {}
+  // The node within them, as the invariants of its kind know it.
+  virtual const AnyNode* innermost() const { return this; }
 };
 
 // Watches all nodes of a group and reports invariant violations. A value type, like the nodes.
@@ -156,14 +166,17 @@ class Kind {
   std::string_view leading_role;  // The role that others follow; empty: there is no leader.
   std::vector<std::string_view> leading_roles;  // Its own and those of its parts.
   std::string_view epoch_word = "epoch";        // Its name for the number that orders leaders.
-  bool has_parts = false;  // Other than auxiliary ones, such as a failure detector.
-  bool works = false;      // Its nodes have workers and a request queue.
+  bool has_parts = false;                // Other than auxiliary ones, such as a failure detector.
+  bool works = false;                    // Its nodes have workers and a request queue.
+  bool has_local_store = false;          // mechanisms/core/local_store/local_store.h
+  std::vector<std::string> layer_flaws;  // Among `settings`: those that are not the mechanism's.
 
   // Tools then know the messages and metrics of the transport as this kind's.
   void set_transport(const Kind& kind);
 
   bool calls_interfaces() const { return !connection_settings.empty(); }
   bool relays(core::TypeId request) const;
+  bool has_admin_command(std::string_view command_line) const;  // By its first word.
   // The kind as its family lists it, without the connections of a group (connected_kind.h).
   virtual const Kind& unconnected() const { return *this; }
 
@@ -218,6 +231,9 @@ class Kind {
   // are slower to compute.
   virtual core::Picture picture(core::BytesView, bool large) const = 0;
 
+  // The same for a part that is one of its layers (layers/layered_kind.h). Nullopt for other parts.
+  virtual std::optional<core::Picture> layer_picture(std::string_view part, core::BytesView) const;
+
  protected:
   // A type used by the kind or one of its parts. There are hundreds, so code works on a list of
   // these and is compiled only once.
@@ -238,6 +254,7 @@ class Kind {
   // `auxiliary`: the prefixes of such parts.
   void classify_parts(const std::vector<std::string>& auxiliary);
   friend class ConnectedKind;
+  friend class LayeredKind;
   // Why the default settings reject this value, or an empty string.
   virtual std::string setting_error(std::string_view setting, std::string_view value) const = 0;
   virtual std::string connection_setting_error(std::string_view setting,

@@ -14,13 +14,6 @@ void take_sends(core::Step& step, std::size_t first, const Take& take) {
   step.sends.resize(remaining);
 }
 
-bool has_admin_command(const Kind& kind, std::string_view line) {
-  const auto verb = [](std::string_view words) { return words.substr(0, words.find(' ')); };
-  return std::ranges::any_of(kind.admin_commands, [&](const core::AdminCommand& command) {
-    return verb(command.form) == verb(line);
-  });
-}
-
 }  // namespace
 
 ConnectedNode::ConnectedNode(const core::Roster& roster, std::unique_ptr<AnyNode> caller,
@@ -117,7 +110,7 @@ std::string ConnectedNode::on_admin_command(core::Step& step, std::string_view c
   std::string error;
   const auto run = [&](AnyNode& node) { error = node.on_admin_command(step, command_line); };
   const auto owner = std::ranges::find_if(libraries_, [&](const Library& library) {
-    return has_admin_command(*library.kind, command_line);
+    return library.kind->has_admin_command(command_line);
   });
   if (owner == libraries_.end()) run_caller(step, mailbox, run);
   else run_library(step, mailbox, static_cast<std::size_t>(owner - libraries_.begin()), run);

@@ -4,14 +4,20 @@
 
 namespace world {
 
+core::Bytes encode_disk_write(const DiskWrite& write) {
+  core::Bytes bytes;
+  bytes.reserve(write.part.size() + write.bytes.size() + 6);
+  core::encode(write.part, bytes);
+  core::encode(write.type, bytes);
+  bytes.insert(bytes.end(), write.bytes.begin(), write.bytes.end());
+  return bytes;
+}
+
 core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write) {
-  const core::BytesView encoded = effects.view(write);
-  core::Bytes bytes;
-  bytes.reserve(effects.part_name(write.part).size() + encoded.size() + 6);
-  core::encode(std::pair(std::string(effects.part_name(write.part)), write.type), bytes);
-  bytes.insert(bytes.end(), encoded.begin(), encoded.end());
-  return bytes;
+  return encode_disk_write({.part = std::string(effects.part_name(write.part)),
+                            .type = write.type,
+                            .bytes = effects.view(write)});
 }
 
 DiskWrite decode_disk_write(core::BytesView bytes) {

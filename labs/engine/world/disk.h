@@ -44,6 +44,7 @@ struct DiskWrite {
   core::TypeId type{};
   core::BytesView bytes;
 };
+core::Bytes encode_disk_write(const DiskWrite& write);
 core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write);
 DiskWrite decode_disk_write(core::BytesView bytes);  // Throws core::Malformed.

@@ -32,6 +32,11 @@ concept CallsInterfaces = requires {
   typename Node::ConnectionSettings;
 };
 
+template <class Node>
+concept ListsRows = requires(const Node& node, std::vector<storage::Change>& rows) {
+  node.list_rows(rows);
+};
+
 template <class Message>
 concept BeginsCall = !ReplyMessage<Message> && requires(const Message& m) {
   m.call();
@@ -46,6 +51,7 @@ class HostedNode final : public AnyNode {
       : node_(roster, settings, std::move(durable)), settings_(settings) {}
 
   const Node& node() const { return node_; }
+  Node& node() { return node_; }
 
   std::unique_ptr<AnyNode> clone() const override {
     return std::unique_ptr<AnyNode>(new HostedNode(*this));
@@ -116,6 +122,10 @@ class HostedNode final : public AnyNode {
     });
     return role;
   }
+  void list_rows([[maybe_unused]] std::vector<storage::Change>& rows) const override {
+    if constexpr (ListsRows<Node>) node_.list_rows(rows);
+  }
+  void reapply_settings(core::Step& step) override { node_.on_settings(step, settings_); }
   bool take_changed() override {
     if constexpr (requires { node_.insides_version(); }) {
       const std::uint64_t before = std::exchange(last_version_, node_.insides_version());
@@ -166,6 +176,7 @@ class InvariantCheckerOf final : public InvariantChecker {
   }
   void set_node(std::size_t index, const AnyNode* hosted) override {
     if (index >= nodes_.size()) nodes_.resize(index + 1);
+    if (hosted != nullptr) hosted = hosted->innermost();
     nodes_[index] = hosted ? &static_cast<const HostedNode<Node>*>(hosted)->node() : nullptr;
   }
   std::string after(std::size_t stepped, const core::GroundTruth& truth) override {

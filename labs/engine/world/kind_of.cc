@@ -95,6 +95,13 @@ bool Kind::relays(core::TypeId request) const {
   return std::ranges::count(relayed, request, &Request::type) > 0;
 }
 
+bool Kind::has_admin_command(std::string_view command_line) const {
+  const auto verb = [](std::string_view words) { return words.substr(0, words.find(' ')); };
+  return std::ranges::any_of(admin_commands, [&](const core::AdminCommand& command) {
+    return verb(command.form) == verb(command_line);
+  });
+}
+
 bool Kind::is_retry_timer(std::string_view timer) const {
   return std::ranges::count(retry_timers, strip_part_numbers(timer)) > 0;
 }
@@ -134,6 +141,10 @@ bool Kind::has_insides(core::TypeId type) const {
   return std::any_of(types_.begin(), types_.end(), [&](const RegisteredType& listed) {
     return listed.use == TypeRole::insides && listed.name.empty() && listed.type.id == type;
   });
+}
+
+std::optional<core::Picture> Kind::layer_picture(std::string_view, core::BytesView) const {
+  return std::nullopt;
 }
 
 core::TypeId Kind::message_id(std::string_view type) const {

@@ -118,6 +118,7 @@ class KindOf final : public Kind {
     if constexpr (requires { Node::kMetrics; })
       metrics.assign(Node::kMetrics.begin(), Node::kMetrics.end());
     forwards = requires { Node::kForwards; };
+    has_local_store = ListsRows<Node>;
     takes_operations = requires { &Node::on_operation; };
     if constexpr (requires { Node::kLeadingRole; }) leading_role = Node::kLeadingRole;
     if constexpr (requires { Node::kEpochWord; }) epoch_word = Node::kEpochWord;

@@ -125,6 +125,7 @@ struct NodeSlot {
   std::uint32_t life = 0;
   Disk disk;
   bool finish_on_resume = false;  // The write ended while the node was paused.
+  bool has_violated = false;      // It has reported a violation. Only its first is recorded.
   TrafficMeter traffic;
   std::map<record::NameId, core::Bytes> shown_parts;  // The last displayed state of each part.
 };

@@ -19,10 +19,16 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
     emit(operation.completed ? EventKind::complete : EventKind::invoke, node, core::kNobody,
          intern_name(operation.word), operation.id, 0,
          effects.view(operation.begin, operation.end));
-  for (const auto& note : effects.notes)
+  for (const auto& note : effects.notes) {
+    if (note.violation) {
+      if (system_.judge && !std::exchange(slot(node).has_violated, true))
+        report_violation(node, note.text);
+      continue;
+    }
     emit(note.refusal ? EventKind::refuse : EventKind::note, node, core::kNobody, part(note.part),
          cause, note.alert ? 1 : 0,
          {reinterpret_cast<const std::uint8_t*>(note.text.data()), note.text.size()});
+  }
   for (const auto& sample : effects.samples) record_sample(node, part(sample.part), sample, cause);
   for (const auto& operation : effects.children)
     emit_encoded(EventKind::child, node, core::kNobody, 0, operation.child, operation.parent);

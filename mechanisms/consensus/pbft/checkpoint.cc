@@ -1,7 +1,6 @@
 // Checkpoints: once a quorum has the same state, earlier messages can be discarded (section 4.3). A
 // replica that missed them receives the state instead.
 #include "mechanisms/consensus/pbft/pbft.h"
-#include "mechanisms/interfaces/store/key_facts.h"
 
 namespace pbft {
 namespace {
@@ -100,8 +99,7 @@ void Replica::on_message(Step& step, core::NodeId from, const StateTransfer& m) 
   }
   if (digest_of_state(m.data) != m.state.digest)
     throw core::Malformed("the state does not match the checkpoint");
-  const consensus::Store before = std::exchange(store_, core::decode<consensus::Store>(m.data));
-  clients::report_replaced(step, before.data(), store_.data());
+  store_.replace(step, core::decode<consensus::Store>(m.data));
   executed_ = m.state.sequence;
   last_ = std::max(last_, executed_);
   executed_bytes_ = 0;

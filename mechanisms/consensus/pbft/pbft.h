@@ -105,6 +105,7 @@ class Replica {
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const;
+  void list_rows(storage::Listing& rows) const { store_.list_rows(rows); }
 
   // For the invariants and the tests.
   core::NodeId id() const { return id_; }

@@ -108,7 +108,7 @@ void Replica::reply_to_client(Step& step, const Request& request) {
   const Reply reply{.view = view_,
                     .session = command.session,
                     .serial = command.serial,
-                    .result = store_.apply(command, false)};
+                    .result = store_.apply(step, command, false)};
   clients::report_applied(step, command, store_.data());
   step.send(request.signature.signer, reply);
   answers_.record_reply(command.session, command.serial, reply);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/consensus/store/ranges.h"
+#include "mechanisms/core/local_store/orders.h"
 
 namespace consensus {
 namespace detail {
@@ -152,6 +153,7 @@ void Ranges<Replica>::drop_replica(Step& step, RangeId range) {
   step.persist(write);
   records_.apply(write);
   copies_.remove(step, range);
+  storage::reload(step);
   // A leader drops its range only after a merge.
   if (led_.erase(range) > 0) step.count(metrics::kMerges);
   touched_.insert(range);

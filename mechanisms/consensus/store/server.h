@@ -122,6 +122,7 @@ class StoreServer {
     return shown;
   }
   core::RoleInfo role_info() const { return server().role_info(); }
+  void list_rows(storage::Listing& rows) const { store_.list_rows(rows); }
 
   // For a node that holds many ranges, each with its own server (ranges.h).
   static Durable durable_from_log(typename Server::Durable log) {
@@ -203,13 +204,14 @@ class StoreServer {
     Result result{Status::expired, {}};
     if (const Command* const command = unpacker_.unpack(news.command)) {
       const std::uint64_t applied = store_.applied_count();
-      result = store_.apply(*command, settings_.flaws.no_sessions);
+      result = store_.apply(step, *command, settings_.flaws.no_sessions);
       // A put that was no retry needs no lookup.
       if (command->function == Function::put && store_.applied_count() > applied)
         step.report_stored(command->key, command->value, news.index);
       else clients::report_applied(step, *command, store_.data(), news.index);
     } else if (try_apply_reshape(news)) {
       reshaped_ = true;
+      storage::reload(step);
     } else {  // An undecodable entry is the same on all servers, and they all skip it.
       step.refuse("entry " + std::to_string(news.index) + " is not a command");
     }
@@ -228,16 +230,17 @@ class StoreServer {
   }
   void on_notification(Step& step, const RestoredSnapshot& news) {
     try {
-      const Store before = std::exchange(store_, core::decode<Store>(news.state));
-      clients::report_replaced(step, before.data(), store_.data());
+      store_.replace(step, core::decode<Store>(news.state));
     } catch (const core::Malformed&) {
       store_ = {};
       step.refuse("the snapshot cannot be read: starting with an empty store");
     }
   }
   void on_notification(Step& step, const ReadReady& news) {
-    if (const auto read = reads_.extract(news.read))
-      answer(step, read.mapped().client, store_.read(read.mapped().key), id_);
+    const auto read = reads_.extract(news.read);
+    if (!read) return;
+    storage::look_up(step, read.mapped().key);
+    answer(step, read.mapped().client, store_.read(read.mapped().key), id_);
   }
   // Waiting clients can retry at another server immediately. Their writes may still commit;
   // sessions prevent duplicates.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/fingerprint.h"
+#include "mechanisms/interfaces/store/key_facts.h"
 #include "mechanisms/interfaces/store/perform.h"
 #include "mechanisms/partitioning/point.h"
 
@@ -40,6 +41,24 @@ Result Store::apply(const Command& command, bool no_sessions) {
   mix(done_);
   return result;
 }
+
+Result Store::apply(core::Step& step, const Command& command, bool no_sessions) {
+  const std::uint64_t done = done_;
+  Result result = apply(command, no_sessions);
+  if (command.function == Function::get) storage::look_up(step, command.key);
+  if (done_ > done && result.status == Status::ok)
+    clients::commit_applied(step, command, data_, version());
+  return result;
+}
+
+void Store::replace(core::Step& step, Store newer) {
+  const Store before = std::exchange(*this, std::move(newer));
+  clients::report_replaced(step, before.data_, data_);
+  clients::commit_replaced(step, before.data_, data_, version(),
+                           [this](const std::string& key) { return shape_.serves_key(key); });
+}
+
+void Store::list_rows(storage::Listing& rows) const { clients::list_rows(data_, version(), rows); }
 
 Result Store::apply_once(const Command& command) {
   const auto* const session = sessions_.find(command.session);

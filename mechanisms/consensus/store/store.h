@@ -9,6 +9,7 @@
 #include "mechanisms/consensus/agreement.h"
 #include "mechanisms/consensus/store/requests.h"
 #include "mechanisms/consensus/store/shape.h"
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/packed.h"
 #include "mechanisms/traffic/clients/session_table.h"
 
@@ -38,6 +39,11 @@ class Store {
   Result apply(const Command& command, bool no_sessions);
   Result read(const std::string& key) const;
 
+  // For the node that holds it. These also tell its local store.
+  Result apply(core::Step& step, const Command& command, bool no_sessions);
+  void replace(core::Step& step, Store newer);
+  void list_rows(storage::Listing& rows) const;
+
   // A fingerprint of everything applied, in order: equal stores have equal digests.
   std::uint64_t digest() const { return digest_; }
   const std::map<std::string, std::string>& data() const { return data_; }
@@ -58,6 +64,8 @@ class Store {
  private:
   Result execute(const Command& command);
   Result apply_once(const Command& command);
+  // The count starts again in a range that is split off, which has a higher version.
+  storage::Version version() const { return {.epoch = shape_.version, .position = done_}; }
 
   std::map<std::string, std::string> data_;
   clients::SessionTable<Result> sessions_;

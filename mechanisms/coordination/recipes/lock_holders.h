@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/coordination/keys.h"
 #include "mechanisms/coordination/recipes/lock_settings.h"
 #include "mechanisms/coordination/session_client.h"
 #include "mechanisms/coordination/steady_clocks.h"
@@ -30,7 +31,6 @@ constexpr auto names(LockTimer) {
   return std::array<std::string_view, 2>{"lock_deadline", "lease"};
 }
 
-inline constexpr std::string_view kLocksNode = "locks";
 // A session that is unused for this long is closed, to save its keep-alives.
 inline constexpr core::Duration kMaxIdleTime = std::chrono::seconds(10);
 

@@ -12,6 +12,14 @@ constexpr std::uint64_t kShedEvery = 3;  // Repairs. By then it has heard from e
 constexpr core::Duration kKeepDeleted = std::chrono::minutes(10);
 constexpr std::size_t kBatch = 256;
 
+storage::Change to_change(const Item& item) {
+  const core::Duration written = std::max(item.written - core::kStart, core::Duration{});
+  return {.key = item.key,
+          .value = item.value,
+          .version = {.position = static_cast<std::uint64_t>(written.count())},
+          .origin = storage::Origin::merged};
+}
+
 }  // namespace
 
 void Peer::on_message(Step& step, core::NodeId from, const AccessItem& m) {
@@ -19,6 +27,7 @@ void Peer::on_message(Step& step, core::NodeId from, const AccessItem& m) {
 }
 
 ItemReply Peer::access_item(Step& step, const AccessItem& m) {
+  storage::look_up(step, m.item.key);
   const auto found = disk_.items.find(m.item.key);
   const Item stored = found == disk_.items.end() ? Item{} : found->second;
   if (m.access == Access::read) return {.lookup = m.lookup, .item = stored};
@@ -43,12 +52,18 @@ void Peer::merge(Step& step, const Item& item) {
   step.persist(item);
   disk_.apply(item);
   step.report_stored(item.key, item.value.value_or(""));
+  if (storage::is_in_use(step)) storage::commit(step, to_change(item));
 }
 
 void Peer::drop(Step& step, const std::string& key) {
   step.persist(DropItem{.key = key});
   step.report_stored(key, "");
+  storage::commit(step, {.key = key, .origin = storage::Origin::dropped});
   disk_.items.erase(key);
+}
+
+void Peer::list_rows(storage::Listing& rows) const {
+  for (const auto& [key, item] : disk_.items) rows.push_back(to_change(item));
 }
 
 std::span<const core::NodeId> Peer::replicas() const {

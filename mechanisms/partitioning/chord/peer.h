@@ -10,6 +10,7 @@
 //
 // While the ring changes, a read may be stale, and of two writes the one with the later clock wins.
 #pragma once
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/partitioning/chord/messages.h"
 #include "mechanisms/serving/request_queue.h"
@@ -122,6 +123,7 @@ class Peer {
   void on_settings(Step& step, const Settings& settings);
   Insides insides() const { return shown_; }
   core::RoleInfo role_info() const { return {"peer", 0}; }
+  void list_rows(storage::Listing& rows) const;
 
  private:
   static constexpr std::size_t kSuccessors = 6;

@@ -132,6 +132,10 @@ RangeStore::Insides RangeStore::insides() const {
           .copies = copies.placement()};
 }
 
+void RangeStore::list_rows(storage::Listing& rows) const {
+  for (const consensus::RangeId range : ranges().range_ids()) ranges().find(range)->list_rows(rows);
+}
+
 // A node counts as a leader if it leads at least one range.
 core::RoleInfo RangeStore::role_info() const {
   if (ranges().summary().size() != 1) return ranges().role_info();

@@ -48,6 +48,7 @@ class RangeStore : public StoreFrontend {
   Insides insides() const;
   std::uint64_t insides_version() const { return own_changes_ + ranges().summary().change_count(); }
   core::RoleInfo role_info() const;
+  void list_rows(storage::Listing& rows) const;
   friend bool operator==(const RangeStore&, const RangeStore&) = default;
 
  private:

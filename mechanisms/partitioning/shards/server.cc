@@ -87,6 +87,7 @@ Reply Server::perform(Step& step, const Request& request, StoreOutput& out) {
     if (!found.rows.empty()) cell = decode_cell(*found.rows.front().value);
   }
   wanted_.record_access(request.key);
+  storage::look_up(step, request.key);
   if (serving::is_write(request.function)) return write(step, request, point, std::move(cell), out);
   Reply reply;
   reply.version = cell.version;
@@ -153,7 +154,7 @@ Reply Server::apply_write_request(Step& step, const Request& request,
     const auto write = std::find_if(done.writes.begin(), done.writes.end(),
                                     [&name = key](const auto& item) { return item.key == name; });
     if (write != done.writes.end()) {
-      cell.value = std::move(write->value);
+      cell.value = write->value;
       cell.version = reply.version;
     } else if (&cell != &first) continue;
     if (numbered) cell.record_operation({request.operation, reply.status}, settings_.max_write_ids);
@@ -163,6 +164,11 @@ Reply Server::apply_write_request(Step& step, const Request& request,
   const AccessResult answer = shards_.put_all(request.epoch, rows, out);
   if (answer.outcome != AccessResult::Outcome::ok) return make_refusal(step, answer);
   answered_ = {answered_.count + 1, point, first.version, !first.value && first.done.empty()};
+  if (reply.status == Status::ok)
+    for (auto& [key, value] : done.writes)
+      storage::commit(step, {.key = std::move(key),
+                             .value = std::move(value),
+                             .version = {.position = reply.version}});
   return reply;
 }
 
@@ -386,6 +392,7 @@ void Server::apply_output(Step& step, StoreOutput& out) {
   for (const StoreOutput::Send& send : out.sends)
     std::visit([&](const auto& item) { step.send(send.to, item); }, send.message);
   for (const auto& sample : out.samples) step.gauge(*sample.metric, sample.value);
+  if (!out.news.empty()) storage::reload(step);  // A shard may have come or gone.
   if (!out.news.empty() && placement_ != core::kNobody)
     step.send(placement_,
               Table{.order = shard_state().known.order, .version = 0, .shards = out.news});
@@ -493,6 +500,17 @@ std::vector<core::ShardCopy> Server::shard_copies() const {
   for (const auto& [id, copy] : copies_.all())
     add(id, copy.shard.range, copy.all_rows ? core::CopyRole::follower : core::CopyRole::arriving);
   return shown;
+}
+
+void Server::list_rows(storage::Listing& rows) const {
+  for (const auto& [id, owned] : shard_state().held)
+    for (const Row& row : owned.store.scan({}, owned.store.size())) {
+      Cell cell = decode_cell(*row.value);
+      rows.push_back({.key = std::string(key_of(shard_state().known.order, row.point)),
+                      .value = std::move(cell.value),
+                      .version = {.position = cell.version},
+                      .origin = storage::Origin::copied});
+    }
 }
 
 Server::Insides Server::insides() const {

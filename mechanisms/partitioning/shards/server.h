@@ -22,6 +22,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/partitioning/heavy_hitters.h"
 #include "mechanisms/partitioning/load_sample.h"
 #include "mechanisms/partitioning/ownership_picture.h"
@@ -176,6 +177,7 @@ class Server {
 
   Insides insides() const;
   core::RoleInfo role_info() const { return {"shard", 0}; }
+  void list_rows(storage::Listing& rows) const;
 
   core::NodeId id() const { return id_; }
   const core::NodeNames& names() const { return names_; }

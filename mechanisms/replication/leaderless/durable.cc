@@ -20,7 +20,6 @@ void Durable::write_snapshot(core::Step& step) const {
   for (const auto& [node, member] : members) step.persist(SaveMember{member});
   if (minted != WriterIdentity{}) step.persist(SaveWriterIdentity{minted});
   if (widest > 0) step.persist(SaveMaxReplicas{widest});
-  engine.write_snapshot(step);
 }
 
 }  // namespace leaderless

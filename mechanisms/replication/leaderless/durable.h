@@ -3,7 +3,6 @@
 #include <map>
 #include <utility>
 
-#include "mechanisms/core/local_store/engine/durable.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/messages.h"
 
@@ -30,6 +29,10 @@ struct DropHint {
 struct DropKey {
   std::string key;
   FIELDS(DropKey, key)
+};
+// Those that were saved before an engine took over.
+struct DropAllKeys {
+  FIELDS(DropAllKeys)
 };
 struct SaveMember {
   Member member;
@@ -78,10 +81,9 @@ struct Durable {
   std::map<core::NodeId, Member> members;  // Only members whose standing has ever changed.
   WriterIdentity minted;
   std::uint32_t widest = 0;
-  storage::Durable engine{};  // While it is on, it has the keys.
 
-  using Writes = storage::WithEngineWrites<SaveKey, SaveHint, DropHint, DropKey, SaveMember,
-                                           SaveWriterIdentity, SaveMaxReplicas>;
+  using Writes = core::Types<SaveKey, SaveHint, DropHint, DropKey, DropAllKeys, SaveMember,
+                             SaveWriterIdentity, SaveMaxReplicas>;
   void apply(const SaveKey& w) { keys[ring_key(w.key)] = w.versions; }
   void apply(const SaveHint& w) { hints[{w.owner, w.key}] = {w.versions, w.since}; }
   void apply(const DropHint& w) { hints.erase({w.owner, w.key}); }
@@ -89,10 +91,7 @@ struct Durable {
   void apply(const SaveMember& w) { members[w.member.node] = w.member; }
   void apply(const SaveWriterIdentity& w) { minted = w.minted; }
   void apply(const SaveMaxReplicas& w) { widest = w.n; }
-  void apply(const storage::EngineWrite auto& w) {
-    engine.apply(w);
-    if (engine.manifest.engine != storage::EngineType::map) keys.clear();
-  }
+  void apply(const DropAllKeys&) { keys.clear(); }
   void write_snapshot(core::Step& step) const;
   friend bool operator==(const Durable&, const Durable&) = default;
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "mechanisms/core/abbreviate.h"
-#include "mechanisms/core/key_fact.h"
 #include "mechanisms/replication/leaderless/replica.h"
 
 namespace leaderless {
@@ -45,12 +44,7 @@ bool Replica::merge_versions(Step& step, const std::string& key, const Versions&
   if (!tree || is_deleted(it->second)) offers_.try_emplace(place);
   report_key(key, it->second);
   save_key(step, key, it->second);
-  std::string siblings;
-  for (const auto& [server, writes] : it->second.by_server)
-    for (const auto& value : writes.values)
-      if (!value.gone)
-        siblings.append(siblings.empty() ? "" : core::kBetweenSiblings).append(value.text);
-  step.report_stored(key, siblings);
+  step.report_stored(key, joined_siblings(it->second).value_or(""));
   return true;
 }
 

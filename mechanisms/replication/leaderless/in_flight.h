@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "mechanisms/core/local_store/engine/insides.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/partitioning/ownership_picture.h"
 #include "mechanisms/replication/leaderless/durable.h"
@@ -34,14 +33,12 @@ struct Insides {
   std::vector<core::KeyState> newest;
   partitioning::KeyOwnership owners;
   std::uint32_t n{};  // Replicas per key.
-  std::optional<storage::EngineInsides> engine{};
-  FIELDS(Insides, standing, keys, siblings, hints, open, suspected, newest, owners, n, engine)
+  FIELDS(Insides, standing, keys, siblings, hints, open, suspected, newest, owners, n)
   friend core::Picture picture(const Insides& shown) {
     core::Picture result;
     result.keys = core::KeysSummary{shown.keys, shown.newest};
     for (const auto node : shown.suspected)
       result.members.push_back({node, core::Belief::suspected});
-    if (shown.engine) shown.engine->add_to(result);
     return result;
   }
   friend core::Ring ring(const Insides& shown) {

@@ -91,13 +91,10 @@ std::string Invariants::after(std::span<const Replica* const> replicas, std::siz
   comparisons_ += candidates.keys.size() + candidates.hints.size();
   const auto changed_keys = diff_keys(summary.keys, node->keys(), candidates.keys);
   if (summary.up) broken = check_dropped_keys(replicas, *node, changed_keys);
-  else if (node->engine().is_on()) broken = check_recovered_keys(*node, changed_keys);
+  else if (node->is_in_engine()) broken = check_recovered_keys(*node, changed_keys);
   if (broken.empty()) broken = check_keys(*node, changed_keys);
   if (broken.empty()) broken = check_hints(replicas, stepped, candidates);
   if (broken.empty()) broken = check_answer(*node, summary);
-  engines_.resize(replicas.size());
-  if (broken.empty())
-    broken = engines_[stepped].after(node->engine(), [&] { return node->encoded_keys(); });
   apply_changes(summary.keys, changed_keys);
   for (const auto& hint : candidates.hints) {
     summary.hints.erase(hint);

@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "mechanisms/core/local_store/engine/invariants.h"
 #include "mechanisms/replication/leaderless/replica.h"
 
 namespace leaderless {
@@ -88,7 +87,6 @@ class Invariants {
 
   ClusterHistory facts_;
   std::vector<LastState> summaries_;
-  std::vector<storage::EngineInvariants> engines_;
   std::uint64_t comparisons_ = 0;
 };
 

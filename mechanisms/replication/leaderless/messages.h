@@ -37,6 +37,9 @@ inline bool is_deleted(const Versions& versions) {
   return any && all_deleted;
 }
 
+// Its values in one text, as core::KeyFact has them. None if it has only tombstones.
+std::optional<std::string> joined_siblings(const Versions& versions);
+
 // The number of values beyond the first.
 inline std::uint64_t sibling_count(const Versions& versions) {
   std::uint64_t values = 0;

@@ -12,11 +12,9 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
       settings_(settings),
       points_(settings.virtual_nodes),
       keys_(std::move(durable.keys)),
-      engine_(std::move(durable.engine)),
       hints_(std::move(durable.hints)),
       minted_(durable.minted),
       widest_(durable.widest) {
-  if (engine_.is_on()) load_from_engine();
   std::uint32_t place = 0;
   for (const core::NodeId node : roster.peers) {
     const bool at_first = settings.members == 0 || place++ < settings.members;
@@ -26,6 +24,11 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
   for (const auto& [node, member] : durable.members)
     if (members_.count(node) != 0) members_[node] = member;
   rebuild_rings();
+  show_first_keys();
+}
+
+void Replica::show_first_keys() {
+  newest_.clear();
   for (const auto& [at, versions] : keys_) {
     if (newest_.size() == 8) break;
     report_key(at.second, versions);
@@ -35,7 +38,8 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
 void Replica::start(Step& step) {
   // Responses to operations from before a crash must not be mistaken for responses to new ones.
   operations_made_ = step.rng->below(std::uint64_t{1} << 24) << 32;
-  configure_engine(step);
+  recover_from_engine(step);
+  follow_engine(step);
   step.set_timer(TimerKind::handoff, settings_.handoff_every);
   schedule_anti_entropy(step);
   schedule_gossip(step);
@@ -54,7 +58,7 @@ void Replica::on_settings(Step& step, const Settings& settings) {
   const bool other_keys = settings.n != settings_.n ||
                           settings.flaws.ring_ignores_zones != settings_.flaws.ring_ignores_zones;
   settings_ = settings;
-  configure_engine(step);
+  follow_engine(step);
   if (other_keys) rebuild_rings();
   step.set_timer(TimerKind::handoff, settings_.handoff_every);
   schedule_anti_entropy(step);
@@ -102,7 +106,6 @@ Replica::Insides Replica::insides() const {
   Insides shown{member_state(), keys_.size(), siblings_,  hints_.size(), open_.size(), {},
                 newest_,        owners_,      settings_.n};
   for (const auto& [peer, suspicion] : suspicions_) shown.suspected.push_back(peer);
-  shown.engine = engine_.insides();
   return shown;
 }
 

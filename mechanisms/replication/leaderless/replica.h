@@ -41,7 +41,7 @@
 #include <string>
 #include <vector>
 
-#include "mechanisms/core/local_store/engine/engine.h"
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/leaderless/durable.h"
 #include "mechanisms/replication/leaderless/in_flight.h"
@@ -68,27 +68,26 @@ class Replica {
       core::AdminCommand{"handoff", "Offer hints to their target nodes now."},
       core::AdminCommand{"join", "Join the ring and take over a share of the keys."},
       core::AdminCommand{"leave", "Hand all keys over to other nodes and leave the ring."}};
-  static constexpr auto kMetrics = core::concat_metrics(std::array{&kCoordinatedReads,
-                                                                   &kCoordinatedWrites,
-                                                                   &kUnavailable,
-                                                                   &kSuspected,
-                                                                   &kKeys,
-                                                                   &kSiblings,
-                                                                   &kHints,
-                                                                   &kHintsCreated,
-                                                                   &kHintsDelivered,
-                                                                   &kHintsExpired,
-                                                                   &kReadRepairs,
-                                                                   &kSyncRounds,
-                                                                   &kSyncBytes,
-                                                                   &kSyncKeys,
-                                                                   &kOnRing,
-                                                                   &kOffered,
-                                                                   &kHandedOver,
-                                                                   &kGivenUp,
-                                                                   &kTombstones,
-                                                                   &kCollected},
-                                                        storage::kEngineMetrics);
+  static constexpr auto kMetrics = std::array{&kCoordinatedReads,
+                                              &kCoordinatedWrites,
+                                              &kUnavailable,
+                                              &kSuspected,
+                                              &kKeys,
+                                              &kSiblings,
+                                              &kHints,
+                                              &kHintsCreated,
+                                              &kHintsDelivered,
+                                              &kHintsExpired,
+                                              &kReadRepairs,
+                                              &kSyncRounds,
+                                              &kSyncBytes,
+                                              &kSyncKeys,
+                                              &kOnRing,
+                                              &kOffered,
+                                              &kHandedOver,
+                                              &kGivenUp,
+                                              &kTombstones,
+                                              &kCollected};
 
   Replica(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -114,6 +113,7 @@ class Replica {
   void on_settings(Step& step, const Settings& settings);
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
+  void list_rows(storage::Listing& rows) const;
   core::RoleInfo role_info() const {
     return {member_state() == MemberState::in ? "replica" : core::name_of(member_state()), 0};
   }
@@ -123,8 +123,7 @@ class Replica {
   std::string name_of(core::NodeId id) const { return names_.of(id); }
   const Settings& settings() const { return settings_; }
   const Keys& keys() const { return keys_; }
-  const storage::Engine& engine() const { return engine_; }
-  storage::KeyValues encoded_keys() const;
+  bool is_in_engine() const { return is_in_engine_; }
   const Hints& hints() const { return hints_; }
   const partitioning::Ring& ring() const { return ring_; }
   const core::Locations& locations() const { return locations_; }
@@ -222,14 +221,15 @@ class Replica {
   core::NodeId writer_id() const { return id_ | minted_.name << kNameBits; }
 
   // storage.cc
-  void load_from_engine();
-  void configure_engine(Step& step);
+  void recover_from_engine(Step& step);
+  void follow_engine(Step& step);
   Versions read_key(Step& step, const std::string& key);
   void save_key(Step& step, const std::string& key, const Versions& versions);
   void erase_saved_key(Step& step, const std::string& key);
 
   // entropy.cc
   bool merge_versions(Step& step, const std::string& key, const Versions& versions);
+  void show_first_keys();
   void report_key(const std::string& key, const Versions& versions);
   void build_merkle_trees();
   MerkleTree* tree_of(partitioning::Position at);
@@ -252,7 +252,7 @@ class Replica {
 
   // Durable: every change goes through Step::persist in the same step.
   Keys keys_;
-  storage::Engine engine_;
+  bool is_in_engine_ = false;  // Then the keys that it has saved itself are out of date.
   Hints hints_;
   std::map<core::NodeId, Member> members_;  // Of all nodes.
   WriterIdentity minted_;

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "mechanisms/core/load_model.h"
-#include "mechanisms/core/local_store/engine/settings.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -48,9 +47,8 @@ struct Flaws {
   bool collect_at_once{};
   bool count_remote_as_local{};
   bool ring_ignores_zones{};
-  storage::Flaws engine{};
   FIELDS(Flaws, forget_hints, drop_siblings, merge_by_clock, count_hint_as_w, stale_context,
-         leave_at_once, collect_at_once, count_remote_as_local, ring_ignores_zones, engine)
+         leave_at_once, collect_at_once, count_remote_as_local, ring_ignores_zones)
   static constexpr auto kDeclared = std::array{
       core::Setting{"forget_hints", "", "", "",
                     "Hints are kept only in memory, so a stand-in loses them when it crashes."},
@@ -92,11 +90,10 @@ struct Settings {
   core::Duration gossip_every = std::chrono::seconds(1);
   core::Duration tombstone_grace = std::chrono::hours(240);
   bool any_quorum = false;
-  ::storage::Settings storage{};
   Flaws flaws;
   FIELDS(Settings, n, r, w, quorum, conflicts, coordinators, virtual_nodes, members, timeout,
          suspect, max_suspect, hinted_handoff, hint_expiry, handoff_every, read_repair,
-         anti_entropy_every, gossip_every, tombstone_grace, any_quorum, storage, flaws)
+         anti_entropy_every, gossip_every, tombstone_grace, any_quorum, flaws)
   static constexpr auto kDeclared = std::array{
       core::Setting{"n", "1", "100", "nodes", "How many nodes store each key."},
       core::Setting{"r", "1", "100", "nodes",

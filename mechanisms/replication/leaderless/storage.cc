@@ -1,20 +1,33 @@
-// Section 5: the local persistence engine is pluggable. If one is chosen, it has the only durable
-// copy of the keys, and serves the reads. Merging and repair still work on the copy in memory.
+// Section 5: the local persistence engine is pluggable. If the local store has one, that has the only
+// durable copy of the keys. Merging and repair work on the copy in memory.
+#include "mechanisms/core/key_fact.h"
 #include "mechanisms/replication/leaderless/replica.h"
 
 namespace leaderless {
 namespace {
 
-std::string to_engine_value(const Versions& versions) {
-  const core::Bytes bytes = core::encode(versions);
-  return {bytes.begin(), bytes.end()};
-}
-
-Versions from_engine_value(const std::string& value) {
-  return core::decode<Versions>(core::Bytes(value.begin(), value.end()));
+storage::Change to_change(const std::string& key, const Versions& versions) {
+  const core::Bytes record = core::encode(versions);
+  storage::Change change{.key = key,
+                         .value = joined_siblings(versions),
+                         .origin = storage::Origin::merged,
+                         .record = {record.begin(), record.end()}};
+  for (const auto& [server, writes] : versions.by_server) change.version.position += writes.count;
+  return change;
 }
 
 }  // namespace
+
+std::optional<std::string> joined_siblings(const Versions& versions) {
+  std::optional<std::string> text;
+  for (const auto& [server, writes] : versions.by_server)
+    for (const Value& value : writes.values) {
+      if (value.gone) continue;
+      if (text) text->append(core::kBetweenSiblings).append(value.text);
+      else text = value.text;
+    }
+  return text;
+}
 
 void Replica::note_change(Change change) {
   constexpr std::size_t kRemembered = 256;
@@ -23,43 +36,42 @@ void Replica::note_change(Change change) {
   if (recent_changes_.size() > kRemembered) recent_changes_.pop_front();
 }
 
-void Replica::load_from_engine() {
+void Replica::recover_from_engine(Step& step) {
+  if (!storage::is_in_use(step) || step.local_store->recovered == nullptr) return;
+  is_in_engine_ = true;
   keys_.clear();
-  for (const auto& [key, value] : engine_.scan()) keys_[ring_key(key)] = from_engine_value(value);
+  for (const auto& [key, record] : *step.local_store->recovered)
+    keys_[ring_key(key)] = core::decode<Versions>(core::Bytes(record.begin(), record.end()));
+  rebuild_rings();
+  show_first_keys();
 }
 
-storage::KeyValues Replica::encoded_keys() const {
-  storage::KeyValues data;
-  for (const auto& [place, versions] : keys_) data[place.second] = to_engine_value(versions);
-  return data;
+// The keys must be on disk before the engine deletes its files.
+void Replica::follow_engine(Step& step) {
+  if (!std::exchange(is_in_engine_, storage::has_engine(step)) || is_in_engine_) return;
+  step.persist(DropAllKeys{});
+  for (const auto& [place, versions] : keys_)
+    step.persist(SaveKey{.key = place.second, .versions = versions});
 }
 
-void Replica::configure_engine(Step& step) {
-  // The keys must be on disk before the engine deletes its files.
-  if (engine_.is_on() && settings_.storage.engine == storage::EngineType::map)
-    for (const auto& [place, versions] : keys_)
-      step.persist(SaveKey{.key = place.second, .versions = versions});
-  const auto data = [this] { return encoded_keys(); };
-  engine_.configure(step, settings_.storage, data, settings_.flaws.engine);
+void Replica::list_rows(storage::Listing& rows) const {
+  for (const auto& [place, versions] : keys_) rows.push_back(to_change(place.second, versions));
 }
 
 Versions Replica::read_key(Step& step, const std::string& key) {
-  if (engine_.is_on()) {
-    const storage::Value value = engine_.get(step, key);
-    return value ? from_engine_value(*value) : Versions{};
-  }
+  storage::look_up(step, key);
   const Versions* const found = find(key);
   return found ? *found : Versions{};
 }
 
 void Replica::save_key(Step& step, const std::string& key, const Versions& versions) {
-  if (engine_.is_on()) engine_.write(step, {.key = key, .value = to_engine_value(versions)});
-  else step.persist(SaveKey{.key = key, .versions = versions});
+  if (!is_in_engine_) step.persist(SaveKey{.key = key, .versions = versions});
+  if (storage::is_in_use(step)) storage::commit(step, to_change(key, versions));
 }
 
 void Replica::erase_saved_key(Step& step, const std::string& key) {
-  if (engine_.is_on()) engine_.write(step, {.key = key});
-  else step.persist(DropKey{.key = key});
+  if (!is_in_engine_) step.persist(DropKey{.key = key});
+  storage::commit(step, {.key = key, .origin = storage::Origin::dropped});
 }
 
 }  // namespace leaderless

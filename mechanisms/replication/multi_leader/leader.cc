@@ -68,6 +68,7 @@ void Leader::on_settings(Step& step, const Settings& settings) {
   }
   settings_ = settings;
   step.set_timer(TimerKind::sync, settings_.sync_every);
+  storage::reload(step);
   report_gauges(step);
 }
 
@@ -123,6 +124,7 @@ Result Leader::execute(Step& step, const Command& command) {
 Result Leader::perform(Step& step, const Command& command, std::vector<Update>& updates) {
   auto [result, operations] =
       prepare(command, map().at(command.key), settings_.merge, disk_.id, next_stamp(step));
+  storage::look_up(step, command.key);
   const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
   for (const crdt::Operation& operation : operations)
     updates.push_back(originate(step, command.key, operation, keeps_unread ? &command : nullptr));
@@ -171,6 +173,24 @@ void Leader::apply(Step& step, const Update& update) {
   while (log_.bytes() > settings_.log_bytes) log_.drop_oldest();
   disk_.apply(update);
   on_key_changed(step, update.key, versions);
+  if (!storage::is_in_use(step)) return;
+  storage::Change change = current_row(update.key);
+  change.version = {.epoch = update.stamp, .position = update.dot.replica.node};
+  change.origin = storage::Origin::merged;
+  storage::commit(step, std::move(change));
+}
+
+storage::Change Leader::current_row(const std::string& key) const {
+  const crdt::Value& value = map().at(key);
+  storage::Change row{.key = key,
+                      .version = {.epoch = disk_.state.stamp, .position = ~std::uint64_t{0}},
+                      .origin = storage::Origin::copied};
+  if (!read_value(value, settings_.merge).empty()) row.value = stored_text(value, settings_.merge);
+  return row;
+}
+
+void Leader::list_rows(storage::Listing& rows) const {
+  for (const auto& [key, value] : map().values()) rows.push_back(current_row(key));
 }
 
 void Leader::on_key_changed(Step& step, const std::string& key, std::size_t versions_before) {

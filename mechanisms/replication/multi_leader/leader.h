@@ -10,6 +10,7 @@
 //
 // leader.cc serves clients, and replication.cc the other nodes.
 #pragma once
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/replication/multi_leader/durable.h"
 #include "mechanisms/replication/multi_leader/metrics.h"
@@ -60,6 +61,7 @@ class Leader {
 
   Insides insides() const;
   core::RoleInfo role_info() const { return {is_hub() ? "hub" : "leader", 0}; }
+  void list_rows(storage::Listing& rows) const;
 
  private:
   const crdt::Map& map() const { return disk_.state.map; }
@@ -81,6 +83,7 @@ class Leader {
   void apply(Step& step, const Update& update);
   void on_key_changed(Step& step, const std::string& key, std::size_t versions_before);
   void report_gauges(Step& step) const;
+  storage::Change current_row(const std::string& key) const;
 
   // The other nodes.
   bool is_hub() const { return settings_.topology == Topology::star && self_ == peers_.front(); }

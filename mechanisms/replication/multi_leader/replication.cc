@@ -109,8 +109,11 @@ void Leader::on_message(Step& step, core::NodeId from, const State& m) {
   for (const auto& [key, value] : m.map.values()) before.try_emplace(key);
   save(step, m);
   log_.skip(m.applied);
-  for (const auto& [key, value] : before)
-    if (map().at(key) != value) on_key_changed(step, key, value.versions.size());
+  for (const auto& [key, value] : before) {
+    if (map().at(key) == value) continue;
+    on_key_changed(step, key, value.versions.size());
+    storage::commit(step, current_row(key));
+  }
   std::erase_if(held_back_, [&](const auto& entry) { return applied().contains(entry.first); });
   apply_ready(step);
 }

@@ -20,6 +20,8 @@ void for_each_key(const Entry& entry, const Visit& visit) {
   for (const clients::Access& access : clients::parse_accesses(command->value)) visit(access.key);
 }
 
+storage::Version to_version(Position at) { return {.epoch = at.epoch, .position = at.index}; }
+
 }  // namespace
 
 // A primary has already executed its own entries, when its clients sent them.
@@ -80,15 +82,16 @@ void Replica::apply_one(Step& step, Index index) {
   const Entry& entry = log_.at(index);
   CachedReply answer;
   const bool skips = settings_.flaws.skip_entry && !is_primary() && index % 7 == 3;
-  if (const auto* repair = std::get_if<RepairEntry>(&entry.payload); repair && !skips) {
-    const auto before = store_.rows_in_range(repair->range % kRanges);
-    clients::report_replaced(step, {before.begin(), before.end()},
-                             {repair->data.begin(), repair->data.end()});
-  }
+  const Position position{.epoch = entry.epoch, .index = index};
+  std::optional<Store> before;
+  if (std::holds_alternative<RepairEntry>(entry.payload)) before = store_;
   if (!skips) answer = store_.apply(index, entry);
-  if (const auto* command = std::get_if<Command>(&entry.payload))
+  if (before) on_store_replaced(step, *before, position);
+  if (const auto* command = std::get_if<Command>(&entry.payload)) {
     clients::report_applied(step, *command, store_.data());
-  write_to_engine(step, entry);
+    if (answer.index == index && answer.result.status == Status::ok)
+      clients::commit_applied(step, *command, store_.data(), to_version(position));
+  }
   applied_ = index;
   if (const auto* sums = std::get_if<ChecksumEntry>(&entry.payload)) verify_checksums(step, *sums);
   auto* leading = std::get_if<PrimaryState>(&role_);
@@ -103,6 +106,16 @@ void Replica::apply_one(Step& step, Index index) {
   reply(step, waiting->second, answer.result, {log_.epoch(answer.index), answer.index});
   leading->open.erase(waiting->second.session);
   leading->waiting.erase(waiting);
+}
+
+void Replica::on_store_replaced(Step& step, const Store& before, Position version) const {
+  clients::report_replaced(step, before.data(), store_.data());
+  clients::commit_replaced(step, before.data(), store_.data(), to_version(version),
+                           [](const std::string&) { return true; });
+}
+
+void Replica::list_rows(storage::Listing& rows) const {
+  clients::list_rows(store_.data(), to_version(applied_position()), rows);
 }
 
 // Stops the workers and discards their unfinished work.

@@ -1,7 +1,6 @@
 // A replica's durable state: the latest epoch it has seen, whether it is that epoch's primary, its
 // log, and a snapshot of its data.
 #pragma once
-#include "mechanisms/core/local_store/engine/durable.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/membership/swim_agent.h"
 #include "mechanisms/replication/single_leader/log.h"
@@ -39,10 +38,9 @@ struct Durable {
   std::vector<Entry> entries;  // The entries after the snapshot's base.
   Index acknowledged = 0;
   membership::SwimAgent::DurableMembers swim{};
-  storage::Durable engine{};
   static constexpr std::tuple kParts{&Durable::swim};
 
-  using Writes = storage::WithEngineWrites<SaveEpoch, SaveEntries, SaveSnapshot>;
+  using Writes = core::Types<SaveEpoch, SaveEntries, SaveSnapshot>;
   void apply(const SaveEpoch& record) { epoch = record; }
   void apply(const SaveEntries& save) {
     CHECK(save.first > snapshot.base && save.first <= snapshot.base + entries.size() + 1);
@@ -62,9 +60,7 @@ struct Durable {
     snapshot = newer;
     snapshot.replaces = false;
   }
-  void apply(const storage::EngineWrite auto& write) { engine.apply(write); }
   void write_snapshot(core::Step& step) const {
-    engine.write_snapshot(step);
     step.persist(epoch);
     if (!snapshot.store.empty()) {
       SaveSnapshot whole = snapshot;

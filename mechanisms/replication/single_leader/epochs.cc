@@ -13,8 +13,7 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
       id_(roster.self),
       nodes_(roster.peers),
       names_(roster.names),
-      settings_(settings),
-      engine_(std::move(durable.engine)) {
+      settings_(settings) {
   acknowledged_ = durable.acknowledged;
   snapshot_ = std::move(durable.snapshot);
   if (!snapshot_.store.empty()) {
@@ -43,8 +42,6 @@ Index Replica::epoch_start_index() const {
 }
 
 void Replica::start(Step& step) {
-  configure_engine(step);
-  engine_.replace_all(step, store_.data());
   step.gauge(kEpoch, static_cast<double>(epoch_));
   step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
   last_primary_contact_ = step.now;
@@ -268,7 +265,7 @@ std::string Replica::on_admin_command(Step& step, std::string_view line) {
   }
   if (verb == "change" && tokens.size() == 3) {
     store_.edit_manually(tokens[1], tokens[2]);
-    engine_.write(step, {.key = tokens[1], .value = tokens[2]});
+    storage::reload(step);
     step.report_stored(tokens[1], tokens[2]);
     by_hand_ = true;
     save_snapshot(step, log_.base());

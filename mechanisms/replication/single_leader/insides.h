@@ -1,6 +1,5 @@
 // The state that a replica exposes for display, and its timers.
 #pragma once
-#include "mechanisms/core/local_store/engine/insides.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/replication/single_leader/types.h"
 
@@ -41,9 +40,8 @@ struct Insides {
   std::vector<EpochStart> epochs;        // The last ones, at most four.
   std::vector<ReplicaInsides> replicas;  // Of a primary.
   std::vector<std::string> entries;      // Descriptions of the last log entries.
-  std::optional<storage::EngineInsides> engine{};
   FIELDS(Insides, epoch, primary, first, last, applied, commit, waiting, asynchronous, at_work,
-         keys, changed_by_hand, epochs, replicas, entries, engine)
+         keys, changed_by_hand, epochs, replicas, entries)
   friend core::Picture picture(const Insides& shown) {
     core::LogTail log{shown.last.index, shown.applied, {}, shown.entries};
     for (std::size_t i = 0; i < shown.entries.size(); ++i) {
@@ -52,9 +50,7 @@ struct Insides {
         if (start.first + shown.entries.size() <= shown.last.index + i + 1) epoch = start.epoch;
       log.epochs.push_back(epoch);
     }
-    core::Picture result{.log = log};
-    if (shown.engine) shown.engine->add_to(result);
-    return result;
+    return {.log = log};
   }
 };
 

@@ -213,9 +213,6 @@ std::string Invariants::after(std::span<const Replica* const> replicas, std::siz
   if (broken.empty()) broken = check_copy_count(replicas, stepped, before);
   if (broken.empty()) broken = check_data_matching(facts_, node);
   if (broken.empty()) broken = check_read_tokens(node, before);
-  engines_.resize(replicas.size());
-  if (broken.empty())
-    broken = engines_[stepped].after(node.engine(), [&] { return node.store().data(); });
   summaries_[stepped] = now;
   return broken;
 }

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "mechanisms/core/local_store/engine/invariants.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
 namespace single_leader {
@@ -74,7 +73,6 @@ class Invariants {
 
   ClusterHistory facts_;
   std::vector<LastState> summaries_;
-  std::vector<storage::EngineInvariants> engines_;
   std::vector<LogFingerprints> prints_;
 };
 

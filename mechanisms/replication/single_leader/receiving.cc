@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "mechanisms/core/text.h"
-#include "mechanisms/interfaces/store/key_facts.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
 namespace single_leader {
@@ -101,13 +100,14 @@ void Replica::discard_divergent(Step& step, Index from) {
   step.count(kTruncated, static_cast<double>(entries));
   if (lost > 0) step.count(kLost, static_cast<double>(lost));
   acknowledged_ = std::min(acknowledged_, from - 1);
+  // The rollback comes after all that it undoes, and before all writes of later epochs.
+  const Position end_of_lost_epoch{.epoch = log_.epoch(applied_), .index = ~Index{0}};
   log_.truncate(from);
   reset_apply_queue(step);
   if (applied_ >= from) {
     const Store before = std::move(store_);
     roll_back(from - 1);
-    clients::report_replaced(step, before.data(), store_.data());
-    engine_.replace_all(step, store_.data());
+    on_store_replaced(step, before, end_of_lost_epoch);
   }
   next_ = applied_ + 1;
 }
@@ -187,10 +187,9 @@ void Replica::install_snapshot(Step& step, const Snapshot& whole) {
   acknowledged_ = 0;
   reset_apply_queue(step);
   log_.reset_to_base(whole.index, whole.log_bytes, whole.history);
-  clients::report_replaced(step, store_.data(), fresh.data());
-  store_ = std::move(fresh);
-  engine_.replace_all(step, store_.data());
   applied_ = whole.index;
+  const Store before = std::exchange(store_, std::move(fresh));
+  on_store_replaced(step, before, applied_position());
   next_ = applied_ + 1;
   by_hand_ = whole.by_hand;
   rebuild_ = false;

@@ -55,7 +55,7 @@
 #include <variant>
 #include <vector>
 
-#include "mechanisms/core/local_store/engine/engine.h"
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/replication/single_leader/durable.h"
 #include "mechanisms/replication/single_leader/insides.h"
@@ -90,32 +90,31 @@ class Replica {
       core::AdminCommand{
           "change K V",
           "Change a key on this replica directly, bypassing the log, so that it diverges."}};
-  static constexpr auto kMetrics = core::concat_metrics(std::array{&kLagEntries,
-                                                                   &kLagBytes,
-                                                                   &kLagMs,
-                                                                   &kEpoch,
-                                                                   &kLogEntries,
-                                                                   &kAppliedIndex,
-                                                                   &kReceivedIndex,
-                                                                   &kQueue,
-                                                                   &kWorkersBusy,
-                                                                   &kConflicts,
-                                                                   &kWrites,
-                                                                   &kReads,
-                                                                   &kTokenWaits,
-                                                                   &kRejected,
-                                                                   &kWaitingAcks,
-                                                                   &kSynchronous,
-                                                                   &kFallbacks,
-                                                                   &kPromotions,
-                                                                   &kFenced,
-                                                                   &kTruncated,
-                                                                   &kLost,
-                                                                   &kSnapshotsSent,
-                                                                   &kSnapshotsInstalled,
-                                                                   &kDrift,
-                                                                   &kRepairs},
-                                                        storage::kEngineMetrics);
+  static constexpr auto kMetrics = std::array{&kLagEntries,
+                                              &kLagBytes,
+                                              &kLagMs,
+                                              &kEpoch,
+                                              &kLogEntries,
+                                              &kAppliedIndex,
+                                              &kReceivedIndex,
+                                              &kQueue,
+                                              &kWorkersBusy,
+                                              &kConflicts,
+                                              &kWrites,
+                                              &kReads,
+                                              &kTokenWaits,
+                                              &kRejected,
+                                              &kWaitingAcks,
+                                              &kSynchronous,
+                                              &kFallbacks,
+                                              &kPromotions,
+                                              &kFenced,
+                                              &kTruncated,
+                                              &kLost,
+                                              &kSnapshotsSent,
+                                              &kSnapshotsInstalled,
+                                              &kDrift,
+                                              &kRepairs};
   static constexpr std::string_view kLeadingRole = "primary", kEpochWord = "epoch";
 
   Replica(const core::Roster& roster, const Settings& settings, Durable durable);
@@ -139,6 +138,7 @@ class Replica {
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return {is_primary() ? "primary" : "replica", epoch_}; }
+  void list_rows(storage::Listing& rows) const;
 
   // For the invariants and the tests.
   core::NodeId id() const { return id_; }
@@ -161,7 +161,6 @@ class Replica {
     return 0;
   }
   const Store& store() const { return store_; }
-  const storage::Engine& engine() const { return engine_; }
   bool was_edited_manually() const { return by_hand_; }
   std::pair<Position, Position> last_read() const { return {read_token_, read_at_}; }
   friend bool operator==(const Replica&, const Replica&) = default;
@@ -211,10 +210,7 @@ class Replica {
   void trim_log(Step& step);
   void save_snapshot(Step& step, Index base);
 
-  // storage.cc
-  void configure_engine(Step& step);
-  void write_to_engine(Step& step, const Entry& entry);
-  Result read_key(Step& step, const std::string& key);
+  void on_store_replaced(Step& step, const Store& before, Position version) const;
 
   // apply.cc
   void run_apply_workers(Step& step);
@@ -271,7 +267,6 @@ class Replica {
   std::map<Index, bool> at_work_;
   bool conflict_counted_ = false;  // For the entry at next_.
   Store store_;
-  storage::Engine engine_;
   std::vector<ParkedGet> parked_;
   std::uint64_t parked_number_ = 0;
   // On a primary: the copy count used for acknowledgements up to each index.

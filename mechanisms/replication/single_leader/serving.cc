@@ -83,7 +83,8 @@ void Replica::serve_parked_read(Step& step, const ParkedGet& get) {
   step.count(kReads);
   read_token_ = get.token;
   read_at_ = applied_position();
-  reply(step, get.client, read_key(step, get.key), applied_position());
+  storage::look_up(step, get.key);
+  reply(step, get.client, store_.read(get.key), applied_position());
 }
 
 // Serves gets that had to wait. On a primary, the lease may have expired in the meantime.
@@ -112,7 +113,6 @@ void Replica::reply(Step& step, const WaitingClient& client, Result result, Posi
 
 void Replica::on_settings(Step& step, const Settings& settings) {
   settings_ = settings;
-  configure_engine(step);
   step.set_timer(TimerKind::heartbeat, settings_.heartbeat);
   if (!is_primary()) return run_apply_workers(step);
   step.gauge(kSynchronous, required_acks() > 0);
@@ -133,7 +133,6 @@ Insides Replica::insides() const {
   shown.applied = applied_;
   shown.waiting = parked_.size();
   shown.at_work = at_work_.size();
-  shown.engine = engine_.insides();
   shown.keys = store_.key_count();
   shown.changed_by_hand = by_hand_;
   shown.entries = log_.format_tail();

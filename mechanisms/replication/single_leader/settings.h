@@ -3,7 +3,6 @@
 #include <array>
 
 #include "mechanisms/core/load_model.h"
-#include "mechanisms/core/local_store/engine/settings.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -72,12 +71,11 @@ struct Settings {
   std::uint32_t max_in_flight = 4;
   core::Duration verify_every{};
   bool repair = true;
-  ::storage::Settings storage{};
   Flaws flaws;
   FIELDS(Settings, mode, acks, ack_timeout, on_timeout, heartbeat, lease, lease_replicas,
          lease_drift_bound, when_behind, behind_timeout, workers, apply_cost, keep_entries,
          snapshot_chunk, max_batch_entries, max_batch_bytes, max_in_flight, verify_every, repair,
-         storage, flaws)
+         flaws)
   static constexpr auto kDeclared =
       std::array{core::Setting{"mode", "", "", "",
                                "When a write is acknowledged: once the primary has it, once some "

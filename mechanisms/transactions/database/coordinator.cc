@@ -198,6 +198,7 @@ void Database::commit_locally(Step& step, TransactionId id) {
   data_.commit(id, t.writer);
   install_writes({}, 0, change);
   for (const auto& [key, value] : writes) step.report_stored(key, value);
+  commit_rows(step, writes, data_.last_commit_timestamp());
   drop_branch(step, id);
   running_.erase(id);
   step.cancel_timer(TimerKind::patience, id);

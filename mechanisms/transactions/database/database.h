@@ -27,6 +27,7 @@
 #include "mechanisms/transactions/database/insides.h"
 #include "mechanisms/transactions/database/metrics.h"
 #include "mechanisms/transactions/database/settings.h"
+#include "mechanisms/transactions/mvcc/rows.h"
 
 namespace transactions {
 
@@ -109,6 +110,7 @@ class Database {
 
   Insides insides() const;
   core::RoleInfo role_info() const { return {"database", 0}; }
+  void list_rows(storage::Listing& rows) const { list_newest_rows(data_.store().keys(), rows); }
 
   // For invariants.
   struct Outcome {

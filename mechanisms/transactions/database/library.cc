@@ -6,6 +6,7 @@
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/perform.h"
 #include "mechanisms/transactions/database/refusals.h"
+#include "mechanisms/transactions/mvcc/rows.h"
 
 namespace transactions {
 namespace {
@@ -16,14 +17,6 @@ using interfaces::CallResult;
 using interfaces::CallStatus;
 using Statements = std::vector<Access>;
 using KeyValues = std::map<std::string, std::string>;
-
-std::string encode_row(const std::string& value) {
-  return value.empty() || value.front() == '"' ? '"' + value + '"' : value;
-}
-
-std::string decode_row(const std::string& row) {
-  return row.size() >= 2 && row.front() == '"' ? row.substr(1, row.size() - 2) : row;
-}
 
 Access put_statement(const std::string& key, const std::string& value) {
   return {.does = Op::put, .key = key, .value = encode_row(value)};

@@ -6,8 +6,7 @@
 // writes them in a second transaction that rolls back if the keys have changed. The database does
 // not say why it has rolled back, so a cas, create or add that fails also continues this way.
 //
-// Rows are never removed: a deleted row holds the empty string, which the database treats like a
-// missing one. A value that is really empty is stored in quotes.
+// mvcc/rows.h says how deleted keys and empty values are stored.
 //
 // An aborted call is retried until its timeout, unless it is a transaction of the caller's, who
 // decides about that.

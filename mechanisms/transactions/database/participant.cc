@@ -100,6 +100,7 @@ void Database::try_access(Step& step, TransactionId id) {
     return abort_branch(step, id,
                         "another transaction has changed " + access.key + " since this one began");
   ++branch.keys_locked;
+  storage::look_up(step, access.key);
   send_to(step, branch.coordinator,
           AccessReply{.id = id,
                       .place = branch.accesses - 1,
@@ -234,6 +235,7 @@ void Database::finish_branch(Step& step, TransactionId id, bool commit) {
   if (commit) {
     install_writes(branch.writes, branch.writer, branch.change);
     for (const auto& [key, value] : branch.writes) step.report_stored(key, value);
+    commit_rows(step, branch.writes, data_.last_commit_timestamp());
   }
   drop_branch(step, id);
 }

@@ -14,6 +14,7 @@ constexpr std::size_t kMaxFinds = 1000;
 void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
   switch (m.statement) {
     case QueryType::get: {
+      storage::look_up(step, m.key);
       QueryReply reply{m.operation_id()};
       if (const auto row = data_.rows.find(m.key); row != data_.rows.end())
         reply.found = {row->second.value};

@@ -17,6 +17,7 @@
 #include <set>
 #include <span>
 
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/transactions/index/b_plus_tree.h"
 #include "mechanisms/transactions/index/durable.h"
 #include "mechanisms/transactions/index/settings.h"
@@ -67,6 +68,7 @@ class Shard {
     return {data_.rows.size(), tree_.size(), searches_.size(), tree_.picture()};
   }
   core::RoleInfo role_info() const { return {"shard", 0}; }
+  void list_rows(storage::Listing& rows) const;
 
  private:
   struct PendingFind {

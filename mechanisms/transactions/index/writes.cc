@@ -9,6 +9,8 @@ void Shard::start(Step& step) {
     if (const std::string key = "r" + std::to_string(i + 1);
         shard_of(key, roster_.peers) == roster_.self)
       initial.rows[key] = {"v" + std::to_string(i % settings_.values + 1), false};
+  for (const auto& [key, row] : initial.rows)
+    storage::commit(step, {.key = key, .value = row.value, .origin = storage::Origin::copied});
   reconcile_global_index(step, std::move(initial));
   for (const auto& [key, query] : std::map(data_.prepared)) commit_if_locked(step, key);
 }
@@ -89,6 +91,8 @@ void Shard::commit(Step& step, const Query& query) {
     step.count(metrics::kWritten);
   }
   save(step, std::move(update));
+  storage::commit(step,
+                  {.key = query.key, .value = query.value, .version = {.position = data_.version}});
   if (const auto writer = writers_.extract(query.key))
     step.send(writer.mapped(), QueryReply{query.operation_id()});
 }
@@ -106,6 +110,14 @@ void Shard::save(Step& step, SaveChanges update) {
   if (!update.outbox.empty() && !std::exchange(outbox_armed_, true))
     step.set_timer(TimerKind::outbox,
                    settings_.index == IndexType::global_async ? settings_.lag : settings_.resend);
+}
+
+void Shard::list_rows(storage::Listing& rows) const {
+  for (const auto& [key, row] : data_.rows)
+    rows.push_back({.key = key,
+                    .value = row.value,
+                    .version = {.position = data_.version},
+                    .origin = storage::Origin::copied});
 }
 
 void Shard::send_outbox(Step& step) {

@@ -7,6 +7,7 @@
 
 #include "mechanisms/consensus/store/shape.h"
 #include "mechanisms/core/check.h"
+#include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/step.h"
 
 namespace replicated {
@@ -48,7 +49,8 @@ std::variant<W...> variant_of(core::Types<W...>);
 template <class Durable>
 struct WriteBatch {
   std::vector<decltype(variant_of(typename Durable::Writes{}))> writes;
-  FIELDS(WriteBatch, writes)
+  std::vector<storage::Change> changes{};  // What they commit, for the local store of each copy.
+  FIELDS(WriteBatch, writes, changes)
 
   // Adds a write that is among these effects.
   void add(const core::Effects& effects, const core::Effects::EncodedMessage& write) {
@@ -71,6 +73,16 @@ Durable recover_durable_state(core::Step& step, const std::vector<core::Packed>&
       step.refuse("skips a log entry that cannot be read");
     }
   return durable;
+}
+
+template <class Durable>
+void commit_changes(core::Step& step, const std::vector<core::Packed>& records) {
+  for (const core::Packed& record : records) try {
+      if (auto batch = record.as<WriteBatch<Durable>>())
+        for (storage::Change& change : batch->changes) storage::commit(step, std::move(change));
+    } catch (const core::Malformed&) {
+      step.refuse("skips a log entry that cannot be read");
+    }
 }
 
 // The shortest batch that recovers this state.

@@ -181,6 +181,15 @@ class Server {
     return shown;
   }
   core::RoleInfo role_info() const { return ranges().role_info(); }
+  // From the logs, because only a range's leader runs its shard.
+  void list_rows(storage::Listing& rows) const requires requires(const Node& node) {
+    node.list_rows(rows);
+  }
+  {
+    for (const RangeId range : ranges().range_ids())
+      if (Step unused; shard_index(range) < roster_.peers.size())
+        recover_shard(unused, range).list_rows(rows);
+  }
   const Shards& shards() const { return shards_; }  // For invariants.
 
  private:
@@ -214,8 +223,18 @@ class Server {
     return leader && leader->epoch >= reported->epoch ? leader->owner : reported->owner;
   }
 
+  Node recover_shard(Step& step, RangeId number) const {
+    return Node(
+        shard_roster(number, roster_), settings_.shard,
+        recover_durable_state<typename Node::Durable>(step, ranges().find(number)->records()));
+  }
+  void commit_new_records(Step& step, RangeId range) {
+    if (ShardLog* const log = ranges_.find(0)->find(range))
+      commit_changes<typename Node::Durable>(step, log->take_new_records());
+  }
   void process_changed_shards(Step& step) {
     for (const RangeId range : ranges_.find(0)->take_changed_ranges()) {
+      commit_new_records(step, range);
       if (const ShardLog* const log = ranges().find(range);
           log != nullptr && log->server().wants_snapshot(step)) {
         const core::Packed image =
@@ -238,9 +257,7 @@ class Server {
           shard_index(number) >= roster_.peers.size())
         return;
       step.log("runs " + core::part_name(Shards::kWord, number));
-      Node node(shard_roster(number, roster_), settings_.shard,
-                recover_durable_state<typename Node::Durable>(step, log->records()));
-      shards_.add(step, number, {std::move(node), log->server().term()});
+      shards_.add(step, number, {recover_shard(step, number), log->server().term()});
     }
     Shard<Node>& shard = *shards_.find(number);
     if (shard.phase() == Phase::ready && shard.inbox_size() > 0)
@@ -259,6 +276,7 @@ class Server {
     with_shard_log(step, number, [&](ShardLog& log) {
       taken = log.replicate_or_confirm_leader(step, shards_.find(number)->begin_sync());
     });
+    commit_new_records(step, number);  // A lone copy commits at once.
     if (taken) return true;
     shards_.remove(step, number);
     handing_over_.insert(number);

@@ -71,14 +71,20 @@ class Shard {
       run_and_capture_output(step, [&](Node& node) { apply_input(step, node, input); });
     }
   }
-  // Lets the node act, and takes its writes and messages out of the step.
+  // Lets the node act, and takes its writes, commits and messages out of the step.
   template <class Action>
   void run_and_capture_output(Step& step, const Action& action) {
     const std::size_t writes = step.writes.size(), sends = step.sends.size(),
                       timers = step.timers.size();
+    storage::Orders orders;
+    orders.has_engine = storage::has_engine(step);
+    storage::Orders* const local_store = std::exchange(step.local_store, &orders);
     action(node_);
+    step.local_store = local_store;
     ++steps_;
-    if (step.writes.size() > writes && !batch_) batch_.emplace();
+    if ((step.writes.size() > writes || !orders.changes.empty()) && !batch_) batch_.emplace();
+    for (const std::string& key : orders.lookups) storage::look_up(step, key);
+    for (storage::Change& change : orders.changes) batch_->changes.push_back(std::move(change));
     for (std::size_t i = writes; i < step.writes.size(); ++i) batch_->add(step, step.writes[i]);
     for (std::size_t i = sends; i < step.sends.size(); ++i) {
       const auto& [to, message, traffic, is_encrypted] = step.sends[i];

@@ -1,6 +1,7 @@
 #include "mechanisms/transactions/replicated/shard_log.h"
 
 #include "mechanisms/consensus/store/ranges_orders.h"
+#include "mechanisms/core/local_store/orders.h"
 
 template class consensus::Ranges<replicated::ShardLog>;
 
@@ -57,12 +58,14 @@ void ShardLog::drain_notifications(Step& step) {
   for (const consensus::Notification& news : server_.find(0)->drain_notifications()) {
     if (const auto* const decided = std::get_if<consensus::DecidedCommand>(&news)) {
       records_.push_back(decided->command);
+      if (storage::is_in_use(step)) new_records_.push_back(decided->command);
       if (decided->index == awaited_entry_) awaited_entry_ = 0;
     } else if (const auto* const readable = std::get_if<consensus::ReadReady>(&news)) {
       if (readable->read == awaited_read_) awaited_read_ = 0;
     } else if (const auto* const restored = std::get_if<consensus::RestoredSnapshot>(&news)) {
       try {
         records_ = {core::decode<core::Packed>(restored->state)};
+        storage::reload(step);
       } catch (const core::Malformed&) {
         records_.clear();
         step.refuse("the snapshot cannot be read: starting with an empty shard");

@@ -50,6 +50,8 @@ class ShardLog {
     return server().is_established_leader() && server().applied() == server().last();
   }
   const std::vector<core::Packed>& records() const { return records_; }
+  // Those that were committed since the last call.
+  std::vector<core::Packed> take_new_records() { return std::exchange(new_records_, {}); }
   // Replaces all records with one that has the same effect.
   void compact(Step& step, const core::Packed& image);
   const consensus::AnyServer& server() const { return *server_.find(0); }
@@ -67,7 +69,7 @@ class ShardLog {
   void drain_notifications(Step& step);
 
   consensus::Shape shape_;
-  std::vector<core::Packed> records_;
+  std::vector<core::Packed> records_, new_records_;
   consensus::Index awaited_entry_ = 0;  // 0: none.
   std::uint64_t awaited_read_ = 0;      // 0: none.
   std::uint64_t reads_ = 0;

@@ -163,6 +163,7 @@ void Spanner::grant_lock(Step& step, RangeId range, TransactionId id) {
   const auto it = leads_.at(range).branches.find(id);
   if (it == leads_.at(range).branches.end() || !it->second.waiting) return;
   const Lock lock = *std::exchange(it->second.waiting, std::nullopt);
+  storage::look_up(step, lock.key);
   send_to(step, it->second.gateway,
           Locked{.id = id,
                  .number = lock.number,

@@ -152,6 +152,7 @@ bool Spanner::try_serve_read(Step& step, const PendingRead& pending_read) {
       return false;
     step.count(metrics::kLocalReads);
   }
+  storage::look_up(step, pending_read.read.key);
   const Timestamp restart =
       data.first_write_between(pending_read.read.key, at, pending_read.read.limit);
   send_to(step, pending_read.from,

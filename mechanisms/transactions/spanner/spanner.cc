@@ -100,6 +100,11 @@ std::optional<TrueTimeInterval> Spanner::true_time_now(const Step& step) const {
   return TrueTimeInterval{stamp(middle - error), stamp(middle), stamp(middle + error)};
 }
 
+void Spanner::list_rows(storage::Listing& rows) const {
+  for (const RangeId range : ranges().range_ids())
+    transactions::list_newest_rows(find_tablet(range)->data().version_store().keys(), rows);
+}
+
 RangeId Spanner::range_of(const std::string& key) const {
   const auto& table = ranges().directory().table();
   return table.find(partitioning::point_of(table.order, key))->id;

@@ -141,6 +141,7 @@ class Spanner {
   std::string on_admin_command(Step& step, std::string_view command_line);
   Insides insides() const;
   core::RoleInfo role_info() const { return ranges().role_info(); }
+  void list_rows(storage::Listing& rows) const;
 
   const Ranges& ranges() const { return *ranges_.find(0); }  // For invariants, too.
   core::NodeId id() const { return id_; }

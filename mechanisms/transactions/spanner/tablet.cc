@@ -82,6 +82,7 @@ void Tablet::drain_notifications(Step& step) {
     if (const auto* const restored = std::get_if<consensus::RestoredSnapshot>(&news)) {
       try {
         restore(restored->state);
+        storage::reload(step);
       } catch (const core::Malformed&) {
         step.refuse("the snapshot cannot be read: starts with an empty range");
       }
@@ -92,7 +93,10 @@ void Tablet::drain_notifications(Step& step) {
       if (!unwrap_if_in_order(decided->command)) continue;
       const std::size_t versions = state_.version_store().version_count();
       reshaped = apply(*decided) || reshaped;
-      for (const auto& [key, value] : state_.take_installed()) step.report_stored(key, value);
+      for (const TabletState::Installed& installed : state_.take_installed()) {
+        for (const auto& [key, value] : installed.writes) step.report_stored(key, value);
+        transactions::commit_rows(step, installed.writes, installed.at);
+      }
       if (decided->command.type() == core::type_id<CollectGarbage>)
         step.count(metrics::kCollected,
                    static_cast<double>(versions - state_.version_store().version_count()));
@@ -101,6 +105,7 @@ void Tablet::drain_notifications(Step& step) {
       step.refuse("entry " + std::to_string(decided->index) + " cannot be read");
     }
   }
+  if (reshaped) storage::reload(step);
   // A copy that restarts must not split again: the new range may have moved away by then.
   if (reshaped || server().wants_snapshot(step))
     server_.with_part(step, 0,

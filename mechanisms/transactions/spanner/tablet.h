@@ -9,6 +9,7 @@
 #include "mechanisms/consensus/any_server.h"
 #include "mechanisms/consensus/store/shape.h"
 #include "mechanisms/core/parts.h"
+#include "mechanisms/transactions/mvcc/rows.h"
 #include "mechanisms/transactions/spanner/command_sequence.h"
 #include "mechanisms/transactions/spanner/tablet_state.h"
 

@@ -38,10 +38,8 @@ std::int64_t parse_balance(const std::string& text) {
 }
 
 void TabletState::install(const Writes& writes, std::uint64_t writer, Timestamp at) {
-  for (const auto& [key, value] : writes) {
-    versions_.write(key, {at, value, writer});
-    installed_[key] = value;
-  }
+  for (const auto& [key, value] : writes) versions_.write(key, {at, value, writer});
+  installed_.push_back({.writes = writes, .at = at});
   newest_ = std::max(newest_, at);
 }
 

@@ -124,7 +124,12 @@ class TabletState {
   }
 
   // What the commands have committed since the last call.
-  Writes take_installed() { return std::exchange(installed_, {}); }
+  struct Installed {
+    Writes writes;
+    Timestamp at = 0;
+    friend bool operator==(const Installed&, const Installed&) = default;
+  };
+  std::vector<Installed> take_installed() { return std::exchange(installed_, {}); }
 
   const consensus::Shape& shape() const { return shape_; }
   // Returns the right part.
@@ -172,7 +177,7 @@ class TabletState {
 
   consensus::Shape shape_;
   transactions::VersionStore versions_;
-  Writes installed_;
+  std::vector<Installed> installed_;
   std::map<TransactionId, PrepareCommand> prepared_;
   std::map<TransactionId, Decision> outcomes_;
   TransactionId forgotten_ = 0;  // The highest transaction whose decision was dropped.

@@ -16,8 +16,7 @@ struct EngineRig {
   explicit EngineRig(const Settings& settings, Flaws flaws = {}) { configure(settings, flaws); }
 
   void configure(const Settings& settings, Flaws flaws = {}) {
-    const auto data = [&] { return model; };
-    engine.configure(step, settings, data, flaws);
+    engine.configure(step, settings, model, flaws);
     sync();
   }
   void write(const Row& row) {
@@ -148,7 +147,7 @@ TEST(StorageEngine, OneMergedQuotientFilterAnswersForAllOfLevel0) {
 TEST(StorageEngine, DoesNothingWhileItIsOff) {
   core::Step step;
   Engine engine;
-  engine.configure(step, {}, nullptr);
+  engine.configure(step, {}, {});
   engine.write(step, {.key = "a", .value = "1"});
   EXPECT_TRUE(step.empty());
 }

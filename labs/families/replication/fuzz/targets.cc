@@ -11,8 +11,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
                      .draw = single_leader_scenario,
                      .flaws = flaws_of({"replica", "monitor"})});
   std::vector<std::string> dynamo_flaws = flaws_of({"dynamo"}), engine_flaws;
-  for (const core::Setting& flaw : storage::Flaws::kDeclared)
-    std::erase(dynamo_flaws, engine_flaws.emplace_back(flaw.name));
+  for (const core::Setting& flaw : storage::Flaws::kDeclared) engine_flaws.emplace_back(flaw.name);
   const std::vector<std::string> region_flaws{"count_remote_as_local", "ring_ignores_zones"};
   for (const std::string& flaw : region_flaws) std::erase(dynamo_flaws, flaw);
   targets.push_back({.name = "dynamo", .draw = dynamo_scenario, .flaws = dynamo_flaws});

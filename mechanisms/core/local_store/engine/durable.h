@@ -73,7 +73,7 @@ struct Durable {
   friend bool operator==(const Durable&, const Durable&) = default;
 };
 
-// For the Durable of a store: the engine's writes, and those together with the store's own.
+// For the Durable of the local store: the engine's writes, and those together with its own.
 template <class W>
 concept EngineWrite = Durable::Writes::find(core::type_id<W>, [](auto) {});
 template <class... W>

@@ -18,14 +18,14 @@ void Engine::open_tree(const Manifest& manifest) {
   if (manifest.engine == EngineType::lsm) tree_.emplace(LsmTree(context_, manifest));
 }
 
-void Engine::configure(core::Step& step, const Settings& settings, const DataSource& data,
+void Engine::configure(core::Step& step, const Settings& settings, const KeyValues& data,
                        Flaws flaws) {
   context_.flaws = flaws;
   if (has_started_ && settings == context_.settings) return;
   context_.settings = settings;
   context_.pager.set_cache_size(settings.cache);
   if (!std::exchange(has_started_, true) && is_on()) finish_recovery(step);
-  if (settings.engine != context_.pager.manifest().engine) change_tree(step, data());
+  if (settings.engine != context_.pager.manifest().engine) change_tree(step, data);
   if (!is_on()) return;
   std::visit([&](auto& tree) { tree.rebuild_filters(context_); }, *tree_);
   if (settings.engine == EngineType::lsm) summarize_levels();  // They show the merged filter.

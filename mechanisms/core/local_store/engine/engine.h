@@ -1,4 +1,4 @@
-// A storage engine: keys and values on one node's disk, for any store to embed. A write is appended
+// A storage engine: keys and values on one node's disk, for its local store. A write is appended
 // to the write-ahead log, and changes the tree only in memory. When the log is long enough, a
 // checkpoint saves the tree and empties the log. A restart opens the last checkpoint, and replays the
 // log. Every page that is read from disk holds up the node.
@@ -6,13 +6,12 @@
 // Read durable.h first, then b_tree.h and lsm_tree.h.
 //
 // Guarantees, provided that the disk does not lose synced writes:
-//   1. A lookup returns the last value written. invariants.h checks this.
+//   1. A lookup returns the last value written. The local store checks this.
 //   2. A crash at any write, even within a checkpoint, a compaction or a change of engine, loses
 //      nothing that an earlier step wrote.
 //
 // With `engine = map` it is off, and the store keeps its data as it does without an engine.
 #pragma once
-#include <functional>
 #include <variant>
 
 #include "mechanisms/core/local_store/engine/b_tree.h"
@@ -23,11 +22,9 @@ namespace storage {
 
 class Engine {
  public:
-  using DataSource = std::function<KeyValues()>;
-
   explicit Engine(Durable durable = {});
   // When the node starts, and when its settings change. A new type of tree is filled from `data`.
-  void configure(core::Step& step, const Settings& settings, const DataSource& data,
+  void configure(core::Step& step, const Settings& settings, const KeyValues& data,
                  Flaws flaws = {});
   bool is_on() const { return tree_.has_value(); }
 

@@ -23,9 +23,9 @@ struct Settings {
   std::uint32_t filter_bits = 10;
   FIELDS(Settings, engine, log_size, cache, filter, filter_bits)
   static constexpr std::array kDeclared{
-      core::Setting{
-          "engine", "", "", "",
-          "Where reads find the data: in a map in memory, or in a B+ tree or an LSM tree on disk."},
+      core::Setting{"engine", "", "", "",
+                    "Where each node keeps its data: in a map in memory, or in a B+ tree or an LSM "
+                    "tree on disk."},
       core::Setting{"log_size", "64", "16777216", "bytes",
                     "The engine takes a checkpoint when its log is this long. Also the size of an "
                     "LSM tree's tables."},

@@ -1,0 +1,34 @@
+#include "mechanisms/coordination/keys.h"
+
+namespace coordination {
+
+std::string key_at(const std::string& path) {
+  if (parent_of(path) != "/" || base_name(path) == kLocksNode) return "";
+  return path.substr(1);
+}
+
+void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,
+                 Index index, storage::Origin origin) {
+  if (!storage::is_in_use(step)) return;
+  std::map<std::string, EventType> first_events;
+  for (const NodeEvent& event : happened)
+    if (event.what != EventType::children) first_events.try_emplace(event.path, event.what);
+  for (const auto& [path, first_event] : first_events) {
+    storage::Change change{.key = key_at(path), .version = {.position = index}, .origin = origin};
+    if (const Tree::Node* const node = tree.find(path)) change.value = node->data;
+    // To check that a node is missing, a client creates and removes it.
+    const bool never_existed = !change.value && first_event == EventType::created;
+    if (!change.key.empty() && !never_existed) storage::commit(step, std::move(change));
+  }
+}
+
+void list_keys(const Tree& tree, Index index, storage::Listing& rows) {
+  for (const auto& [path, node] : tree.nodes())
+    if (std::string key = key_at(path); !key.empty())
+      rows.push_back({.key = std::move(key),
+                      .value = node.data,
+                      .version = {.position = index},
+                      .origin = storage::Origin::copied});
+}
+
+}  // namespace coordination
