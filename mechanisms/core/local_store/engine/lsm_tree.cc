@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "mechanisms/core/local_store/engine/metrics.h"
+
 namespace storage {
 namespace {
 
@@ -68,7 +70,7 @@ void LsmTree::checkpoint(TreeContext& context, core::Step& step) {
   commit(context.pager, step);
   for (std::size_t level = 0; level < levels_.size(); ++level) {
     while (needs_compaction(context.settings, level)) {
-      compact(context, level);
+      compact(context, step, level);
       commit(context.pager, step);
     }
   }
@@ -113,12 +115,16 @@ LsmTree::Level LsmTree::take_inputs(std::size_t level) {
   return inputs;
 }
 
-void LsmTree::compact(TreeContext& context, std::size_t level) {
+void LsmTree::compact(TreeContext& context, core::Step& step, std::size_t level) {
   if (level + 1 == levels_.size()) levels_.emplace_back();
   Level inputs = take_inputs(level);
   if (inputs.size() == 1) return levels_[level + 1].push_back(std::move(inputs[0]));
+  // Each table is one seek, and is then read in a row. The new tables are charged as writes.
+  step.read_pages(inputs.size());
+  step.count(kCompactions);
   SortedRows newest;
   for (const Table& table : inputs) {
+    step.effort.read_bytes += table.bytes;
     File file = context.pager.remove(table.id);
     for (Row& row : file.rows) newest.try_emplace(std::move(row.key), std::move(row.value));
   }

@@ -3,7 +3,7 @@
 // Compaction merges tables into the next level, which is ten times as large. A write therefore reads
 // nothing, but a lookup may search each table of level 0 and one of every other level.
 //
-// Not implemented: compaction in the background. It takes no time here, so writes never stall.
+// Compaction is not done in the background: the node waits for the disk, as in a write stall.
 #pragma once
 #include "mechanisms/core/local_store/engine/tree.h"
 
@@ -44,7 +44,7 @@ class LsmTree {
   bool needs_compaction(const Settings& settings, std::size_t level) const;
   Level::iterator cheapest_table(std::size_t level);
   Level take_inputs(std::size_t level);
-  void compact(TreeContext& context, std::size_t level);
+  void compact(TreeContext& context, core::Step& step, std::size_t level);
   bool may_exist_from(std::size_t level, const std::string& key) const;
   void add_tables(TreeContext& context, std::size_t level, SortedRows rows);
   void commit(Pager& pager, core::Step& step) const;

@@ -20,6 +20,9 @@ inline constexpr core::Metric kLogLength{
 inline constexpr core::Metric kCheckpoints{
     "storage_checkpoints_total", core::Metric::Kind::counter, "checkpoints",
     "Times that the engine saved its tree and emptied its log."};
+inline constexpr core::Metric kCompactions{
+    "storage_compactions_total", core::Metric::Kind::counter, "compactions",
+    "Times that an LSM tree merged tables, while its node waited for the disk."};
 inline constexpr core::Metric kRecoveryTime{"storage_recovery_ms", core::Metric::Kind::timing, "ms",
                                             "How long a restart took to replay the log.",
                                             core::BetterDirection::lower};
@@ -31,7 +34,7 @@ inline constexpr core::Metric kFalsePositives{
     "The share of missing keys that passed a filter.", core::BetterDirection::lower};
 
 inline constexpr std::array kEngineMetrics{
-    &kPagesRead,   &kReadAmplification, &kWriteAmplification, &kLogLength,
-    &kCheckpoints, &kRecoveryTime,      &kSearchesSaved,      &kFalsePositives};
+    &kPagesRead,   &kReadAmplification, &kWriteAmplification, &kLogLength,     &kCheckpoints,
+    &kCompactions, &kRecoveryTime,      &kSearchesSaved,      &kFalsePositives};
 
 }  // namespace storage
