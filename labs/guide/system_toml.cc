@@ -9,7 +9,6 @@
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace guide {
 namespace {
@@ -191,8 +190,8 @@ std::string set_data(world::Group& group, std::string_view text) {
 world::Group parse_node_group(const toml::table& table, int first_line, const KindResolver& kinds,
                               Assignments& assignments) {
   reject_unknown_keys(table, first_line,
-                      {"name", "kind", "count", "shards", "replicated", "preload", "to", "settings",
-                       "on", "place", "cells", "machine", "data"},
+                      {"name", "kind", "count", "shards", "replicated", "preload", "preload_value",
+                       "to", "settings", "on", "place", "cells", "machine", "data"},
                       "[[group]]");
   world::Group group;
   const auto* kind = table.get("kind");
@@ -224,7 +223,14 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
   if (const auto* data = table.get("data"))
     if (const auto why = set_data(group, scalar_text(*data, first_line, "data")); !why.empty())
       fail_at(*data, first_line, why);
-  group.preload = parse_count(table, "preload", first_line, 0, interfaces::kMaxPreloaded);
+  group.preload = parse_count(table, "preload", first_line, 0, storage::kMaxInitialKeys);
+  if (const auto* value = table.get("preload_value")) {
+    group.preload_value = scalar_text(*value, first_line, "preload_value");
+    if (group.preload == 0)
+      fail_at(*value, first_line, "`preload_value` needs `preload`, the number of keys");
+    if (const auto why = world::preload_value_error(group.preload_value); !why.empty())
+      fail_at(*value, first_line, why);
+  }
   if (const auto* to = table.get("to")) {
     const auto* list = to->as_array();
     if (list == nullptr)

@@ -87,6 +87,8 @@ std::string format_group(const world::System& system, const world::Group& group)
   if (plain != nullptr) out += "replicated = true\n";
   if (group.data > 0) out += "data = " + toml_quoted(size_text(group.data)) + "\n";
   if (group.preload > 0) out += "preload = " + std::to_string(group.preload) + "\n";
+  if (group.preload > 0 && group.preload_value != world::kPreloadedValue)
+    out += "preload_value = " + toml_quoted(group.preload_value) + "\n";
   std::vector<std::string> to = group.to;
   std::erase_if(to, [&](const std::string& name) {
     const world::Group* const other = system.find(name);

@@ -142,13 +142,15 @@ void Service::answer_pending_request(Step& step, const Connection& c,
     if (response.status == Status::ok) response.found = ReadResult{std::move(*then), {}, {}};
     return reply(step, c, std::move(response));
   }
-  if (node == nullptr)
+  const std::string* const initial = state_.tree().find_initial(wanted.path);
+  if (initial != nullptr) response.found = ReadResult{*initial, {.bytes = initial->size()}, {}};
+  else if (node == nullptr)
     response.status = is_valid_path(wanted.path) ? Status::no_node : Status::bad_path;
   else response.found = ReadResult{node->data, node->stat, {}};
   if (node != nullptr && wanted.list)
     response.found->children.assign(node->children.begin(), node->children.end());
   // A client may watch a node that does not exist, but not its children.
-  if (wanted.watch && (node != nullptr || (response.status == Status::no_node && !wanted.list)))
+  if (wanted.watch && (response.found || (response.status == Status::no_node && !wanted.list)))
     watches_.add(wanted.line.session, wanted.list ? WatchType::children : WatchType::data,
                  wanted.path);
   reply(step, c, std::move(response));

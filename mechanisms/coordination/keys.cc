@@ -29,6 +29,10 @@ void list_keys(const Tree& tree, Index index, storage::Listing& rows) {
                       .value = node.data,
                       .version = {.position = index},
                       .origin = storage::Origin::copied});
+  for (const std::string& path : tree.touched_initial_paths())
+    if (tree.find(path) == nullptr)
+      rows.push_back(
+          {.key = key_at(path), .version = {.position = index}, .origin = storage::Origin::copied});
 }
 
 }  // namespace coordination

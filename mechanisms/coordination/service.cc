@@ -93,6 +93,7 @@ void Service::restore_snapshot(Step& step, const core::Bytes& bytes) {
   for (const auto& [path, node] : state_.tree().nodes())
     if (before.tree().find(path) == nullptr) happened.push_back({EventType::created, path});
   commit_keys(step, state_.tree(), happened, state_.index(), storage::Origin::copied);
+  storage::reload(step);  // No event tells of an initial key that was deleted.
   notify_watchers(step, happened, 0);
   std::vector<SessionId> ended;
   for (const auto& [session, connection] : connections_)

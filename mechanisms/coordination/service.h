@@ -36,7 +36,10 @@ class Service {
  public:
   using Step = core::Step;
   Service(const core::Roster& roster, const ServiceSettings& settings)
-      : id_(roster.self), servers_(roster.peers), settings_(settings) {}
+      : id_(roster.self),
+        servers_(roster.peers),
+        settings_(settings),
+        state_(roster.initial_data) {}
 
   // From clients: clients.cc.
   void on_message(Step& step, core::NodeId from, const Hello& m);

@@ -65,6 +65,9 @@ struct Session {
 
 class State {
  public:
+  State() = default;
+  explicit State(storage::InitialData initial) : tree_(std::move(initial)) {}
+
   struct ApplyResult {
     Result result;
     std::vector<NodeEvent> happened;

@@ -40,7 +40,26 @@ std::string parent_of(std::string_view path) {
 
 std::string_view base_name(std::string_view path) { return path.substr(path.rfind('/') + 1); }
 
-Tree::Tree() : live_(size_of("/", "")) { nodes_["/"]; }
+Tree::Tree(storage::InitialData initial)
+    : live_(size_of("/", "")), initial_data_(std::move(initial)) {
+  nodes_["/"];
+}
+
+const std::string* Tree::find_initial(const std::string& path) const {
+  if (initial_data_.keys == 0 || !path.starts_with('/') || touched_.contains(path)) return nullptr;
+  return initial_data_.find(std::string_view(path).substr(1));
+}
+
+// No watcher is told, and no failure undoes it: to clients, the node has always been there.
+void Tree::touch_initial(const std::string& path) {
+  const std::string* const data = find_initial(path);
+  if (data == nullptr) return;
+  touched_.insert(path);
+  store_node(path, Node{.data = *data, .stat = {.bytes = data->size()}, .children = {}});
+  Node& root = nodes_["/"];
+  root.children.insert(std::string(base_name(path)));
+  root.stat.children = root.children.size();
+}
 
 const Tree::Node* Tree::find(const std::string& path) const {
   const auto it = nodes_.find(path);
@@ -49,6 +68,8 @@ const Tree::Node* Tree::find(const std::string& path) const {
 
 Tree::TransactionResult Tree::apply(const std::vector<Change>& changes, Index index, core::Time at,
                                     SessionId session, std::uint64_t room) {
+  for (const Change& change : changes)
+    touch_initial(change.path.substr(0, change.path.find('/', 1)));
   PendingTransaction attempt{index, at, session, room};
   const std::size_t old = old_.size();
   const std::uint64_t old_bytes = old_bytes_;

@@ -17,6 +17,7 @@
 
 #include "mechanisms/consensus/agreement.h"
 #include "mechanisms/core/fields.h"
+#include "mechanisms/core/local_store/initial_data.h"
 #include "mechanisms/core/time.h"
 
 namespace coordination {
@@ -126,7 +127,7 @@ class Tree {
     bool ok() const { return done.empty() || done.back().status == Status::ok; }
   };
 
-  Tree();
+  explicit Tree(storage::InitialData initial = {});
   // Atomic. `room`: the number of bytes that may be used; a request that needs more is rejected.
   TransactionResult apply(const std::vector<Change>& changes, Index index, core::Time at,
                           SessionId session, std::uint64_t room);
@@ -136,6 +137,10 @@ class Tree {
   void compact(Index before);
 
   const Node* find(const std::string& path) const;
+  // An initial key (keys.h) is not a node until a change touches it. Until then, this has its data.
+  const std::string* find_initial(const std::string& path) const;
+  const storage::InitialData& initial_data() const { return initial_data_; }
+  const std::set<std::string>& touched_initial_paths() const { return touched_; }
   // The node as of that index. Empty if it did not exist.
   std::optional<std::string> data_as_of(const std::string& path, Index index) const;
   Index compacted() const { return compacted_; }
@@ -147,7 +152,8 @@ class Tree {
   const std::map<std::string, Node>& nodes() const { return nodes_; }
   const std::map<SessionId, std::set<std::string>>& ephemerals() const { return ephemerals_; }
 
-  FIELDS(Tree, nodes_, ephemerals_, old_, latest_, live_, old_bytes_, compacted_)
+  FIELDS(Tree, nodes_, ephemerals_, old_, latest_, live_, old_bytes_, compacted_, initial_data_,
+         touched_)
 
  private:
   // What a node held from `since` until it was replaced.
@@ -166,6 +172,7 @@ class Tree {
     std::vector<NodeEvent> happened{};
   };
 
+  void touch_initial(const std::string& path);
   ChangeResult apply_change(PendingTransaction& attempt, const Change& change);
   Status check_create(const PendingTransaction& attempt, const std::string& path,
                       const Change& change) const;
@@ -186,6 +193,8 @@ class Tree {
   std::vector<std::string> latest_{};
   std::uint64_t live_ = 0, old_bytes_ = 0;
   Index compacted_ = 0;
+  storage::InitialData initial_data_;
+  std::set<std::string> touched_;
 };
 
 }  // namespace coordination

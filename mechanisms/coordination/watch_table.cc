@@ -24,6 +24,7 @@ std::size_t WatchTable::size() const {
 }
 
 std::vector<NodeEvent> missed_events(const Tree& tree, const Watch& watch, Index since) {
+  if (tree.find_initial(watch.path) != nullptr) return {};
   const Tree::Node* const node = tree.find(watch.path);
   if (node == nullptr)
     return watch.there ? std::vector<NodeEvent>{{EventType::removed, watch.path}}

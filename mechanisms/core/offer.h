@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "mechanisms/core/enum_set.h"
+#include "mechanisms/core/local_store/initial_data.h"
 #include "mechanisms/core/operation.h"
 
 namespace core {
@@ -74,7 +75,7 @@ struct Offer {
   bool is_side_cache = false;         // It holds only what its callers put there.
   bool is_registry = false;           // It only tells its callers which nodes to ask.
   bool has_routing_table = false;     // Its callers can fetch a table of which node has which keys.
-  std::uint64_t preloaded = 0;        // Keys: see interfaces/store/preloaded.h.
+  storage::InitialData initial_data{};  // Of the store that serves its gets.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};
   std::vector<Guarantee> guarantees{};

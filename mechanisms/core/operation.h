@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,7 +69,9 @@ struct Invocation {
   std::string key;
   std::string value;     // The value written; empty for reads.
   std::string expected;  // The value that a cas compares with; otherwise empty.
-  FIELDS(Invocation, id, process, function, key, value, expected)
+  // What those of its keys held before the run began that were not absent then.
+  std::map<std::string, std::string> initial{};
+  FIELDS(Invocation, id, process, function, key, value, expected, initial)
 };
 
 enum class Outcome : std::uint8_t {

@@ -55,6 +55,7 @@ struct Roster {
   // The client libraries that want its spans. Lines to collectors are not among `upstream`.
   std::vector<NodeId> collectors{};
   NodeId identity = kNobody;  // Likewise, that of its identity provider: interfaces/identity.h.
+  storage::InitialData initial_data{};  // For a store: that of its shard.
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {

@@ -17,6 +17,7 @@ void add_requests(core::Offer& offer, const core::Offer& callee, const std::stri
   if (name == core::kStoreRequests) {
     offer.operations =
         offer.operations | (callee.operations & (core::kStoreOperations | core::kQueryOperations));
+    offer.initial_data = callee.initial_data;
   } else if (name == kPublishRequests) {
     offer.operations.insert(Function::send);
   } else {

@@ -18,12 +18,15 @@ void UpstreamClient::audit_call(Step& step, Call& call) const {
   if (!is_audited() || !has_one_key || call.gathering != 0 || call.stamp != 0) return;
   call.audit_id = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
   step.report_child_operation(request.trace_id(), call.audit_id);
-  step.invoke({.id = call.audit_id,
-               .process = call.audit_id,
-               .function = request.function,
-               .key = audited_key(request),
-               .value = request.value,
-               .expected = request.expected});
+  core::Invocation invocation{.id = call.audit_id,
+                              .process = call.audit_id,
+                              .function = request.function,
+                              .key = audited_key(request),
+                              .value = request.value,
+                              .expected = request.expected};
+  if (const std::string* const value = callee_.initial_data.find(request.key))
+    invocation.initial[invocation.key] = *value;
+  step.invoke(invocation);
 }
 
 void UpstreamClient::audit_result(Step& step, const Call& call, const Reply& reply) {

@@ -6,7 +6,6 @@
 #include "mechanisms/balancing/shuffle_shard.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/interfaces/identity.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
 
 namespace serving {
@@ -475,11 +474,6 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
   if (call.uncertain && !is_answered(reply.status)) reply.status = Status::timed_out;
   // One part's shard sequence number is not comparable with the others'.
   if (call.stamp != 0) reply.version = call.stamp;
-  if (reply.status == Status::absent && call.request.function == Function::get &&
-      interfaces::is_preloaded(call.request.key, callee_.preloaded)) {
-    reply.status = Status::ok;
-    reply.value = interfaces::kPreloadedValue;
-  }
   if (is_answered(reply.status)) {
     sample(step, metrics_->answered, 1, call.last_target);
     sample(step, metrics_->latency, core::to_ms(step.now - call.began), call.last_target);

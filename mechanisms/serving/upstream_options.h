@@ -62,7 +62,7 @@ struct Callee {
   std::string name{};
   std::vector<core::NodeId> nodes{};
   std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
-  std::uint64_t preloaded = 0;            // As in core::Offer.
+  storage::InitialData initial_data{};    // As in core::Offer.
   std::vector<std::string> read_only_endpoints{};  // Likewise.
   core::NodeId caller = core::kNobody;  // kNobody: it is several groups, and cannot be audited.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.

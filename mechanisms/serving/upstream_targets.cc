@@ -150,9 +150,7 @@ bool UpstreamClient::only_reads(const Request& request) const {
 }
 
 core::NodeId UpstreamClient::library_of(std::string_view key) const {
-  // Not the hash by which a store places keys, or all keys of a shard would be on one of its nodes.
-  constexpr std::uint64_t kSeed = 0x5348415244;
-  return callee_.libraries[core::fingerprint(kSeed, key) % callee_.libraries.size()];
+  return callee_.libraries[storage::shard_of_key(key, callee_.libraries.size())];
 }
 
 // --- Connections.

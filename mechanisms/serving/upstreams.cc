@@ -26,7 +26,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
     clients_.emplace_back(0, kUpstream,
                           Callee{.name = connections_[0].group,
                                  .nodes = roster.servers(),
-                                 .preloaded = connections_[0].offer.preloaded,
+                                 .initial_data = connections_[0].offer.initial_data,
                                  .read_only_endpoints = read_only_endpoints(connections_),
                                  .caller = connections_.size() == 1 ? roster.self : core::kNobody},
                           settings_of(connections_[0], options.flaws));
@@ -46,7 +46,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                           Callee{.name = connection.group,
                                  .nodes = connection.nodes,
                                  .libraries = connection.libraries,
-                                 .preloaded = connection.offer.preloaded,
+                                 .initial_data = connection.offer.initial_data,
                                  .read_only_endpoints = connection.offer.read_only_endpoints,
                                  .caller = roster.self,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},

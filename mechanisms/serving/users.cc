@@ -19,7 +19,8 @@ bool is_search(Function function) {
 }
 
 core::Invocation to_invocation(std::uint64_t id, std::uint64_t process,
-                               const clients::KvOperation& wants) {
+                               const clients::KvOperation& wants,
+                               const storage::InitialData& initial_data) {
   core::Invocation invocation{id, process, wants.function, wants.key, wants.value, wants.expected};
   if (wants.function == Function::call) invocation.value = wants.endpoint;
   if (wants.function == Function::txn)
@@ -28,6 +29,9 @@ core::Invocation to_invocation(std::uint64_t id, std::uint64_t process,
     invocation.function = Function::txn;
     invocation.value = transactions::to_edn(transactions::parse_accesses(wants.value), id);
   }
+  if (initial_data.keys > 0 && core::is_store_function(wants.function))
+    for (const std::string& key : keys_of(to_request(wants)))
+      if (const std::string* const value = initial_data.find(key)) invocation.initial[key] = *value;
   return invocation;
 }
 
@@ -42,6 +46,13 @@ Users::Users(const core::Roster& roster, const Settings& settings, Durable)
       spans_(roster),
       mix_(roster, settings),
       local_cache_(settings.own.read, settings.own.keep) {}
+
+const storage::InitialData& Users::initial_data() const {
+  static const storage::InitialData kNone;
+  const auto store =
+      settings_.routing.connection_for(core::kStoreRequests, upstreams_.connections());
+  return store ? upstreams_.connections()[*store].offer.initial_data : kNone;
+}
 
 void Users::start(Step& step) {
   upstreams_.start(step);
@@ -202,7 +213,7 @@ void Users::begin(Step& step, std::size_t slot, clients::KvOperation wants) {
   session.lease = 0;
   ++counts_.open;
   if (!is_search(session.wants.function))
-    step.invoke(to_invocation(session.operation, session.process, session.wants));
+    step.invoke(to_invocation(session.operation, session.process, session.wants, initial_data()));
   if (identity_ == core::kNobody) return send(step, slot);
   session.brings_token = session.wants.headers.contains(interfaces::kAuthorization);
   if (session.brings_token) send(step, slot);

@@ -173,6 +173,7 @@ class Users {
 
   // A request.
   void begin(Step& step, std::size_t slot, clients::KvOperation wants);
+  const storage::InitialData& initial_data() const;
   void send(Step& step, std::size_t slot);
   void drain_results(Step& step);
   void finish(Step& step, std::size_t slot, const Reply& reply, std::string position = "");

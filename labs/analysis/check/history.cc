@@ -1,7 +1,6 @@
 #include "labs/analysis/check/history.h"
 
 #include "mechanisms/core/text.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace check {
 
@@ -22,6 +21,7 @@ void History::begin(const core::Invocation& i, std::uint64_t line) {
                      " begins an operation while another is open");
   if (!open_.emplace(i.id, operations_.size()).second)
     throw BadHistory("operation " + std::to_string(i.id) + " begins twice");
+  initial_.insert(i.initial.begin(), i.initial.end());
   Operation operation;
   operation.id = i.id;
   operation.process = i.process;
@@ -47,8 +47,7 @@ void History::end(const core::Completion& c, bool result_known) {
   operation.outcome = c.outcome;
   // A failure's value is the reason why it was refused, so it says nothing about the key.
   const bool refused = c.outcome == core::Outcome::failed && c.value;
-  // To the checkers, a preloaded value is the initial state, like that of a key that is absent.
-  if (!refused && c.value != interfaces::kPreloadedValue) operation.result = c.value;
+  if (!refused) operation.result = c.value;
   operation.siblings = c.siblings;
   operation.version = c.version;
   operation.result_known = result_known && !refused;
@@ -62,6 +61,7 @@ void History::end(const core::Completion& c, bool result_known) {
 History History::prefix_until(std::uint64_t position) const {
   History cut;
   cut.empty_is_absent = empty_is_absent;
+  cut.initial_ = initial_;
   cut.position_ = position;
   if (quiet_ && *quiet_ <= position) cut.quiet_ = quiet_;
   for (const Operation& operation : operations_) {
@@ -77,6 +77,49 @@ History History::prefix_until(std::uint64_t position) const {
     open.version.clear();
   }
   return cut;
+}
+
+// A put by another process could be ordered late by a weak model, and a stale read of the initial
+// value would pass. So a put is added only where an operation depends on that value.
+History History::from_empty_store() const {
+  std::map<std::string, std::string> written;
+  for (const Operation& operation : operations_) {
+    if (operation.function == core::Function::txn) {
+      written = initial_;
+      break;
+    }
+    const bool is_plain = is_read(operation) || core::is_overwrite(operation.function);
+    const auto initial = initial_.find(operation.key);
+    if (initial == initial_.end()) continue;
+    const bool is_missing =
+        is_read(operation) && operation.outcome == core::Outcome::ok && !operation.result;
+    if (!is_plain || is_missing || operation.value == initial->second) written.insert(*initial);
+  }
+  History result;
+  result.empty_is_absent = empty_is_absent;
+  for (const auto& [key, value] : written) {
+    const std::uint64_t id = ~std::uint64_t{0} - result.operations_.size();
+    result.begin({.id = id,
+                  .process = 0,
+                  .function = core::Function::put,
+                  .key = key,
+                  .value = value,
+                  .expected = ""});
+    result.end({.id = id, .outcome = core::Outcome::ok});
+  }
+  const std::uint64_t shift = result.position_;
+  for (Operation operation : operations_) {
+    operation.call += shift;
+    if (operation.end != Operation::kNever) operation.end += shift;
+    const auto initial = initial_.find(operation.key);
+    if (initial != initial_.end() && !written.contains(operation.key) &&
+        operation.result == initial->second)
+      operation.result.reset();
+    result.operations_.push_back(std::move(operation));
+  }
+  result.position_ += position_;
+  if (quiet_) result.quiet_ = *quiet_ + shift;
+  return result;
 }
 
 std::string format_operation(const Operation& o) {

@@ -63,11 +63,17 @@ class History {
   // The history as of the nth beginning or end. Operations that had not ended by then are unknown.
   History prefix_until(std::uint64_t position) const;
 
+  // The checkers assume that every key is absent at first. For a store with initial data, this gives
+  // an equivalent history in which that is so. It may have more operations, all at the beginning.
+  bool has_initial_values() const { return !initial_.empty(); }
+  History from_empty_store() const;
+
   const std::vector<Operation>& operations() const { return operations_; }
   std::uint64_t event_count() const { return position_; }
 
  private:
   std::vector<Operation> operations_;
+  std::map<std::string, std::string> initial_;   // As in core::Invocation.
   std::map<std::uint64_t, std::size_t> open_;    // Operation id -> index.
   std::map<std::uint64_t, std::uint64_t> busy_;  // Process -> its open operation's id.
   std::uint64_t position_ = 0;

@@ -269,6 +269,19 @@ class PromiseChecker {
   TimeBudget work_;
 };
 
+// The verdict refers to the operations and positions of the history that was given.
+Verdict check_with_initial_values(const History& history, Promise promise, Model model,
+                                  const SearchLimits& limits) {
+  const History equivalent = history.from_empty_store();
+  const std::size_t added = equivalent.operations().size() - history.operations().size();
+  Verdict verdict = check_promise(equivalent, promise, model, limits);
+  verdict.prefix -= std::min<std::uint64_t>(verdict.prefix, 2 * added);
+  verdict.operation -= std::min(verdict.operation, added);
+  std::erase_if(verdict.relevant, [&](std::size_t index) { return index < added; });
+  for (std::size_t& index : verdict.relevant) index -= added;
+  return verdict;
+}
+
 }  // namespace
 
 Verdict check_promise(const History& history, Promise promise, Model model,
@@ -282,6 +295,8 @@ Verdict check_promise(const History& history, Promise promise, Model model,
         0,
         0,
         {}};
+  if (history.has_initial_values() && promise != Promise::published && !is_message_promise(promise))
+    return check_with_initial_values(history, promise, model, limits);
   if (promise == Promise::durable) return check_durability(history);
   if (promise == Promise::published) return check_publication(history);
   if (is_message_promise(promise) || has_messages(history)) {

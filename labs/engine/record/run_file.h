@@ -32,7 +32,7 @@ struct StoreError : std::runtime_error {
 
 inline constexpr std::int32_t kApplicationId = 0x466c746c;  // "Fltl"
 // Raise it when the blocks or the schema change. Of a file in any other format, only the plain tables are read.
-inline constexpr std::int32_t kFormatVersion = 13;
+inline constexpr std::int32_t kFormatVersion = 14;
 inline constexpr std::int32_t kFirstFormatWithTables = 12;
 // Keys in `meta`.
 inline constexpr const char* kBeganKey = "began_ns";  // Nanoseconds since 1970, UTC.

@@ -12,6 +12,7 @@
 #include "labs/engine/world/regions/traffic_meter.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/format.h"
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -269,9 +270,17 @@ double Group::copies() const {
 }
 
 std::uint64_t Group::data_per_node() const {
-  if (data == 0) return 0;
-  return static_cast<std::uint64_t>(static_cast<double>(data) * copies() /
-                                    static_cast<double>(count));
+  constexpr double kKeyBytes = 8;
+  const double row = kKeyBytes + static_cast<double>(core::full_size(preload_value));
+  const double bytes = std::max(static_cast<double>(data), static_cast<double>(preload) * row);
+  if (bytes == 0) return 0;
+  return static_cast<std::uint64_t>(
+      std::min(bytes * copies() / static_cast<double>(count), static_cast<double>(kMaxData)));
+}
+
+storage::InitialData Group::initial_data() const {
+  if (preload == 0) return {};
+  return {.keys = preload, .value = preload_value};
 }
 
 void Group::change_machine(const std::string& setting, const std::string& value) {
@@ -336,9 +345,10 @@ std::string connection_error(const Group& from, const Group& to,
 }
 
 std::string data_error(const System& system, const Group& group) {
-  if (group.data == 0) return "";
-  if (!can_be_preloaded(*group.kind))
-    return describe_group(group) + " cannot have `data`: only a store can";
+  if (group.data == 0 && group.preload == 0) return "";
+  if (!group.kind->has_local_store)
+    return describe_group(group) + " cannot have " + (group.data > 0 ? "`data`" : "`preload`") +
+           ": only a store can";
   const std::uint64_t disk = system.machine_of(group).disk;
   if (disk == 0 || group.data_per_node() < disk) return "";
   return "the data of " + describe_group(group) + " does not fit: each node would hold " +
@@ -347,14 +357,21 @@ std::string data_error(const System& system, const Group& group) {
          "; give it more shards or larger machines";
 }
 
+// Every store must be able to hold it: a table's index ends a value at a slash, and a database quotes some.
+std::string preload_value_error(std::string_view value) {
+  const bool is_valid = !value.empty() && value.size() <= core::kMaxHeldValue &&
+                        value.find_first_of("/\"") == value.npos;
+  return is_valid ? ""
+                  : "`preload_value` takes a text of up to 64 KiB that is not empty, without "
+                    "slashes or quotes";
+}
+
 WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds) {
   for (const Group& group : system.groups) {
     if (auto why = sharding_error(system, group); !why.empty()) return {why, group.name};
     if (auto why = position_error(system, group); !why.empty()) return {why, group.name};
     if (auto why = data_error(system, group); !why.empty()) return {why, group.name};
     if (auto cycle = find_call_cycle(system, group); !cycle.message.empty()) return cycle;
-    if (group.preload > 0 && !can_be_preloaded(*group.kind))
-      return {describe_group(group) + " cannot have `preload`: only a store can", group.name};
   }
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)

@@ -51,6 +51,8 @@ struct GatewayLimits {
 inline constexpr std::size_t kMaxCells = 64;
 inline constexpr std::uint64_t kMaxData = 1'000'000'000'000'000'000;
 
+inline constexpr char kPreloadedValue[] = "preloaded";
+
 struct Group {
   std::string name;  // "servers"
   const Kind* kind = nullptr;
@@ -60,8 +62,9 @@ struct Group {
   // Its `count` nodes form this many independent stores of equal size. Callers hash keys over them.
   std::size_t shards = 1;
   std::string owner{};  // For a companion that was added to the system: the group that brought it.
-  std::uint64_t preload = 0;            // For a store: how many keys it has from the start.
-  std::vector<core::Location> place{};  // The regions and zones that it is spread over.
+  std::uint64_t preload = 0;                    // For a store: how many keys it has from the start,
+  std::string preload_value = kPreloadedValue;  // and the value of each.
+  std::vector<core::Location> place{};          // The regions and zones that it is spread over.
   // Its `count` nodes form this many copies, each with all shards. A copy calls only the same cell of other groups.
   std::size_t cells = 1;
   SettingValues machine{};  // How its machines differ from those of the system, the size first.
@@ -78,6 +81,7 @@ struct Group {
   // On how many nodes of a shard each key is kept.
   double copies() const;
   std::uint64_t data_per_node() const;
+  storage::InitialData initial_data() const;  // Of all its shards.
   std::size_t cluster_count() const { return cells * shards; }
   std::size_t shard_size() const { return count / cluster_count(); }
 };
@@ -115,6 +119,8 @@ std::string connection_error(const Group& from, const Group& to,
 WiringError find_wiring_error(const System& system, const std::vector<const Kind*>& kinds);
 // One of those: why its initial data cannot be. Empty if it can.
 std::string data_error(const System& system, const Group& group);
+// Why keys cannot have this value from the start. Empty if they can.
+std::string preload_value_error(std::string_view value);
 // Another: a handler of this group that calls itself, by however many others.
 WiringError find_call_cycle(const System& system, const Group& group);
 

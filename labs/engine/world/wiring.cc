@@ -7,7 +7,6 @@
 #include "labs/engine/world/connected_node.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace world {
 namespace {
@@ -154,7 +153,7 @@ bool update_contract(const System& system, Group& group) {
     connection.offer = offer;
   }
   core::Contract contract = contract_of(group);
-  if (group.preload > 0) interfaces::offer_preloaded(contract.offer, group.preload);
+  if (group.kind->has_local_store) contract.offer.initial_data = group.initial_data();
   if (ignores_tokens(system, group)) contract.offer.connection_defaults += " pass_token=false";
   depend_on_controller(system, group, contract.offer);
   if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
@@ -250,10 +249,6 @@ bool is_subscription(const Group& from, const Group& to) {
 
 bool can_be_sharded(const Kind& kind) {
   return kind.library != nullptr && kind.descriptor.operations.contains(core::Function::get);
-}
-
-bool can_be_preloaded(const Kind& kind) {
-  return !kind.calls_interfaces() && kind.descriptor.operations.contains(core::Function::get);
 }
 
 void add_implied_parts(System& system,

@@ -12,7 +12,6 @@ bool is_subscription(const Group& from, const Group& to);
 
 // Whether it is a store whose callers can hash keys over several groups of it.
 bool can_be_sharded(const Kind& kind);
-bool can_be_preloaded(const Kind& kind);
 
 // Adds a line for each group that a handler names, and the companion of each group that needs one,
 // such as a log's controller. Companions come last, so the other nodes keep their numbers.

@@ -99,7 +99,10 @@ void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
                       .upstream = group.connections,
                       .names = names,
                       .group = group.name,
-                      .locations = locations()};
+                      .locations = locations(),
+                      .initial_data = group.initial_data()};
+  roster.initial_data.shard = static_cast<std::uint32_t>(shard);
+  roster.initial_data.shards = static_cast<std::uint32_t>(group.shards);
   for (std::size_t i = 1; i <= group.shard_size(); ++i)
     roster.peers.emplace_back(slots_.size() + i);
   for (core::Connection& connection : roster.upstream) {

@@ -22,6 +22,7 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
       view_(durable.view.view),
       changing_(durable.view.changing),
       stable_(std::move(durable.stable)) {
+  store_ = consensus::Store({}, roster.initial_data);
   if (stable_.state.sequence > 0) store_ = core::decode<consensus::Store>(stable_.data);
   executed_ = last_ = stable_.state.sequence;
   began_ = std::move(durable.began);
@@ -109,7 +110,7 @@ void Replica::reply_to_client(Step& step, const Request& request) {
                     .session = command.session,
                     .serial = command.serial,
                     .result = store_.apply(step, command, false)};
-  clients::report_applied(step, command, store_.data());
+  clients::report_applied(step, command, store_.rows());
   step.send(request.signature.signer, reply);
   answers_.record_reply(command.session, command.serial, reply);
   executed_bytes_ += command.key.size() + command.value.size() + command.expected.size();

@@ -147,6 +147,7 @@ class Ranges {
   core::NodeId id_;
   std::vector<core::NodeId> peers_;
   core::NodeNames names_;
+  storage::InitialData initial_data_;
   RangeSettings settings_;
   typename Replica::Settings of_replica_;
   partitioning::Table first_;  // The store's initial layout.

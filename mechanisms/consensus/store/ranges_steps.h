@@ -33,6 +33,7 @@ Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& setting
     : id_(roster.self),
       peers_(roster.peers),
       names_(roster.names),
+      initial_data_(roster.initial_data),
       settings_(settings),
       of_replica_(of_replica),
       first_(spread_over_zones(detail::initial_table(settings, roster.peers), roster.peers,
@@ -68,8 +69,9 @@ Replica Ranges<Replica>::make_replica(RangeId range, typename Replica::Durable d
   if (shard == nullptr || records_.ranges.count(range) > 0) founders.emplace();
   else if (settings_.copies != 0)
     founders.emplace(raft::Configuration{.voters = detail::nodes_of(*shard), .next = {}});
-  return Replica(core::Roster{id_, peers_, {}, names_}, of_replica_, std::move(durable), shape,
-                 founders);
+  const core::Roster roster{
+      .self = id_, .peers = peers_, .upstream = {}, .names = names_, .initial_data = initial_data_};
+  return Replica(roster, of_replica_, std::move(durable), shape, founders);
 }
 
 template <class Replica>

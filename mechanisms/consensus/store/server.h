@@ -78,7 +78,7 @@ class StoreServer {
   template <class... Founders>
   StoreServer(const core::Roster& roster, const Settings& settings, Durable durable,
               Shape shape = {}, const Founders&... founders)
-      : id_(roster.self), settings_(settings.store), store_(std::move(shape)) {
+      : id_(roster.self), settings_(settings.store), store_(std::move(shape), roster.initial_data) {
     server_.add_recovered(0,
                           Server(roster, settings.agreement, durable.server.take(0), founders...));
   }
@@ -184,7 +184,7 @@ class StoreServer {
       line = {
           i, server().epoch(i),
           command ? clients::format_write(command->function, command->key, command->value) : ""};
-      if (command) clients::report_proposed(step, *command, store_.data(), i);
+      if (command) clients::report_proposed(step, *command, store_.rows(), i);
       else step.report_proposed("", "", i);
     }
   }
@@ -208,7 +208,7 @@ class StoreServer {
       // A put that was no retry needs no lookup.
       if (command->function == Function::put && store_.applied_count() > applied)
         step.report_stored(command->key, command->value, news.index);
-      else clients::report_applied(step, *command, store_.data(), news.index);
+      else clients::report_applied(step, *command, store_.rows(), news.index);
     } else if (try_apply_reshape(news)) {
       reshaped_ = true;
       storage::reload(step);

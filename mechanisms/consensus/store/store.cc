@@ -53,8 +53,7 @@ Result Store::apply(core::Step& step, const Command& command, bool no_sessions) 
 
 void Store::replace(core::Step& step, Store newer) {
   const Store before = std::exchange(*this, std::move(newer));
-  clients::report_replaced(step, before.data_, data_);
-  clients::commit_replaced(step, before.data_, data_, version(),
+  clients::report_replaced(step, before.data_, data_, version(),
                            [this](const std::string& key) { return shape_.serves_key(key); });
 }
 
@@ -80,9 +79,9 @@ Result Store::apply_once(const Command& command) {
 
 Result Store::read(const std::string& key) const {
   if (!shape_.serves_key(key)) return {Status::elsewhere, {}};
-  const auto it = data_.find(key);
-  if (it == data_.end()) return {Status::ok, {}};
-  return {Status::ok, it->second};
+  const std::string* const value = data_.find(key);
+  if (value == nullptr) return {Status::ok, {}};
+  return {Status::ok, *value};
 }
 
 Result Store::execute(const Command& command) {
@@ -93,19 +92,15 @@ Result Store::execute(const Command& command) {
     for (const clients::Access& access : clients::parse_accesses(command.value))
       if (!shape_.serves_key(access.key))
         return {Status::mismatch, std::string(clients::kSpansShards)};
-  clients::MapData data{data_};
-  return clients::perform<Result>(data, command);
+  return clients::perform<Result>(data_, command);
 }
 
 // Both halves keep the sessions, because a retry may arrive at either.
 Store Store::split_off(const Split& split) {
   const partitioning::Range whole = shape_.span;
   Store right(shape_.split(split.at));
-  for (auto it = data_.begin(); it != data_.end();) {
-    const bool stays = shape_.serves_key(it->first);
-    if (!stays) right.data_.insert(*it);
-    it = stays || split.keeps_keys ? std::next(it) : data_.erase(it);
-  }
+  right.data_ = data_.extract([this](const std::string& key) { return !shape_.serves_key(key); });
+  if (split.keeps_keys) data_.merge(right.data_);
   if (!split.forgets_sessions) right.sessions_ = sessions_;
   if (split.keeps_keys) shape_.span = whole;
   digest_ = core::fingerprint(digest_, split.at);
@@ -114,15 +109,15 @@ Store Store::split_off(const Split& split) {
 
 void Store::absorb(RangeId id, Store right) {
   shape_.absorb(id, right.shape_);
-  data_.merge(right.data_);
+  data_.merge(std::move(right.data_));
   sessions_.merge(right.sessions_);
   digest_ = core::fingerprint(digest_, right.digest_);
 }
 
 std::string Store::median_point() const {
-  if (data_.size() < 2) return "";
+  if (key_count() < 2) return "";
   std::vector<std::string> points;
-  for (const auto& [key, value] : data_)
+  for (const auto& [key, value] : data())
     points.push_back(partitioning::point_of(shape_.order, key));
   const auto half = points.begin() + static_cast<std::ptrdiff_t>(points.size() / 2);
   std::nth_element(points.begin(), half, points.end());

@@ -11,6 +11,7 @@
 #include "mechanisms/consensus/store/shape.h"
 #include "mechanisms/core/local_store/orders.h"
 #include "mechanisms/core/packed.h"
+#include "mechanisms/interfaces/store/rows.h"
 #include "mechanisms/traffic/clients/session_table.h"
 
 namespace consensus {
@@ -33,7 +34,8 @@ class CommandUnpacker {
 class Store {
  public:
   Store() = default;
-  explicit Store(Shape shape) : shape_(std::move(shape)) {}
+  explicit Store(Shape shape, storage::InitialData initial = {})
+      : data_(std::move(initial)), shape_(std::move(shape)) {}
 
   // Applies the command, or returns the cached result if it was applied before.
   Result apply(const Command& command, bool no_sessions);
@@ -46,8 +48,10 @@ class Store {
 
   // A fingerprint of everything applied, in order: equal stores have equal digests.
   std::uint64_t digest() const { return digest_; }
-  const std::map<std::string, std::string>& data() const { return data_; }
-  std::size_t key_count() const { return data_.size(); }
+  const clients::Rows& rows() const { return data_; }
+  // Only what has been written.
+  const clients::KeyValues& data() const { return data_.written(); }
+  std::size_t key_count() const { return data().size(); }
   // The number of commands actually applied, excluding deduplicated retries.
   std::uint64_t applied_count() const { return done_; }
 
@@ -67,7 +71,7 @@ class Store {
   // The count starts again in a range that is split off, which has a higher version.
   storage::Version version() const { return {.epoch = shape_.version, .position = done_}; }
 
-  std::map<std::string, std::string> data_;
+  clients::Rows data_;
   clients::SessionTable<Result> sessions_;
   std::uint64_t digest_ = 0;
   std::uint64_t done_ = 0;

@@ -1,26 +1,26 @@
 // Reports what a command or a snapshot has done to a store's keys: for the record (core/key_fact.h),
 // and to the local store (core/local_store/orders.h).
 #pragma once
-#include <map>
 #include <string>
 
 #include "mechanisms/core/local_store/orders.h"
-#include "mechanisms/core/step.h"
+#include "mechanisms/interfaces/store/rows.h"
 #include "mechanisms/interfaces/store/transaction.h"
 
 namespace clients {
 
-using KeyValues = std::map<std::string, std::string>;
-
-inline std::string_view value_of(const KeyValues& data, const std::string& key) {
-  const auto it = data.find(key);
-  return it == data.end() ? std::string_view() : it->second;
+inline std::string_view value_of(const Rows& data, const std::string& key) {
+  const std::string* const value = data.find(key);
+  return value == nullptr ? std::string_view() : *value;
 }
+
+storage::Change current_row(const Rows& data, const std::string& key, storage::Version version,
+                            storage::Origin origin);
 
 // After the command was applied to `data`. `index`: of its log entry, if that was reported as
 // proposed.
 template <class Command>
-void report_applied(core::Step& step, const Command& command, const KeyValues& data,
+void report_applied(core::Step& step, const Command& command, const Rows& data,
                     std::uint64_t index = 0) {
   if (command.function == core::Function::get) return;
   if (command.function != core::Function::txn)
@@ -31,43 +31,19 @@ void report_applied(core::Step& step, const Command& command, const KeyValues& d
 
 // After the command has taken effect on `data`, which a retry or a failed condition has not.
 template <class Command>
-void commit_applied(core::Step& step, const Command& command, const KeyValues& data,
+void commit_applied(core::Step& step, const Command& command, const Rows& data,
                     storage::Version version) {
   if (!storage::is_in_use(step) || command.function == core::Function::get) return;
   const std::vector<std::string> keys = command.function == core::Function::txn
                                             ? keys_of(parse_accesses(command.value), true)
                                             : std::vector{command.key};
-  for (const std::string& key : keys) {
-    storage::Change change{.key = key, .version = version};
-    if (const auto row = data.find(key); row != data.end()) change.value = row->second;
-    storage::commit(step, std::move(change));
-  }
-}
-
-inline void list_rows(const KeyValues& data, storage::Version version, storage::Listing& rows) {
-  for (const auto& [key, value] : data)
-    rows.push_back(
-        {.key = key, .value = value, .version = version, .origin = storage::Origin::copied});
-}
-
-// The data was replaced as a whole. Of the keys that are gone, those that it `owns` were deleted.
-template <class Owns>
-void commit_replaced(core::Step& step, const KeyValues& before, const KeyValues& after,
-                     storage::Version version, const Owns& owns) {
-  if (!storage::is_in_use(step)) return;
-  for (const auto& [key, value] : before)
-    if (!after.contains(key) && owns(key))
-      storage::commit(step, {.key = key, .version = version, .origin = storage::Origin::copied});
-  for (const auto& [key, value] : after)
-    if (const auto old = before.find(key); old == before.end() || old->second != value)
-      storage::commit(
-          step,
-          {.key = key, .value = value, .version = version, .origin = storage::Origin::copied});
+  for (const std::string& key : keys)
+    storage::commit(step, current_row(data, key, version, storage::Origin::ordered));
 }
 
 // Before it is applied. Only commands whose effect does not depend on a condition name a key.
 template <class Command>
-void report_proposed(core::Step& step, const Command& command, const KeyValues& data,
+void report_proposed(core::Step& step, const Command& command, const Rows& data,
                      std::uint64_t index) {
   if (command.function == core::Function::put || command.function == core::Function::del)
     return step.report_proposed(command.key, command.value, index);
@@ -76,13 +52,9 @@ void report_proposed(core::Step& step, const Command& command, const KeyValues& 
                        index);
 }
 
-// The data was replaced as a whole. Of a large store, only the first differences are reported.
-inline void report_replaced(core::Step& step, const KeyValues& before, const KeyValues& after) {
-  constexpr std::size_t kMaxFacts = 1000;
-  for (auto it = before.begin(); it != before.end() && step.facts.size() < kMaxFacts; ++it)
-    if (!after.contains(it->first)) step.report_stored(it->first, "");
-  for (auto it = after.begin(); it != after.end() && step.facts.size() < kMaxFacts; ++it)
-    if (value_of(before, it->first) != it->second) step.report_stored(it->first, it->second);
-}
+// The data was replaced as a whole. Keys that it no longer `owns` are gone, but not deleted.
+void report_replaced(core::Step& step, const Rows& before, const Rows& after,
+                     storage::Version version, const storage::InitialData::Filter& owns);
+void list_rows(const Rows& data, storage::Version version, storage::Listing& rows);
 
 }  // namespace clients

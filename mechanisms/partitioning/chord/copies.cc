@@ -29,7 +29,9 @@ void Peer::on_message(Step& step, core::NodeId from, const AccessItem& m) {
 ItemReply Peer::access_item(Step& step, const AccessItem& m) {
   storage::look_up(step, m.item.key);
   const auto found = disk_.items.find(m.item.key);
-  const Item stored = found == disk_.items.end() ? Item{} : found->second;
+  Item stored;
+  if (found != disk_.items.end()) stored = found->second;
+  else if (roster_.initial_data.contains(m.item.key)) stored.value = roster_.initial_data.value;
   if (m.access == Access::read) return {.lookup = m.lookup, .item = stored};
   Item item = m.item;
   if (m.access == Access::write)
@@ -95,7 +97,10 @@ void Peer::shed_items(Step& step) {
     const auto covers = [point = point_of(key)](const auto& kept) {
       return kept.second.contains(point);
     };
-    if (!item.value && item.written < step.now - kKeepDeleted) expired.push_back(item);
+    // Without its tombstone, a key would have its initial value again.
+    if (!item.value && item.written < step.now - kKeepDeleted &&
+        !roster_.initial_data.contains(key))
+      expired.push_back(item);
     else if (misplaced.size() < kBatch && std::ranges::none_of(kept_arcs_, covers))
       misplaced.push_back(item);
   }

@@ -16,6 +16,7 @@ using serving::Status;
 Server::Server(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
       names_(roster.names),
+      initial_data_(roster.initial_data),
       settings_(settings),
       queue_(settings.requests),
       shards_(roster.self, settings.move, std::move(durable.store)),
@@ -77,7 +78,7 @@ void Server::process_request(Step& step, serving::Ticket ticket) {
 Reply Server::perform(Step& step, const Request& request, StoreOutput& out) {
   if (request.function == Function::scan) return scan(step, request, out);
   const std::string point = point_of(shard_state().known.order, request.key);
-  Cell cell;
+  Cell cell = initial_cell(request.key);
   if (const ReadReplica* copy = read_replica_for(step, request, point)) {
     if (const std::string* row = copy->store.get(point)) cell = decode_cell(*row);
   } else {
@@ -94,6 +95,11 @@ Reply Server::perform(Step& step, const Request& request, StoreOutput& out) {
   if (cell.value) reply.value = *cell.value;
   else reply.status = Status::absent;
   return reply;
+}
+
+Cell Server::initial_cell(const std::string& key) const {
+  if (!initial_data_.contains(key)) return {};
+  return {.value = initial_data_.value};
 }
 
 static Reply replay_reply(const Request& request, const Cell& cell, const AppliedOperation& done) {
@@ -124,7 +130,8 @@ Reply Server::write(Step& step, const Request& request, const std::string& point
       return serving::unsupported_reply(clients::kSpansShards);
     const AccessResult found = shards_.get(request.epoch, other, out);
     if (found.outcome != AccessResult::Outcome::ok) return make_refusal(step, found);
-    cells.emplace(key, found.rows.empty() ? Cell{} : decode_cell(*found.rows.front().value));
+    cells.emplace(key,
+                  found.rows.empty() ? initial_cell(key) : decode_cell(*found.rows.front().value));
   }
   return apply_write_request(step, request, std::move(cells), out);
 }
@@ -159,11 +166,14 @@ Reply Server::apply_write_request(Step& step, const Request& request,
     } else if (&cell != &first) continue;
     if (numbered) cell.record_operation({request.operation, reply.status}, settings_.max_write_ids);
     rows.push_back({point_of(order, key), std::nullopt});
-    if (cell.value || !cell.done.empty()) rows.back().value = encode_cell(cell);
+    // Without a row, a deleted key would have its initial value again.
+    if (cell.value || !cell.done.empty() || initial_data_.contains(key))
+      rows.back().value = encode_cell(cell);
   }
   const AccessResult answer = shards_.put_all(request.epoch, rows, out);
   if (answer.outcome != AccessResult::Outcome::ok) return make_refusal(step, answer);
-  answered_ = {answered_.count + 1, point, first.version, !first.value && first.done.empty()};
+  answered_ = {answered_.count + 1, point, first.version,
+               !first.value && first.done.empty() && !initial_data_.contains(request.key)};
   if (reply.status == Status::ok)
     for (auto& [key, value] : done.writes)
       storage::commit(step, {.key = std::move(key),

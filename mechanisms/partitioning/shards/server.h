@@ -205,6 +205,7 @@ class Server {
   serving::Reply scan(Step& step, const serving::Request& request, StoreOutput& out);
   const ReadReplica* read_replica_for(Step& step, const serving::Request& request,
                                       const std::string& point);
+  Cell initial_cell(const std::string& key) const;
   serving::Reply make_refusal(Step& step, const AccessResult& answer) const;
   void count_load(Step& step, const serving::Request& request, const std::string& point);
   void finish_order(Step& step, std::string_view action, ShardId shard, const std::string& why,
@@ -220,6 +221,7 @@ class Server {
 
   core::NodeId id_;
   core::NodeNames names_;
+  storage::InitialData initial_data_;
   Settings settings_;
   serving::RequestQueue queue_;
   ShardStore shards_;

@@ -328,6 +328,10 @@ void Replica::reply_to_client(Step& step, std::uint64_t number, Operation& opera
     answered_->ring = core::fingerprint(operation.ring,
                                         static_cast<std::uint64_t>(locations_.of(id_).region) + 1);
   }
+  // An initial value has no dot, so any write replaces it.
+  if (const std::string* const initial = initial_data_.find(operation.request.key);
+      initial != nullptr && reply.status == Status::ok && reply.versions.by_server.empty())
+    reply.versions.by_server[core::kNobody].values.push_back({.text = *initial});
   step.send(operation.client, std::move(reply));
 }
 

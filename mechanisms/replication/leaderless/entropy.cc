@@ -28,7 +28,7 @@ bool Replica::merge_versions(Step& step, const std::string& key, const Versions&
   const RingKey place = ring_key(key);
   // An expired tombstone for a key that is absent here has nothing to delete. Without this check,
   // two nodes that remove it at different times would keep restoring it to each other.
-  if (keys_.count(place) == 0 && is_tombstone_expired(versions, step.now)) return false;
+  if (keys_.count(place) == 0 && is_tombstone_expired(key, versions, step.now)) return false;
   const auto [it, is_new] = keys_.try_emplace(place);
   Versions merged = it->second;
   merged.sync(versions);

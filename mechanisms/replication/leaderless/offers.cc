@@ -20,7 +20,9 @@ core::Time latest_timestamp(const Versions& versions) {
 
 }  // namespace
 
-bool Replica::is_tombstone_expired(const Versions& versions, core::Time now) const {
+bool Replica::is_tombstone_expired(const std::string& key, const Versions& versions,
+                                   core::Time now) const {
+  if (initial_data_.contains(key)) return false;  // Its initial value would come back.
   return is_deleted(versions) && now - latest_timestamp(versions) >= settings_.tombstone_grace;
 }
 
@@ -48,7 +50,7 @@ TransferPlan Replica::transfer_plan(const RingKey& place, const Versions& versio
   }
   if (settings_.flaws.collect_at_once && is_deleted(versions))
     return {TransferPlan::Reason::collect, {}};
-  if (!is_tombstone_expired(versions, now)) return errand;
+  if (!is_tombstone_expired(place.second, versions, now)) return errand;
   errand = {TransferPlan::Reason::collect, owners};
   std::erase(errand.to, id_);
   return errand;

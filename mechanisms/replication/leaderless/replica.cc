@@ -8,6 +8,7 @@ namespace leaderless {
 Replica::Replica(const core::Roster& roster, const Settings& settings, Durable durable)
     : id_(roster.self),
       names_(roster.names),
+      initial_data_(roster.initial_data),
       locations_(roster.locations),
       settings_(settings),
       points_(settings.virtual_nodes),

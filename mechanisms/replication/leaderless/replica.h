@@ -211,7 +211,7 @@ class Replica {
                                               const ConfirmedDigests& confirmed,
                                               const TransferPlan& errand) const;
   bool try_finish_offer(Step& step, std::map<RingKey, ConfirmedDigests>::iterator offer);
-  bool is_tombstone_expired(const Versions& versions, core::Time now) const;
+  bool is_tombstone_expired(const std::string& key, const Versions& versions, core::Time now) const;
   std::set<core::NodeId> finish_ready_offers(Step& step);
   void offer_keys(Step& step);
   void send_next_offer_batch(Step& step, core::NodeId peer);
@@ -246,6 +246,7 @@ class Replica {
   core::NodeId id_;
   std::vector<core::NodeId> peers_;  // The others.
   core::NodeNames names_;
+  storage::InitialData initial_data_;
   core::Locations locations_;
   Settings settings_;
   std::uint32_t points_;

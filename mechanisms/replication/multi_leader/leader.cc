@@ -10,10 +10,6 @@ namespace {
 constexpr std::size_t kMaxWaiting = 1000;
 constexpr std::size_t kKeysShown = 3;
 
-bool awaits_collection(const crdt::Value& value, MergeRule rule) {
-  return !value.versions.empty() && read_value(value, rule).empty();
-}
-
 std::string stored_text(const crdt::Value& value, MergeRule rule) {
   std::string all;
   for (const std::string& text : read_value(value, rule))
@@ -45,6 +41,7 @@ Leader::Leader(const core::Roster& roster, const Settings& settings, Durable dur
     : self_(roster.self),
       peers_(roster.peers),
       names_(roster.names),
+      initial_data_(roster.initial_data),
       settings_(settings),
       disk_(std::move(durable)) {
   for (const core::NodeId peer : peers_)
@@ -62,7 +59,7 @@ void Leader::start(Step& step) {
 void Leader::on_settings(Step& step, const Settings& settings) {
   deleted_.clear();
   for (const auto& [key, value] : map().values()) {
-    if (awaits_collection(value, settings.merge)) deleted_.insert(key);
+    if (awaits_collection(key, settings.merge)) deleted_.insert(key);
     if (value.versions.size() > 1 && settings.merge != settings_.merge)
       step.report_stored(key, stored_text(value, settings.merge));
   }
@@ -70,6 +67,20 @@ void Leader::on_settings(Step& step, const Settings& settings) {
   step.set_timer(TimerKind::sync, settings_.sync_every);
   storage::reload(step);
   report_gauges(step);
+}
+
+// An initial value is a version that every assignment has seen. Adds and inserts build on it.
+crdt::Value Leader::value_of(const std::string& key) const {
+  crdt::Value value = map().at(key);
+  if (value.versions.empty() && initial_data_.contains(key))
+    value.versions[crdt::Dot{}].text = initial_data_.value;
+  return value;
+}
+
+// Without its tombstone, a key would have its initial value again.
+bool Leader::awaits_collection(const std::string& key, MergeRule rule) const {
+  const crdt::Value& value = map().at(key);
+  return !value.versions.empty() && read_value(value, rule).empty() && !initial_data_.contains(key);
 }
 
 // --- Requests.
@@ -123,7 +134,7 @@ Result Leader::execute(Step& step, const Command& command) {
 
 Result Leader::perform(Step& step, const Command& command, std::vector<Update>& updates) {
   auto [result, operations] =
-      prepare(command, map().at(command.key), settings_.merge, disk_.id, next_stamp(step));
+      prepare(command, value_of(command.key), settings_.merge, disk_.id, next_stamp(step));
   storage::look_up(step, command.key);
   const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
   for (const crdt::Operation& operation : operations)
@@ -181,7 +192,7 @@ void Leader::apply(Step& step, const Update& update) {
 }
 
 storage::Change Leader::current_row(const std::string& key) const {
-  const crdt::Value& value = map().at(key);
+  const crdt::Value value = value_of(key);
   storage::Change row{.key = key,
                       .version = {.epoch = disk_.state.stamp, .position = ~std::uint64_t{0}},
                       .origin = storage::Origin::copied};
@@ -195,8 +206,9 @@ void Leader::list_rows(storage::Listing& rows) const {
 
 void Leader::on_key_changed(Step& step, const std::string& key, std::size_t versions_before) {
   const crdt::Value& value = map().at(key);
-  step.report_stored(key, stored_text(value, settings_.merge));
-  if (awaits_collection(value, settings_.merge)) deleted_.insert(key);
+  step.report_stored(
+      key, stored_text(initial_data_.contains(key) ? value_of(key) : value, settings_.merge));
+  if (awaits_collection(key, settings_.merge)) deleted_.insert(key);
   else deleted_.erase(key);
   std::erase(changed_, key);
   changed_.push_front(key);

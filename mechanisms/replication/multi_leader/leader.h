@@ -84,6 +84,8 @@ class Leader {
   void on_key_changed(Step& step, const std::string& key, std::size_t versions_before);
   void report_gauges(Step& step) const;
   storage::Change current_row(const std::string& key) const;
+  crdt::Value value_of(const std::string& key) const;
+  bool awaits_collection(const std::string& key, MergeRule rule) const;
 
   // The other nodes.
   bool is_hub() const { return settings_.topology == Topology::star && self_ == peers_.front(); }
@@ -99,6 +101,7 @@ class Leader {
   core::NodeId self_;
   std::vector<core::NodeId> peers_;  // Including this node.
   core::NodeNames names_;
+  storage::InitialData initial_data_;
   Settings settings_;
   Durable disk_;
   std::uint64_t boot_ = 0;  // Different after each restart.

@@ -88,9 +88,9 @@ void Replica::apply_one(Step& step, Index index) {
   if (!skips) answer = store_.apply(index, entry);
   if (before) on_store_replaced(step, *before, position);
   if (const auto* command = std::get_if<Command>(&entry.payload)) {
-    clients::report_applied(step, *command, store_.data());
+    clients::report_applied(step, *command, store_.rows());
     if (answer.index == index && answer.result.status == Status::ok)
-      clients::commit_applied(step, *command, store_.data(), to_version(position));
+      clients::commit_applied(step, *command, store_.rows(), to_version(position));
   }
   applied_ = index;
   if (const auto* sums = std::get_if<ChecksumEntry>(&entry.payload)) verify_checksums(step, *sums);
@@ -109,13 +109,12 @@ void Replica::apply_one(Step& step, Index index) {
 }
 
 void Replica::on_store_replaced(Step& step, const Store& before, Position version) const {
-  clients::report_replaced(step, before.data(), store_.data());
-  clients::commit_replaced(step, before.data(), store_.data(), to_version(version),
+  clients::report_replaced(step, before.rows(), store_.rows(), to_version(version),
                            [](const std::string&) { return true; });
 }
 
 void Replica::list_rows(storage::Listing& rows) const {
-  clients::list_rows(store_.data(), to_version(applied_position()), rows);
+  clients::list_rows(store_.rows(), to_version(applied_position()), rows);
 }
 
 // Stops the workers and discards their unfinished work.

@@ -20,7 +20,7 @@ void Replica::propose_maintenance(Step& step) {
   if (verify) step.log("logs checksums of " + std::to_string(store_.key_count()) + " keys");
   std::vector<Entry> entries;
   for (const std::uint32_t range : repairs)
-    entries.push_back({epoch_, RepairEntry{range, store_.rows_in_range(range)}});
+    entries.push_back({epoch_, store_.contents_of_range(range)});
   if (verify) entries.push_back({epoch_, ChecksumEntry{store_.range_checksums(), by_hand_}});
   if (!repairs.empty()) step.count(kRepairs, static_cast<double>(repairs.size()));
   for (auto& entry : entries) propose(step, std::move(entry));

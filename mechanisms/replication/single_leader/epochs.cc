@@ -13,6 +13,7 @@ Replica::Replica(const core::Roster& roster, const Settings& settings, Durable d
       id_(roster.self),
       nodes_(roster.peers),
       names_(roster.names),
+      initial_data_(roster.initial_data),
       settings_(settings) {
   acknowledged_ = durable.acknowledged;
   snapshot_ = std::move(durable.snapshot);

@@ -115,7 +115,7 @@ void Replica::discard_divergent(Step& step, Index from) {
 // Rebuilds the data as of an earlier entry, from the snapshot and the log after it.
 void Replica::roll_back(Index to) {
   CHECK(to >= snapshot_.index);
-  store_ = snapshot_.store.empty() ? Store() : core::decode<Store>(snapshot_.store);
+  store_ = snapshot_.store.empty() ? Store(initial_data_) : core::decode<Store>(snapshot_.store);
   for (applied_ = snapshot_.index; applied_ < to; ++applied_)
     store_.apply(applied_ + 1, log_.at(applied_ + 1));
   next_ = applied_ + 1;

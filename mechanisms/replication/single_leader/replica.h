@@ -234,6 +234,7 @@ class Replica {
   core::NodeId id_;
   std::vector<core::NodeId> nodes_;
   core::NodeNames names_;
+  storage::InitialData initial_data_;
   Settings settings_;
 
   // Durable: every change goes through Step::persist in the same step.

@@ -64,10 +64,7 @@ CachedReply Store::apply_once(Index index, const Command& command) {
 Result Store::execute(const Command& command) {
   struct Data {
     Store& store;
-    const std::string* find(const std::string& key) const {
-      const auto it = store.data_.find(key);
-      return it == store.data_.end() ? nullptr : &it->second;
-    }
+    const std::string* find(const std::string& key) const { return store.data_.find(key); }
     void put(const std::string& key, const std::string& value) { store.put(key, value); }
     void erase(const std::string& key) { store.erase(key); }
   } data{*this};
@@ -75,44 +72,48 @@ Result Store::execute(const Command& command) {
 }
 
 Result Store::read(const std::string& key) const {
-  const auto it = data_.find(key);
-  if (it == data_.end()) return {Status::ok, {}};
-  return {Status::ok, it->second};
+  const std::string* const value = data_.find(key);
+  if (value == nullptr) return {Status::ok, {}};
+  return {Status::ok, *value};
 }
 
 std::uint32_t Store::range_of(const std::string& key) {
   return static_cast<std::uint32_t>(core::fingerprint(0, key) % kRanges);
 }
 
+// 0 for a key to which nothing has happened.
+std::uint64_t Store::checksum_of(const std::string& key) const {
+  if (const auto row = data().find(key); row != data().end())
+    return pair_fingerprint(key, row->second);
+  return data_.deleted().contains(key) ? core::fingerprint(2, key) : 0;
+}
+
 // Sums of fingerprints do not depend on the order of the changes, and cost one addition each.
 void Store::put(const std::string& key, const std::string& value) {
-  std::uint64_t& sum = sums_[range_of(key)];
-  const auto [it, fresh] = data_.try_emplace(key, value);
-  if (!fresh) {
-    sum -= pair_fingerprint(key, it->second);
-    it->second = value;
-  }
-  sum += pair_fingerprint(key, value);
+  sums_[range_of(key)] += pair_fingerprint(key, value) - checksum_of(key);
+  data_.put(key, value);
 }
 
 void Store::erase(const std::string& key) {
-  const auto it = data_.find(key);
-  if (it == data_.end()) return;
-  sums_[range_of(key)] -= pair_fingerprint(key, it->second);
-  data_.erase(it);
+  const std::uint64_t before = checksum_of(key);
+  data_.erase(key);
+  sums_[range_of(key)] += checksum_of(key) - before;
 }
 
-std::vector<std::pair<std::string, std::string>> Store::rows_in_range(std::uint32_t range) const {
-  std::vector<std::pair<std::string, std::string>> rows;
-  for (const auto& [key, value] : data_)
-    if (range_of(key) == range) rows.emplace_back(key, value);
-  return rows;
+RepairEntry Store::contents_of_range(std::uint32_t range) const {
+  RepairEntry contents{.range = range, .data = {}};
+  for (const auto& [key, value] : data())
+    if (range_of(key) == range) contents.data.emplace_back(key, value);
+  for (const std::string& key : data_.deleted())
+    if (range_of(key) == range) contents.deleted.push_back(key);
+  return contents;
 }
 
 void Store::replace_range(const RepairEntry& repair) {
-  std::erase_if(data_, [&](const auto& item) { return range_of(item.first) == repair.range; });
+  data_.extract([&](const std::string& key) { return range_of(key) == repair.range; });
   sums_[repair.range % kRanges] = 0;
   for (const auto& [key, value] : repair.data) put(key, value);
+  for (const std::string& key : repair.deleted) erase(key);
 }
 
 std::uint64_t Store::digest() const {

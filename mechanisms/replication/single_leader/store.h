@@ -5,6 +5,7 @@
 #include <string>
 
 #include "mechanisms/core/codec.h"
+#include "mechanisms/interfaces/store/rows.h"
 #include "mechanisms/replication/single_leader/types.h"
 #include "mechanisms/traffic/clients/session_table.h"
 
@@ -18,6 +19,9 @@ struct CachedReply {
 
 class Store {
  public:
+  Store() = default;
+  explicit Store(storage::InitialData initial) : data_(std::move(initial)) {}
+
   // Applies the entry at `index`. For a command, returns its result, or the cached result if it was
   // applied before.
   CachedReply apply(Index index, const Entry& entry);
@@ -26,9 +30,11 @@ class Store {
   const RangeChecksums& range_checksums() const { return sums_; }
   std::uint64_t digest() const;  // Covers all data and sessions.
   static std::uint32_t range_of(const std::string& key);
-  std::vector<std::pair<std::string, std::string>> rows_in_range(std::uint32_t range) const;
-  const std::map<std::string, std::string>& data() const { return data_; }
-  std::size_t key_count() const { return data_.size(); }
+  RepairEntry contents_of_range(std::uint32_t range) const;
+  const clients::Rows& rows() const { return data_; }
+  // Only what has been written.
+  const clients::KeyValues& data() const { return data_.written(); }
+  std::size_t key_count() const { return data().size(); }
 
   // Changes this replica's data directly, bypassing the log.
   void edit_manually(const std::string& key, const std::string& value) { put(key, value); }
@@ -40,9 +46,10 @@ class Store {
   Result execute(const Command& command);
   void put(const std::string& key, const std::string& value);
   void erase(const std::string& key);
+  std::uint64_t checksum_of(const std::string& key) const;
   void replace_range(const RepairEntry& repair);
 
-  std::map<std::string, std::string> data_;
+  clients::Rows data_;
   clients::SessionTable<CachedReply> sessions_;
   RangeChecksums sums_{};
   std::uint64_t done_ = 0;  // A fingerprint of the applied writes.

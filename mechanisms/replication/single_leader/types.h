@@ -86,7 +86,8 @@ struct ChecksumEntry {
 struct RepairEntry {
   std::uint32_t range{};
   std::vector<std::pair<std::string, std::string>> data;
-  FIELDS(RepairEntry, range, data)
+  std::vector<std::string> deleted{};  // Of its initial keys.
+  FIELDS(RepairEntry, range, data, deleted)
 };
 
 struct Entry {

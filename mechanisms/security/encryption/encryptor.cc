@@ -1,7 +1,6 @@
 #include "mechanisms/security/encryption/encryptor.h"
 
 #include "mechanisms/core/containers/sized_value.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/routing.h"
 #include "mechanisms/serving/shadow_writes.h"
@@ -130,8 +129,8 @@ bool Encryptor::decrypt_reply(const Step& step, const serving::Request& request,
 }
 
 bool Encryptor::decrypt_value(const Step& step, const std::string& key, std::string& value) const {
-  const std::uint64_t preloaded = upstreams_.connections()[store_].offer.preloaded;
-  if (value == interfaces::kPreloadedValue && interfaces::is_preloaded(key, preloaded)) return true;
+  const std::string* const initial = upstreams_.connections()[store_].offer.initial_data.find(key);
+  if (initial != nullptr && value == *initial) return true;
   const auto plaintext = unseal(*step.crypto, keys_.plain(), key, core::without_last_mark(value));
   if (plaintext) value = *plaintext;
   return plaintext.has_value();

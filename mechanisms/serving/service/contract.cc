@@ -216,6 +216,18 @@ core::Operations store_operations(const Plan& read, const Plan& write,
   return common.value_or(core::Operations{Function::get, Function::put});
 }
 
+// That of the last store in which the handler reads the request's own key.
+storage::InitialData initial_data_of(const Plan& read, const core::GroupContext& group) {
+  storage::InitialData data;
+  for (const PlannedAction* action : calls_of({&read})) {
+    const PlannedCall& call = action->call;
+    if (call.connection &&
+        (call.forwards || (call.function == Function::get && call.key == "{key}")))
+      data = group.connections[*call.connection].offer.initial_data;
+  }
+  return data;
+}
+
 }  // namespace
 
 core::Contract ServiceSettings::handlers_contract(const core::GroupContext& group) const {
@@ -246,6 +258,7 @@ core::Contract ServiceSettings::handlers_contract(const core::GroupContext& grou
   if (read != plans.end() && write != plans.end()) {
     result.offer.operations =
         result.offer.operations | store_operations(*read->second, *write->second, group);
+    result.offer.initial_data = initial_data_of(*read->second, group);
     GuaranteeRules(group, std::string(core::kStoreRequests),
                    calls_of({read->second.get(), write->second.get()}))
         .add_to(result.offer);

@@ -45,6 +45,7 @@ Database::Database(const core::Roster& roster, const Settings& settings, Durable
       data_(mvcc_isolation(settings), settings.flaws.mvcc),
       locks_(settings.fair_queues),
       reserved_(durable.reserved) {
+  data_.set_initial_data(roster.initial_data);
   const auto initial = std::to_string(settings.balance);
   for (std::uint32_t i = 1; i <= settings.accounts; ++i) {
     const std::string key = "a" + std::to_string(i);

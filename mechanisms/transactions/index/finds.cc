@@ -8,6 +8,8 @@ namespace {
 
 // Limit on open finds. Clients may have given up on the oldest.
 constexpr std::size_t kMaxFinds = 1000;
+// By each shard, in one find.
+constexpr std::size_t kMaxInitialRowsFound = 1000;
 
 }  // namespace
 
@@ -18,6 +20,7 @@ void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
       QueryReply reply{m.operation_id()};
       if (const auto row = data_.rows.find(m.key); row != data_.rows.end())
         reply.found = {row->second.value};
+      else if (roster_.initial_data.contains(m.key)) reply.found = {roster_.initial_data.value};
       return step.send(from, reply);
     }
     case QueryType::put:
@@ -31,7 +34,8 @@ void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
 void Shard::start_find(Step& step, PendingFind& find) {
   const Search asked{.operation = find.query.operation_id(), .value = find.query.value};
   find.blocked = false;
-  if (!has_global_index()) {
+  // No index has entries for initial rows, so every shard is asked for those.
+  if (!has_global_index() || is_initial_value(asked.value)) {
     find.awaited.insert(roster_.peers.begin(), roster_.peers.end());
     for (const core::NodeId shard : roster_.peers) step.send(shard, asked);
     return;
@@ -59,6 +63,9 @@ void Shard::search(Step& step, core::NodeId from, const Search& asked, bool in_t
     for (const auto& [key, row] : data_.rows)
       if (row.value == asked.value) reply.keys.push_back(key);
   }
+  if (is_initial_value(asked.value))
+    for (std::string& key : initial_keys("k", "l", kMaxInitialRowsFound))
+      reply.keys.push_back(std::move(key));
   const auto read =
       static_cast<std::int64_t>(in_tree ? tree_.height() + reply.keys.size() : data_.rows.size());
   step.count(metrics::kRead, static_cast<double>(read));
@@ -84,6 +91,18 @@ void Shard::on_message(Step& step, core::NodeId from, const SearchReply& m) {
   if (!find.awaited.empty()) return;
   step.send(find.client, QueryReply{m.operation, std::move(find.keys)});
   finds_.erase(it);
+}
+
+bool Shard::is_initial_value(const std::string& value) const {
+  return roster_.initial_data.keys > 0 && value == roster_.initial_data.value;
+}
+
+// Those of this shard that have not been written.
+std::vector<std::string> Shard::initial_keys(const std::string& from, const std::string& until,
+                                             std::size_t limit) const {
+  return roster_.initial_data.keys_between(from, until, limit, [this](const std::string& key) {
+    return shard_of(key, roster_.peers) == roster_.self && !data_.rows.contains(key);
+  });
 }
 
 // What the tree must hold.

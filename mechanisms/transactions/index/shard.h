@@ -96,6 +96,9 @@ class Shard {
 
   void start_find(Step& step, PendingFind& find);
   void search(Step& step, core::NodeId from, const Search& asked, bool in_tree);
+  bool is_initial_value(const std::string& value) const;
+  std::vector<std::string> initial_keys(const std::string& from, const std::string& until,
+                                        std::size_t limit) const;
   std::vector<std::string> tree_keys() const;
   void rebuild_tree();
 

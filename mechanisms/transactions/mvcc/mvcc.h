@@ -95,6 +95,7 @@ class Mvcc {
   // Applies writes that were decided elsewhere: during recovery, or by a distributed commit.
   void install(const Writes& writes, std::uint64_t writer);
   void put_version(const std::string& key, Version version);
+  void set_initial_data(const storage::InitialData& initial) { store_.set_initial_data(initial); }
   // Drops versions that no snapshot needs.
   void collect_garbage();
 

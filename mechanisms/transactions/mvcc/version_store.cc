@@ -16,10 +16,15 @@ auto first_version_after(const std::vector<Version>& versions, Timestamp at) {
 }  // namespace
 
 const Version* VersionStore::read(const std::string& key, Timestamp at) const {
-  const auto it = keys_.find(key);
-  if (it == keys_.end()) return nullptr;
-  const auto next = first_version_after(it->second, at);
-  return next == it->second.begin() ? nullptr : &*(next - 1);
+  if (const auto it = keys_.find(key); it != keys_.end())
+    if (const auto next = first_version_after(it->second, at); next != it->second.begin())
+      return &*(next - 1);
+  return initial_data_.contains(key) ? &initial_version_ : nullptr;
+}
+
+void VersionStore::set_initial_data(const storage::InitialData& initial) {
+  initial_data_ = initial;
+  initial_version_.value = initial.value;
 }
 
 void VersionStore::write(const std::string& key, Version version) {

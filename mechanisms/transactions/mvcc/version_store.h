@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "mechanisms/core/fields.h"
+#include "mechanisms/core/local_store/initial_data.h"
 #include "mechanisms/transactions/index/b_plus_tree.h"
 
 namespace transactions {
@@ -24,6 +25,8 @@ struct Version {
 
 class VersionStore {
  public:
+  // Its keys have this version before any other. They are not among keys().
+  void set_initial_data(const storage::InitialData& initial);
   // The newest version at or before this timestamp; null if there is none.
   const Version* read(const std::string& key, Timestamp at) const;
   const Version* newest(const std::string& key) const { return read(key, ~Timestamp{0}); }
@@ -39,13 +42,15 @@ class VersionStore {
  private:
   std::map<std::string, std::vector<Version>> keys_;
   std::size_t versions_ = 0;
+  storage::InitialData initial_data_;
+  Version initial_version_;
 };
 
 // With an index for scans, and with what a database shows of its versions.
 class IndexedVersionStore : VersionStore {
  public:
   using VersionStore::collect_garbage, VersionStore::keys, VersionStore::newest, VersionStore::read,
-      VersionStore::version_count;
+      VersionStore::set_initial_data, VersionStore::version_count;
   void write(const std::string& key, Version version);
 
   // All keys with this prefix, regardless of their versions.

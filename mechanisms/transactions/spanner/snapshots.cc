@@ -159,7 +159,7 @@ bool Spanner::try_serve_read(Step& step, const PendingRead& pending_read) {
           ReadReply{.id = pending_read.read.id,
                     .number = pending_read.read.number,
                     .at = at,
-                    .found = data.read(pending_read.read.key, at),
+                    .found = read(data, pending_read.read.key, at),
                     .restart = restart});
   return true;
 }

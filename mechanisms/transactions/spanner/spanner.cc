@@ -9,7 +9,11 @@ template class consensus::Ranges<spanner::Tablet>;
 namespace spanner {
 
 Spanner::Spanner(const core::Roster& roster, const Settings& settings, Durable durable)
-    : id_(roster.self), peers_(roster.peers), settings_(settings), reserved_(durable.reserved) {
+    : id_(roster.self),
+      peers_(roster.peers),
+      initial_data_(roster.initial_data),
+      settings_(settings),
+      reserved_(durable.reserved) {
   ranges_.add_recovered(
       0, Ranges(roster, settings.range_settings(), settings.log, durable.ranges.take(0)));
   if (!roster.servers().empty())
@@ -103,6 +107,13 @@ std::optional<TrueTimeInterval> Spanner::true_time_now(const Step& step) const {
 void Spanner::list_rows(storage::Listing& rows) const {
   for (const RangeId range : ranges().range_ids())
     transactions::list_newest_rows(find_tablet(range)->data().version_store().keys(), rows);
+}
+
+ReadResult Spanner::read(const TabletState& data, const std::string& key, Timestamp at) const {
+  ReadResult found = data.read(key, at);
+  if (!found.there && initial_data_.contains(key))
+    found = {.there = true, .value = initial_data_.value};
+  return found;
 }
 
 RangeId Spanner::range_of(const std::string& key) const {

@@ -223,6 +223,7 @@ class Spanner {
   }
   std::optional<TrueTimeInterval> true_time_now(const Step& step) const;
   RangeId range_of(const std::string& key) const;
+  ReadResult read(const TabletState& data, const std::string& key, Timestamp at) const;
   core::NodeId leader_of(const std::string& key) const;
   const Tablet* find_tablet(RangeId range) const { return ranges().find(range); }
   bool propose(Step& step, RangeId range, const core::Packed& command);
@@ -230,6 +231,7 @@ class Spanner {
 
   core::NodeId id_;
   std::vector<core::NodeId> peers_;
+  storage::InitialData initial_data_;
   Settings settings_;
   TransactionId reserved_ = 0, last_id_ = 0;
   std::map<TransactionId, ActiveTransaction> running_;

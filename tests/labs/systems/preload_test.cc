@@ -13,7 +13,7 @@ std::string preloaded_store(const world::Kind& kind, const std::string& users_se
 
 TEST(Preload, EveryStoreHasItsKeysUntilTheyAreOverwritten) {
   for (const world::Kind* kind : catalog::kinds_and_forms()) {
-    if (!world::can_be_preloaded(*kind)) continue;
+    if (!kind->has_local_store) continue;
     SCOPED_TRACE(kind->name);
     SystemRun run(preloaded_store(*kind, "active = false"));
     run.run_for(2s);

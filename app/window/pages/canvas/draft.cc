@@ -234,7 +234,7 @@ void change_kind(Draft& draft, std::size_t which, const world::Kind& kind) {
   world::Group& changed = draft.system.groups[which];
   changed.kind = &kind;
   if (!world::can_be_sharded(kind)) changed.shards = 1;
-  if (!world::can_be_preloaded(kind)) changed.preload = changed.data = 0;
+  if (!kind.has_local_store) changed.preload = changed.data = 0;
   changed.count = kind.descriptor.nodes * changed.cluster_count();
   update_wiring(draft);
   for (world::Group& group : draft.system.groups)

@@ -55,6 +55,7 @@ json to_json(const Draft& draft) {
                                   {"cells", group.cells},
                                   {"place", places},
                                   {"preload", group.preload},
+                                  {"preload_value", group.preload_value},
                                   {"data", group.data},
                                   {"machine", group.machine},
                                   {"to", group.to},
@@ -87,6 +88,7 @@ Draft from_json(const json& document) {
       if (core::Location place; core::parse_location(text, place).empty())
         group.place.push_back(place);
     group.preload = item.value("preload", std::uint64_t{0});
+    group.preload_value = item.value("preload_value", group.preload_value);
     group.data = std::min(item.value("data", std::uint64_t{0}), world::kMaxData);
     group.machine = item.value("machine", world::SettingValues{});
     draft.spots.push_back({item.at("x"), item.at("y")});

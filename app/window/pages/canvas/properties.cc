@@ -11,7 +11,6 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/interfaces/endpoint/route.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace window {
 namespace {
@@ -262,14 +261,37 @@ void PropertiesPanel::draw_store_layout(world::Group& group) {
       group.count = group.shard_size() * group.cells * *shards;
       group.shards = *shards;
     }
-  if (!world::can_be_preloaded(*group.kind)) return;
+  if (!group.kind->has_local_store) return;
   group.data =
       draw_number("data", group.data, {0, world::kMaxData, "bytes"},
                   "How much it holds from the start. What is not in memory is read from the disk.")
           .value_or(group.data);
-  group.preload = draw_number("preload", group.preload, {0, interfaces::kMaxPreloaded},
-                              "How many keys it has from the start. It then has only get and put.")
+  group.preload = draw_number("preload", group.preload, {0, storage::kMaxInitialKeys},
+                              "How many keys it has from the start.")
                       .value_or(group.preload);
+  if (group.preload == 0) return;
+  static const core::SettingInfo kValue{.name = "preload_value",
+                                        .type = core::SettingInfo::Type::text,
+                                        .low = "",
+                                        .high = "",
+                                        .unit = "",
+                                        .help = "The value of each of those keys.",
+                                        .initial = world::kPreloadedValue,
+                                        .choices = {}};
+  const auto validate = [](const void*, std::string_view, std::string_view value) {
+    return world::preload_value_error(value);
+  };
+  if (const auto chosen = setting_control(kValue,
+                                          {kValue.name,
+                                           group.preload_value,
+                                           false,
+                                           group.preload_value != kValue.initial,
+                                           validate,
+                                           group.kind,
+                                           {},
+                                           "preload value"},
+                                          holding_))
+    group.preload_value = *chosen;
 }
 
 void PropertiesPanel::draw_setting(world::Group& group, const core::SettingInfo& info,

@@ -7,7 +7,6 @@
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/text.h"
-#include "mechanisms/interfaces/store/preloaded.h"
 
 namespace review {
 namespace {
@@ -92,10 +91,11 @@ void scale_group(world::Group& group, const world::MachineSpec& real,
 
 // A real store has data. In front of an empty one, a cache has nothing to keep.
 void preload_where_possible(world::System& system) {
+  constexpr std::uint64_t kKeys = 10'000'000;
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
-    if (system.groups[i].preload > 0 || !world::can_be_preloaded(*system.groups[i].kind)) continue;
+    if (system.groups[i].preload > 0 || !system.groups[i].kind->has_local_store) continue;
     world::System filled = system;
-    filled.groups[i].preload = interfaces::kMaxPreloaded;
+    filled.groups[i].preload = kKeys;
     world::connect_groups(filled);
     if (world::find_wiring_error(filled, {}).message.empty()) system = std::move(filled);
   }

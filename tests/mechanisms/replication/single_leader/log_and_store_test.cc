@@ -97,7 +97,7 @@ TEST(ReplicatedStore, ARepairReplacesARangeAndNothingElse) {
   Store store;
   for (int i = 0; i < 50; ++i) store.apply(i + 1, put(1, "k" + std::to_string(i), "v"));
   const std::uint32_t range = Store::range_of("k7");
-  const auto all = store.rows_in_range(range);
+  const auto all = store.contents_of_range(range).data;
   ASSERT_GT(all.size(), 1u);
   const RangeChecksums before = store.range_checksums();
   store.edit_manually("k7", "other");
