@@ -133,6 +133,11 @@ void Service::answer_pending_request(Step& step, const Connection& c,
   }
   const Read& wanted = *waiting.read;
   if (storage::has_engine(step)) storage::look_up(step, key_at(wanted.path));
+  if (wanted.until) {
+    response.found = {
+        .data = clients::format_rows(scan_keys(state_.tree(), wanted.path, *wanted.until))};
+    return reply(step, c, std::move(response));
+  }
   const Tree::Node* const node = state_.tree().find(wanted.path);
   if (wanted.at != 0) {
     auto then = state_.tree().data_as_of(wanted.path, wanted.at);

@@ -20,8 +20,8 @@ inline constexpr core::Descriptor kCoordination{
     .key_metrics =
         {{{.name = "coordination_sessions", .title = "Open sessions", .caption = "sessions"}}},
     .provides = {core::Interface::store, core::Interface::lock},
-    .operations = core::kAtomicOperations |
-                  core::Operations{core::Function::acquire, core::Function::release},
+    .operations =
+        core::kStoreOperations | core::Operations{core::Function::acquire, core::Function::release},
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .costs = core::kConsensusCosts,

@@ -7,6 +7,25 @@ std::string key_at(const std::string& path) {
   return path.substr(1);
 }
 
+clients::ScanRows scan_keys(const Tree& tree, const std::string& from_path,
+                            const std::string& until_path) {
+  clients::ScanRows rows;
+  if (from_path.empty() || until_path.empty()) return rows;
+  for (auto node = tree.nodes().lower_bound(from_path);
+       node != tree.nodes().end() && node->first < until_path; ++node)
+    if (std::string key = key_at(node->first); !key.empty())
+      rows.emplace_back(std::move(key), node->second.data);
+  const auto is_untouched = [&](const std::string& key) {
+    return tree.find_initial(path_of(key)) != nullptr;
+  };
+  const storage::InitialData& initial = tree.initial_data();
+  for (std::string& key : initial.keys_between(from_path.substr(1), until_path.substr(1),
+                                               clients::kMaxScanRows, is_untouched))
+    rows.emplace_back(std::move(key), initial.value);
+  clients::finish_scan(rows);
+  return rows;
+}
+
 void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,
                  Index index, storage::Origin origin) {
   if (!storage::is_in_use(step)) return;

@@ -2,6 +2,7 @@
 #pragma once
 #include "mechanisms/coordination/tree.h"
 #include "mechanisms/core/local_store/orders.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace coordination {
 
@@ -10,6 +11,9 @@ inline constexpr std::string_view kLocksNode = "locks";
 inline std::string path_of(const std::string& key) { return "/" + key; }
 // Empty if the node is not a key.
 std::string key_at(const std::string& path);
+
+clients::ScanRows scan_keys(const Tree& tree, const std::string& from_path,
+                            const std::string& until_path);
 
 // For the local store. `index`: that of the last command.
 void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,

@@ -15,6 +15,7 @@ constexpr std::size_t kStatesKept = 4096;
 
 // With a slash, writing one key would create another: its parent.
 std::string LibraryProtocol::refusal(const interfaces::Call& call) {
+  if (call.function == Function::scan) return "";
   const std::vector<std::string> keys = call.function == core::Function::txn
                                             ? clients::keys_of(clients::parse_accesses(call.value))
                                             : std::vector{call.key};
@@ -37,6 +38,11 @@ SessionClient::Call LibraryProtocol::make_call(const Session& session, core::Rng
                   .list = false,
                   .watch = rng.chance(options_.watches),
                   .at = 0};
+    case Function::scan:
+      return Read{.line = {.seen = session.own.seen_by_user},
+                  .path = path,
+                  .sync = options_.sync,
+                  .until = path_of(wants.value)};
     case Function::cas:
       return std::vector<Change>{{ChangeType::compare, path, wants.expected},
                                  {ChangeType::set, path, wants.value}};
@@ -92,7 +98,7 @@ clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId 
     step.report_child_operation(session.call.trace, connection.call_number());
     return {};
   }
-  if (session.wants.function != Function::get) return ReplyAction::end(core::Outcome::ok);
+  if (!core::is_lookup(session.wants.function)) return ReplyAction::end(core::Outcome::ok);
   step.timing(metrics::kStaleness, core::to_ms(staleness(m.index, session.began)));
   return ReplyAction::end(core::Outcome::ok, answer->found.value_or(ReadResult{}).data);
 }
@@ -146,6 +152,8 @@ CallResult LibraryProtocol::result_of(const Session& session, const SessionReply
               .reason = "refuses the request: " + std::string(core::name_of(m.status))};
   }
   if (completion.outcome != core::Outcome::ok) return {.status = CallStatus::mismatch};
+  if (session.call.function == Function::scan)
+    return {.rows = clients::parse_rows(completion.value.value_or(""))};
   CallResult result{.value = completion.value.value_or("")};
   if (m.found) result.version = m.found->stat.modified;
   else if (!m.done.empty() && session.call.function != core::Function::txn)

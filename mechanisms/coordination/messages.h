@@ -52,7 +52,9 @@ struct Read {
   bool list{};   // Also return the children.
   bool watch{};  // Set a watch: on the children with `list`, otherwise on the node.
   Index at{};    // Read as of this index; 0: the current state.
-  FIELDS(Read, line, path, sync, list, watch, at)
+  // As in etcd: read the keys (keys.h) from `path` up to this one, as clients::format_rows() has them.
+  std::optional<std::string> until{};
+  FIELDS(Read, line, path, sync, list, watch, at, until)
   core::CallIds call() const { return {call_id(line), call_id(line), false}; }
 };
 // Keeps the session alive. The reply confirms that the leader has seen it.

@@ -93,6 +93,8 @@ struct Descriptor {
   Interfaces provides{};
   Interfaces uses{};  // What it can be connected to.
   Operations operations{};
+  // For a store whose protocol rules them out: why. Each is a clause, with `it` for the store.
+  std::string_view why_no_scans{};
   Properties properties{};  // With default settings, in a group of the usual size.
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};

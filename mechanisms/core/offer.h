@@ -76,6 +76,7 @@ struct Offer {
   bool is_registry = false;           // It only tells its callers which nodes to ask.
   bool has_routing_table = false;     // Its callers can fetch a table of which node has which keys.
   storage::InitialData initial_data{};  // Of the store that serves its gets.
+  std::string why_no_scans{};           // As in its descriptor.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};
   std::vector<Guarantee> guarantees{};

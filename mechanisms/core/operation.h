@@ -32,7 +32,7 @@ enum class Function : std::uint8_t {
   write,
   acquire,
   release,
-  scan,  // Of a range of keys. Only in calls between nodes.
+  scan,  // Of a range of keys: interfaces/store/scan.h. Only in calls between nodes.
   call,  // Of a service's endpoint, by name. In a history, the value is that name.
   // Only some databases have these, and only in calls between nodes.
   statements,  // A transaction of interfaces/store/access.h. In a history, it is a `txn`.
@@ -54,6 +54,10 @@ constexpr bool is_message_function(Function function) {
 // Whether it returns the value of one key or register.
 constexpr bool is_read(Function function) {
   return function == Function::get || function == Function::read;
+}
+// Whether it is one of a store's operations that change nothing.
+constexpr bool is_lookup(Function function) {
+  return function == Function::get || function == Function::scan;
 }
 // Whether it unconditionally replaces the value of one key or register.
 constexpr bool is_overwrite(Function function) {

@@ -23,6 +23,7 @@
 namespace interfaces {
 
 //   store   a function of interfaces/store/perform.h
+//           `scan` covers the keys from `key` up to `value` (interfaces/store/scan.h).
 //           `statements` runs those in `value`, and returns what they read and wrote, for Elle.
 //           `find` returns the keys of the rows with `value`; `key`, if any, should be among them.
 //   topic   `send` publishes `value` under `key` to `topic`
@@ -67,7 +68,8 @@ struct CallResult {
   std::string reason{};
   std::string position{};  // In the order of the whole store, as in core::Completion::version.
   SessionToken session{};
-  FIELDS(CallResult, id, status, value, siblings, version, reason, position, session)
+  std::vector<std::pair<std::string, std::string>> rows{};  // Of a scan.
+  FIELDS(CallResult, id, status, value, siblings, version, reason, position, session, rows)
 };
 
 // The library has found that a holder's lease may have ended.

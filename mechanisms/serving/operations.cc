@@ -114,6 +114,7 @@ Reply to_reply(const interfaces::CallResult& result) {
   reply.value = reply.status == Status::unsupported ? result.reason : result.value;
   reply.version = result.version;
   reply.siblings = result.siblings;
+  reply.items = result.rows;
   reply.session = result.session;
   return reply;
 }

@@ -18,6 +18,7 @@ void add_requests(core::Offer& offer, const core::Offer& callee, const std::stri
     offer.operations =
         offer.operations | (callee.operations & (core::kStoreOperations | core::kQueryOperations));
     offer.initial_data = callee.initial_data;
+    offer.why_no_scans = callee.why_no_scans;
   } else if (name == kPublishRequests) {
     offer.operations.insert(Function::send);
   } else {

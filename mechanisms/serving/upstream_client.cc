@@ -176,6 +176,8 @@ void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<co
     refusal.value = clients::kSpansShards;
     return ended_.push_back({.tag = tag, .reply = std::move(refusal)});
   }
+  if (request.function == Function::scan && callee_.libraries.size() > 1)
+    return scan_libraries(step, tag, request, until);
   if (settings_.route == RoutingMode::table && request.function == Function::scan)
     return scatter(step, tag, request, until);
   if (settings_.route == RoutingMode::table && is_salted(settings_, request))
@@ -233,7 +235,8 @@ resilience::Breaker* UpstreamClient::breaker_of(core::NodeId target) {
 
 core::NodeId UpstreamClient::choose_target(Step& step, Call& call) {
   if (call.over != core::kNobody) return call.over;
-  if (uses_library()) return library_of(call.request.key);
+  if (uses_library())
+    return call.gathering != 0 ? callee_.libraries[call.part - 1] : library_of(call.request.key);
   if (settings_.route == RoutingMode::balance) {
     // A hedged attempt goes to a different target if there is one. So does a retry within a shuffle
     // shard, or under passive health checks (nginx's proxy_next_upstream).

@@ -187,6 +187,7 @@ class UpstreamClient {
   }
   void begin(Step& step, Call&& call);
   void scatter(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
+  void scan_libraries(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void call_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void read_salted(Step& step, Tag tag, const Request& request, std::optional<core::Time> until);
   void on_part_reply(Step& step, Calls::Entry* call, const Reply& reply,

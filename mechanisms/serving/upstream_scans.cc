@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/check.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/upstream_client.h"
 
@@ -47,6 +48,32 @@ void UpstreamClient::scatter(Step& step, Tag tag, const Request& request,
                                   std::move(names)});
   step.set_timer(UpstreamTimer::gather, id, deadline - step.now);
   for (Call& part : parts) begin(step, std::move(part));
+}
+
+// Keys are hashed over the shards of a store, so each has some of any range.
+void UpstreamClient::scan_libraries(Step& step, Tag tag, const Request& request,
+                                    std::optional<core::Time> until) {
+  const core::Time deadline =
+      std::min(step.now + settings_.timeout, until.value_or(core::Time::max()));
+  if (deadline <= step.now)
+    return ended_.push_back({.tag = tag, .reply = make_reply(Status::late)});
+  std::vector<partitioning::ShardId> numbers;
+  std::map<partitioning::ShardId, std::string> names;
+  while (numbers.size() < callee_.libraries.size()) {
+    numbers.push_back(numbers.size() + 1);
+    names[numbers.back()] = "shard " + std::to_string(numbers.back());
+  }
+  const std::uint64_t id = next_id();
+  const ScatterGather all(step.now, numbers, {.deadline = deadline - step.now, .partial = false});
+  gatherings_.emplace(id, ScatterCall{.tag = tag, .scatter = all, .names = std::move(names)});
+  step.set_timer(UpstreamTimer::gather, id, deadline - step.now);
+  for (const partitioning::ShardId number : numbers) {
+    Call part{tag,     request, deadline, core::kNobody, resilience::Backoff(settings_.retry),
+              step.now};
+    part.gathering = id;
+    part.part = number;
+    begin(step, std::move(part));
+  }
 }
 
 // Every attempt of a write goes to the same part, or it might be applied in two. Operations whose
@@ -155,6 +182,7 @@ void UpstreamClient::finish_scatter(Step& step, std::uint64_t id) {
       reply.version = found.stamp;
     } else {
       for (auto& row : scatter.rows()) reply.items.emplace_back(row.point, row.value.value_or(""));
+      clients::finish_scan(reply.items);
     }
     step.timing(partitioning::kScatterLatency, core::to_ms(scatter.elapsed()));
     if (scatter.state() == ScatterGather::State::partial) step.count(partitioning::kScatterPartial);

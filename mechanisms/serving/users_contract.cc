@@ -43,6 +43,8 @@ std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
   if (settings.find_back) missing.insert(Function::find);
   missing = missing - offer.operations;
   if (missing.empty()) return "";
+  if (missing.contains(Function::scan) && !offer.why_no_scans.empty())
+    return "its mix needs scan, which the store cannot do: " + offer.why_no_scans;
   return "its mix needs " + missing.to_text() + ", but the store has only " +
          (offer.operations & core::kStoreOperations).to_text();
 }

@@ -21,7 +21,7 @@ inline constexpr core::Descriptor kPbft{
                       .title = "Committed entries",
                       .caption = "committed"}}},
     .provides = {core::Interface::store},
-    .operations = core::kAtomicOperations,
+    .operations = core::kStoreOperations,
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .costs = core::kConsensusCosts,

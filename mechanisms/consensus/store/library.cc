@@ -6,7 +6,7 @@ void LibraryProtocol::begin(core::Step& step, Session& session) const {
   // The store first sees a session with its first write, and treats it as evicted unless that has
   // serial number 1. Gets use up serial numbers but may never reach the store, so the first write
   // after them starts a new session.
-  const bool writes = session.wants.function != Function::get;
+  const bool writes = !core::is_lookup(session.wants.function);
   if (session.process == 0 || (writes && !session.own.wrote)) {
     session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
     session.own.serial = 0;

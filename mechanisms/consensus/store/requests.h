@@ -28,7 +28,8 @@ struct Command {
   Function function{};
   std::string key;
   std::string value;
-  std::string expected;  // For a cas.
+  // For a cas. For a scan, it may hold the points that the range must cover: scanned_points().
+  std::string expected;
   // Set by the server that accepts the command: the session limit from here on, so that all servers
   // evict the same sessions. 0: unchanged.
   std::uint32_t max_sessions{};

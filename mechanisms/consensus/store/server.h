@@ -88,8 +88,8 @@ class StoreServer {
   }
   void on_message(Step& step, core::NodeId from, const ClientRequest& m) {
     const Client client{from, m.command.session, m.command.serial};
-    const ProposeResult taken = m.command.function == Function::get
-                                    ? read(step, client, m.command.key)
+    const ProposeResult taken = core::is_lookup(m.command.function)
+                                    ? read(step, client, m.command)
                                     : propose(step, client, m.command);
     if (!taken) return answer(step, client, {Status::not_leader, {}}, taken.instead);
     drain_notifications(step);
@@ -153,13 +153,13 @@ class StoreServer {
   };
   struct PendingRead {
     Client client;
-    std::string key;
+    Command command;
     friend bool operator==(const PendingRead&, const PendingRead&) = default;
   };
 
-  ProposeResult read(Step& step, const Client& client, const std::string& key) {
+  ProposeResult read(Step& step, const Client& client, const Command& command) {
     ProposeResult taken;
-    reads_[++last_read_] = {client, key};
+    reads_[++last_read_] = {client, command};
     server_.with_part(step, 0, [&](Server& server) { taken = server.read(step, last_read_); });
     if (!taken) reads_.erase(last_read_);
     return taken;
@@ -239,8 +239,8 @@ class StoreServer {
   void on_notification(Step& step, const ReadReady& news) {
     const auto read = reads_.extract(news.read);
     if (!read) return;
-    storage::look_up(step, read.mapped().key);
-    answer(step, read.mapped().client, store_.read(read.mapped().key), id_);
+    storage::look_up(step, read.mapped().command.key);
+    answer(step, read.mapped().client, store_.query(read.mapped().command), id_);
   }
   // Waiting clients can retry at another server immediately. Their writes may still commit;
   // sessions prevent duplicates.

@@ -5,6 +5,7 @@
 #include "mechanisms/core/fingerprint.h"
 #include "mechanisms/interfaces/store/key_facts.h"
 #include "mechanisms/interfaces/store/perform.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/partitioning/point.h"
 
 namespace consensus {
@@ -13,6 +14,10 @@ std::optional<Command> unpack_command(const core::Packed& packed) {
   CommandUnpacker unpacker;
   const Command* const command = unpacker.unpack(packed);
   return command != nullptr ? std::optional(*command) : std::nullopt;
+}
+
+std::string scanned_points(const partitioning::Range& points) {
+  return clients::format_rows({{points.from, points.until}});
 }
 
 const Command* CommandUnpacker::unpack(const core::Packed& packed) {
@@ -45,7 +50,7 @@ Result Store::apply(const Command& command, bool no_sessions) {
 Result Store::apply(core::Step& step, const Command& command, bool no_sessions) {
   const std::uint64_t done = done_;
   Result result = apply(command, no_sessions);
-  if (command.function == Function::get) storage::look_up(step, command.key);
+  if (core::is_lookup(command.function)) storage::look_up(step, command.key);
   if (done_ > done && result.status == Status::ok)
     clients::commit_applied(step, command, data_, version());
   return result;
@@ -84,8 +89,23 @@ Result Store::read(const std::string& key) const {
   return {Status::ok, *value};
 }
 
+Result Store::query(const Command& command) const {
+  if (command.function != Function::scan) return read(command.key);
+  partitioning::Range points;
+  for (const auto& [from, until] : clients::parse_rows(command.expected)) points = {from, until};
+  // After a split, an answer would look complete and lack the other half.
+  if (shape_.frozen || partitioning::intersection(points, shape_.span) != points)
+    return {Status::elsewhere, {}};
+  const auto is_wanted = [&](const std::string& key) {
+    return points.contains(partitioning::point_of(shape_.order, key));
+  };
+  return {Status::ok,
+          clients::format_rows(clients::scan(data_, command.key, command.value, is_wanted))};
+}
+
 Result Store::execute(const Command& command) {
   ++done_;
+  if (command.function == Function::scan) return query(command);
   // Checked only now, so that the retry of a transaction that ran before a split still gets its
   // result.
   if (command.function == Function::txn)

@@ -19,6 +19,9 @@ namespace consensus {
 // Nullopt if it is not a command of this store.
 std::optional<Command> unpack_command(const core::Packed& packed);
 
+// For Command::expected.
+std::string scanned_points(const partitioning::Range& points);
+
 // The same without an allocation for each command.
 class CommandUnpacker {
  public:
@@ -40,6 +43,7 @@ class Store {
   // Applies the command, or returns the cached result if it was applied before.
   Result apply(const Command& command, bool no_sessions);
   Result read(const std::string& key) const;
+  Result query(const Command& command) const;  // A get or a scan.
 
   // For the node that holds it. These also tell its local store.
   Result apply(core::Step& step, const Command& command, bool no_sessions);

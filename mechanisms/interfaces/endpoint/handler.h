@@ -10,6 +10,7 @@
 //   SERVICE.ENDPOINT [KEY [VALUE]]    calls an endpoint
 //   STORE.get [KEY]                   also put, delete, add, append, insert and create, with a VALUE
 //   STORE.add KEY                     with a key and no value, it counts: adds 1
+//   STORE.scan [PREFIX | FROM UNTIL]  the keys with that prefix, or in that range
 //   STORE.txn get K put K V ..        several keys atomically; in a database, any statements (store/access.h)
 //   STORE.find [VALUE]                the keys of the rows with that value, from a table's index
 //   TOPIC.publish NAME [KEY [VALUE]]

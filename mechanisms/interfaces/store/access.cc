@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/interfaces/store/transaction.h"
 
 namespace transactions {
@@ -59,6 +60,11 @@ bool takes_value(Op does) {
 }
 
 }  // namespace
+
+void keep_first_rows(std::vector<Row>& rows) {
+  std::ranges::sort(rows, {}, &Row::key);
+  if (rows.size() > clients::kMaxScanRows) rows.resize(clients::kMaxScanRows);
+}
 
 std::vector<Access> parse_accesses(std::string_view text) {
   const auto tokens = clients::parse_words(text);
@@ -124,6 +130,7 @@ std::string to_edn(const std::vector<AccessResult>& results, std::uint64_t write
       append_edn_op(
           text, ":r", access.key,
           access_result.there ? edn_version(access_result.writer, access_result.value) : "nil");
+    // The checkers know only prefixes. To them, `between` has read just the rows that it found.
     if (access.does == Op::scan)
       append_edn_op(text, ":scan", access.key, edn_keys(access_result.rows));
     for (const Row& row : access_result.rows)

@@ -4,7 +4,8 @@
 //
 // `add` is an UPDATE: the database adds to the current value. `change` is a read-modify-write in
 // the application: it adds to the value it read and writes the result back, so it needs an earlier
-// `get`. `scan a` reads all keys that begin with `a`. `expect a 5` reads `a` and rolls back unless
+// `get`. `scan a` reads all keys that begin with `a`, and `between a c` those from `a` up to `c`.
+// `expect a 5` reads `a` and rolls back unless
 // it holds 5; a missing key holds "".
 //
 // Three are steps of the application itself. `require 2`: unless the numbers that the transaction
@@ -37,11 +38,13 @@ enum class Op : std::uint8_t {
   at,
   rollback,
   expect,
-  as_of
+  as_of,
+  between
 };
 constexpr auto names(Op) {
-  return std::array<std::string_view, 12>{"get",     "list", "put", "append",   "add",    "change",
-                                          "require", "scan", "at",  "rollback", "expect", "as-of"};
+  return std::array<std::string_view, 13>{"get",    "list",    "put",    "append", "add",
+                                          "change", "require", "scan",   "at",     "rollback",
+                                          "expect", "as-of",   "between"};
 }
 
 struct Access {
@@ -54,6 +57,9 @@ struct Access {
   bool writes() const {
     return does == Op::put || does == Op::append || does == Op::add || does == Op::change;
   }
+  bool scans() const { return does == Op::scan || does == Op::between; }
+  // For a scan: the first key after it.
+  std::string scan_end() const { return does == Op::between ? value : key + '\xff'; }
   bool is_application_step() const {
     return does == Op::require || does == Op::at || does == Op::rollback || does == Op::as_of;
   }
@@ -65,6 +71,9 @@ struct Row {
   std::uint64_t writer{};  // As in Seen.
   FIELDS(Row, key, value, writer)
 };
+
+// As clients::finish_scan() does.
+void keep_first_rows(std::vector<Row>& rows);
 
 // An access and what it found.
 struct AccessResult {

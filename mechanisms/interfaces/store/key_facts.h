@@ -22,7 +22,7 @@ storage::Change current_row(const Rows& data, const std::string& key, storage::V
 template <class Command>
 void report_applied(core::Step& step, const Command& command, const Rows& data,
                     std::uint64_t index = 0) {
-  if (command.function == core::Function::get) return;
+  if (core::is_lookup(command.function)) return;
   if (command.function != core::Function::txn)
     return step.report_stored(command.key, value_of(data, command.key), index);
   for (const Access& access : parse_accesses(command.value))
@@ -33,7 +33,7 @@ void report_applied(core::Step& step, const Command& command, const Rows& data,
 template <class Command>
 void commit_applied(core::Step& step, const Command& command, const Rows& data,
                     storage::Version version) {
-  if (!storage::is_in_use(step) || command.function == core::Function::get) return;
+  if (!storage::is_in_use(step) || core::is_lookup(command.function)) return;
   const std::vector<std::string> keys = command.function == core::Function::txn
                                             ? keys_of(parse_accesses(command.value), true)
                                             : std::vector{command.key};

@@ -17,6 +17,7 @@ inline constexpr core::Descriptor kChord{
     .main_settings = {"copies", "fingers", "stabilize", "timeout"},
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
+    .why_no_scans = "it places keys by their hash, and no peer knows the whole ring",
     .properties = {core::Property::available},
     .connection_defaults = "health_checks=true retry.attempts=2 pool.panic=0",
 };

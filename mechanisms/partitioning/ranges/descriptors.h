@@ -20,7 +20,7 @@ inline constexpr core::Descriptor kRanges{
     .main_settings = {"ranges", "copies", "workers", "time"},
     .workers = {.count = "workers", .time = "time"},
     .provides = {core::Interface::store},
-    .operations = core::kAtomicOperations,
+    .operations = core::kStoreOperations,
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .connection_defaults = "route=table retry.attempts=5",

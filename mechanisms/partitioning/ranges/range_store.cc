@@ -49,7 +49,7 @@ void RangeStore::drain_replies(Step& step) {
       if (request == nullptr) continue;
       ++own_changes_;
       if (answer.result.status == consensus::Status::elsewhere)
-        finish_command(step, *copy, answer, owner_of(request->key));
+        finish_command(step, *copy, answer, owner_of(*request));
       else finish_command(step, *copy, answer, ranges().leader_of(range));
     }
   }
@@ -62,13 +62,15 @@ partitioning::Table RangeStore::table() const {
   return now;
 }
 
-const partitioning::Shard& RangeStore::range_of(const std::string& key) const {
+const partitioning::Shard& RangeStore::range_of(const Request& request) const {
   const auto& table = ranges().directory().table();
-  return *table.find(partitioning::point_of(table.order, key));
+  return *table.find(request.function == Function::scan
+                         ? request.within.from
+                         : partitioning::point_of(table.order, request.key));
 }
 
-partitioning::Shard RangeStore::owner_of(const std::string& key) const {
-  const partitioning::Shard& reported = range_of(key);
+partitioning::Shard RangeStore::owner_of(const Request& request) const {
+  const partitioning::Shard& reported = range_of(request);
   const auto leader = ranges().leader_of(reported.id);
   return leader && leader->epoch > reported.epoch ? *leader : reported;
 }
@@ -99,9 +101,9 @@ void RangeStore::on_timer(Step& step, core::Timer<QueueTimer> timer) {
   if (timer.kind == QueueTimer::measure) report_leaders();
   const Request* const request = ready_request(step, timer);
   if (request == nullptr) return;
-  const consensus::RangeId range = range_of(request->key).id;
+  const consensus::RangeId range = range_of(*request).id;
   const StoreCopy* const copy = ranges().find(range);
-  if (copy == nullptr) return redirect(step, timer.key, owner_of(request->key));
+  if (copy == nullptr) return redirect(step, timer.key, owner_of(*request));
   consensus::Command command = start_command(step, timer.key, range, *copy);
   ranges_.with_part(step, 0, [&](Ranges& host) {
     host.with_replica(step, range,

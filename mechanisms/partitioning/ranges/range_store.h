@@ -58,8 +58,8 @@ class RangeStore : public StoreFrontend {
   // The table that this node would send a client. Its own replicas take precedence over leaders'
   // reports.
   partitioning::Table table() const;
-  const partitioning::Shard& range_of(const std::string& key) const;
-  partitioning::Shard owner_of(const std::string& key) const;
+  const partitioning::Shard& range_of(const Request& request) const;
+  partitioning::Shard owner_of(const Request& request) const;
 
   std::uint64_t own_changes_ = 0;  // Counts whatever may change its queue or `leaders_`.
   std::optional<std::uint64_t>

@@ -1,5 +1,6 @@
 #include "mechanisms/partitioning/ranges/store_frontend.h"
 
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/serving/operations.h"
 
 namespace serving {
@@ -25,6 +26,7 @@ const Request* StoreFrontend::ready_request(Step& step, core::Timer<QueueTimer> 
   if (timer.kind == QueueTimer::measure) queue_.report_metrics(step);
   if (timer.kind != QueueTimer::served || queue_.try_answer_probe(step, ticket)) return nullptr;
   const Request& request = queue_.find(ticket)->request;
+  if (request.function == Function::scan) return &request;
   if (!core::is_store_function(request.function))
     queue_.answer(step, ticket, status_reply(Status::failed));
   else if (const auto it = pending_.find(request.operation); it != pending_.end())
@@ -43,7 +45,12 @@ consensus::Command StoreFrontend::start_command(Step& step, Ticket ticket, conse
   command.key = request.key;
   command.value = request.value;
   command.expected = request.expected;
-  pending_[request.operation] = {{ticket}, range, copy.server().is_leader()};
+  if (request.function == Function::scan) {
+    // The parts of a scan have the same operation, and several may be here at once.
+    command.session = std::uint64_t{1} << 63 | ticket;
+    command.expected = consensus::scanned_points(request.within);
+  }
+  pending_[command.session] = {{ticket}, range, copy.server().is_leader()};
   queue_.release_worker(step, ticket);
   return command;
 }
@@ -79,7 +86,9 @@ void StoreFrontend::finish_command(Step& step, const StoreCopy& copy,
   switch (m.result.status) {
     case consensus::Status::ok:
       reply.status = m.result.value || write ? Status::ok : Status::absent;
-      if (m.result.value) reply.value = *m.result.value;
+      if (request.function == Function::scan)
+        reply.items = clients::parse_rows(m.result.value.value_or(""));
+      else if (m.result.value) reply.value = *m.result.value;
       break;
     case consensus::Status::absent:
       reply.status = Status::absent;

@@ -13,7 +13,7 @@
 //      may still commit.
 //   4. A value's version is a position in the log, so a key's newer value has the higher version.
 //
-// Not implemented: scans, which would have to be linearizable across many keys.
+// A scan is linearizable within each range. Its parts may see different moments.
 #pragma once
 #include <map>
 #include <optional>

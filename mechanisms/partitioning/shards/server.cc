@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/serving/operations.h"
 
 namespace sharding {
@@ -215,12 +217,27 @@ Reply Server::scan(Step& step, const Request& request, StoreOutput& out) {
         answer.outcome == AccessResult::Outcome::moved ? Status::moved : Status::unavailable;
     return reply;
   }
+  storage::look_up(step, request.key);
+  std::set<std::string, std::less<>> written;
   for (const Row& row : answer.rows) {
     const std::string_view key = key_of(order, row.point);
     if (key < request.key || key >= request.value) continue;
+    written.emplace(key);
     if (const Cell cell = decode_cell(*row.value); cell.value)
       reply.items.emplace_back(key, *cell.value);
   }
+  if (const Shard* const shard = shard_state().known.find(range.from))
+    range = intersection(range, shard->range);
+  const auto is_unwritten_here = [&](const std::string& key) {
+    return range.contains(point_of(order, key)) && !written.contains(key);
+  };
+  // Or it would go through all the initial keys of the other shards.
+  Range keys{.from = request.key, .until = request.value};
+  if (order == KeyOrder::key) keys = intersection(keys, range);
+  for (std::string& key :
+       initial_data_.keys_between(keys.from, keys.until, clients::kMaxScanRows, is_unwritten_here))
+    reply.items.emplace_back(std::move(key), initial_data_.value);
+  clients::finish_scan(reply.items);
   return reply;
 }
 

@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kDynamo{
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
+    .why_no_scans = "it places keys by their hash, and has a quorum only for one key at a time",
     .properties = {core::Property::durable, core::Property::available},
     .copies_setting = "n",
     // Not measured. A change is only appended, so it costs less than in a database.

@@ -22,7 +22,8 @@ inline constexpr core::Descriptor kMultiLeader{
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
     .provides = {core::Interface::store},
     .operations =
-        core::kBasicOperations | core::Operations{core::Function::add, core::Function::insert},
+        core::kBasicOperations |
+        core::Operations{core::Function::add, core::Function::insert, core::Function::scan},
     .properties = {core::Property::durable, core::Property::available},
     .costs = core::kDatabaseCosts,
 };

@@ -2,6 +2,7 @@
 
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/key_fact.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/replication/multi_leader/descriptors.h"
 
 namespace multi_leader {
@@ -108,7 +109,7 @@ void Leader::serve(Step& step, core::NodeId client, const Request& request) {
   Reply reply{.session = request.session, .serial = request.serial};
   const auto* const last = disk_.sessions.find(request.session);
   if (last != nullptr && request.serial < last->serial) return;
-  if (request.command.function == core::Function::get) {
+  if (core::is_lookup(request.command.function)) {
     reply.result = execute(step, request.command);
   } else if (last != nullptr && request.serial == last->serial) {
     reply.result = last->reply;
@@ -133,9 +134,10 @@ Result Leader::execute(Step& step, const Command& command) {
 }
 
 Result Leader::perform(Step& step, const Command& command, std::vector<Update>& updates) {
+  storage::look_up(step, command.key);
+  if (command.function == core::Function::scan) return scan(command);
   auto [result, operations] =
       prepare(command, value_of(command.key), settings_.merge, disk_.id, next_stamp(step));
-  storage::look_up(step, command.key);
   const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
   for (const crdt::Operation& operation : operations)
     updates.push_back(originate(step, command.key, operation, keeps_unread ? &command : nullptr));
@@ -145,6 +147,21 @@ Result Leader::perform(Step& step, const Command& command, std::vector<Update>& 
   if (!result.siblings.empty()) step.count(kSiblingReads);
   result.position = position_of(map().at(command.key), settings_.merge);
   return result;
+}
+
+// Siblings are joined into one value.
+Result Leader::scan(const Command& command) const {
+  clients::ScanRows rows;
+  const auto& values = map().values();
+  for (auto it = values.lower_bound(command.key);
+       it != values.end() && it->first < command.value && rows.size() < clients::kMaxScanRows; ++it)
+    if (auto value = current_row(it->first).value) rows.emplace_back(it->first, std::move(*value));
+  const auto is_unwritten = [&](const std::string& key) { return !values.contains(key); };
+  for (std::string& key :
+       initial_data_.keys_between(command.key, command.value, clients::kMaxScanRows, is_unwritten))
+    rows.emplace_back(std::move(key), initial_data_.value);
+  clients::finish_scan(rows);
+  return {.value = clients::format_rows(rows)};
 }
 
 // --- Updates.

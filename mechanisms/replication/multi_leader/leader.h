@@ -76,6 +76,7 @@ class Leader {
   void serve(Step& step, core::NodeId client, const Request& request);
   Result perform(Step& step, const Command& command, std::vector<Update>& updates);
   void serve_waiting(Step& step);
+  Result scan(const Command& command) const;
   std::uint64_t next_stamp(const Step& step) const;
   // These two leave it to their callers to persist the update.
   Update originate(Step& step, const std::string& key, const crdt::Operation& operation,

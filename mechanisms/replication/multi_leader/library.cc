@@ -82,7 +82,8 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step&, Session& sess
   result.position = m.result.position;
   result.session.positions[nodes_.front()] =
       to_counters(m.applied, may_write(session) ? kWriteVector : kReadVector);
-  if (!may_write(session)) result.session.contexts[session.call.key] = result.session.positions;
+  if (session.call.function == core::Function::get)
+    result.session.contexts[session.call.key] = result.session.positions;
   if (const auto& dot = m.result.dot)
     result.session.contexts[session.call.key][nodes_.front()] =
         to_counters({.counts = {{dot->replica, dot->number}}}, kOwnWrite);

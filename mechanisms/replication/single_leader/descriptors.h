@@ -20,7 +20,7 @@ inline constexpr core::Descriptor kReplica{
                       .caption = "lag",
                       .limit = 1000}}},
     .provides = {core::Interface::store},
-    .operations = core::kAtomicOperations,
+    .operations = core::kStoreOperations,
     .properties = {core::Property::available},
     .companion = {.kind = "monitor", .optional = true},
     .costs = core::kDatabaseCosts,

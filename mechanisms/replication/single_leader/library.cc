@@ -39,12 +39,12 @@ void LibraryProtocol::begin(core::Step& step, Session& session) {
     session.process = static_cast<std::uint64_t>(id_) << kSessionBits | step.numbers->take();
   ClientSession& state = session.own;
   ++state.serial;
-  if (session.wants.function != Function::get) ++state.writes;
+  if (!core::is_lookup(session.wants.function)) ++state.writes;
   session.operation = clients::make_operation_id(session.process, state.serial);
   UserState user = user_state_of(session.call.session.position_in(nodes_.front()));
   const bool sticky = settings_.session == SessionMode::sticky;
   const bool pinned = sticky && user.written.index > 0 && step.now - user.wrote_at < settings_.pin;
-  state.anywhere = session.wants.function == Function::get &&
+  state.anywhere = core::is_lookup(session.wants.function) &&
                    settings_.read_from != ReadPreference::primary && !pinned;
   const bool has_home =
       std::ranges::count(nodes_, user.home) > 0 && !silent_servers.contains(user.home);
@@ -75,7 +75,7 @@ core::NodeId LibraryProtocol::random_replica(core::Step& step) const {
 Request LibraryProtocol::request(const Session& session) const {
   const auto& o = session.wants;
   const ClientSession& state = session.own;
-  const bool reads = o.function == Function::get;
+  const bool reads = core::is_lookup(o.function);
   const Position token = settings_.session == SessionMode::token && reads
                              ? std::max(state.user.written, state.user.read)
                              : Position{};
@@ -116,7 +116,7 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step& step, Session&
   const UserState& user = session.own.user;
   Counters& seen = result.session.positions[nodes_.front()];
   if (user.moves > 0) seen[{kHome}] = std::uint64_t{user.moves} << kHomeBits | user.home;
-  if (session.call.function == Function::get) {
+  if (core::is_lookup(session.call.function)) {
     check_read(step, user, m.at);
     seen[{kReadPosition}] = to_number(m.at);
   } else {

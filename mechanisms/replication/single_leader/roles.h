@@ -75,7 +75,7 @@ struct PrimaryState {
 };
 struct ParkedGet {
   WaitingClient client;
-  std::string key;
+  Command command;
   Position token;
   Index floor = 0;  // On a primary: the entry that must be committed first.
   std::uint64_t number = 0;

@@ -8,7 +8,7 @@ namespace single_leader {
 
 void Replica::on_message(Step& step, core::NodeId from, const Request& m) {
   const core::NodeId client = m.client == core::kNobody ? from : m.client;
-  const bool get = m.command.function == Function::get;
+  const bool get = core::is_lookup(m.command.function);
   const WaitingClient who{client, m.command.session, m.command.serial, step.now};
   if (!is_primary() && (!get || !m.anywhere)) {
     step.count(kRejected);
@@ -52,8 +52,7 @@ void Replica::handle_write(Step& step, core::NodeId from, const Request& m) {
 }
 
 void Replica::handle_read(Step& step, core::NodeId from, const Request& m) {
-  ParkedGet get{
-      {from, m.command.session, m.command.serial, step.now}, m.command.key, m.token, 0, 0};
+  ParkedGet get{{from, m.command.session, m.command.serial, step.now}, m.command, m.token, 0, 0};
   if (const auto* leading = std::get_if<PrimaryState>(&role_); leading != nullptr && !m.anywhere)
     get.floor = leading->read_floor;
   if (can_answer(get)) return serve_parked_read(step, get);
@@ -83,8 +82,8 @@ void Replica::serve_parked_read(Step& step, const ParkedGet& get) {
   step.count(kReads);
   read_token_ = get.token;
   read_at_ = applied_position();
-  storage::look_up(step, get.key);
-  reply(step, get.client, store_.read(get.key), applied_position());
+  storage::look_up(step, get.command.key);
+  reply(step, get.client, store_.query(get.command), applied_position());
 }
 
 // Serves gets that had to wait. On a primary, the lease may have expired in the meantime.

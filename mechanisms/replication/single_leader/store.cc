@@ -5,6 +5,7 @@
 #include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/fingerprint.h"
 #include "mechanisms/interfaces/store/perform.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace single_leader {
 namespace {
@@ -75,6 +76,12 @@ Result Store::read(const std::string& key) const {
   const std::string* const value = data_.find(key);
   if (value == nullptr) return {Status::ok, {}};
   return {Status::ok, *value};
+}
+
+Result Store::query(const Command& command) const {
+  if (command.function != Function::scan) return read(command.key);
+  const auto any = [](const std::string&) { return true; };
+  return {Status::ok, clients::format_rows(clients::scan(data_, command.key, command.value, any))};
 }
 
 std::uint32_t Store::range_of(const std::string& key) {

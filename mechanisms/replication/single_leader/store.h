@@ -26,6 +26,7 @@ class Store {
   // applied before.
   CachedReply apply(Index index, const Entry& entry);
   Result read(const std::string& key) const;
+  Result query(const Command& command) const;  // A get or a scan.
 
   const RangeChecksums& range_checksums() const { return sums_; }
   std::uint64_t digest() const;  // Covers all data and sessions.

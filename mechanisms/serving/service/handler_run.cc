@@ -208,10 +208,13 @@ void HandlerRun::end_step() {
     if (action.call.forwards) forwarded_ = reply;
     if (action.source.is_work()) continue;
     if (!reply.siblings.empty()) reply.value = action.merge.apply(reply.value, reply.siblings);
+    if (action.call.function == Function::scan)
+      for (const auto& [key, value] : reply.items)
+        reply.value += (reply.value.empty() ? "" : " ") + key;
     has_read_ = has_read_ || action.call.function == Function::get;
     if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
     else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;
-    else if (action.call.function == Function::get || !reply.value.empty()) result = reply.value;
+    else if (core::is_lookup(action.call.function) || !reply.value.empty()) result = reply.value;
   }
   if (result) binding(Placeholder::result) = std::move(*result);
   if (!stopped_) stopped_ = std::move(unmet);

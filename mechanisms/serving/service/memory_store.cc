@@ -1,6 +1,7 @@
 #include "mechanisms/serving/service/memory_store.h"
 
 #include "mechanisms/core/containers/sized_value.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace serving {
 
@@ -18,7 +19,9 @@ Reply MemoryStore::execute(Step& step, const Request& request) {
   Reply reply;
   if (request.function == Function::scan) {
     for (auto at = values_.lower_bound(request.key);
-         at != values_.end() && at->first < request.value; ++at)
+         at != values_.end() && at->first < request.value &&
+         reply.items.size() < clients::kMaxScanRows;
+         ++at)
       reply.items.emplace_back(at->first, at->second.first);
     return reply;
   }

@@ -113,6 +113,7 @@ class Planner {
     if (call.function == Function::add && arguments.size() == 1) call.value = "1";
     if (!arguments.empty()) call.key = arguments[0];
     if (arguments.size() > 1) call.value = arguments[1];
+    else if (call.function == Function::scan) call.value = call.key + '\xff';
     return "";
   }
 
@@ -137,6 +138,8 @@ class Planner {
              (core::parse(operation, call.function) && kNamedOperations.contains(call.function));
     };
     if (find_function() && named_operations(offer).contains(call.function)) return "";
+    if (call.function == Function::scan && !offer.why_no_scans.empty())
+      return in_ticks(source.group) + " cannot scan: " + offer.why_no_scans;
     return in_ticks(source.group) + " has no " + in_ticks(operation) + "; it has " +
            list_operations(offer);
   }
@@ -245,8 +248,9 @@ class Planner {
 
   // Those that a handler calls by their own names.
   static constexpr core::Operations kNamedOperations{
-      Function::get, Function::put,    Function::del, Function::append, Function::create,
-      Function::add, Function::insert, Function::txn, Function::find,   Function::acquire};
+      Function::get,    Function::put,  Function::del,    Function::append,
+      Function::create, Function::add,  Function::insert, Function::txn,
+      Function::find,   Function::scan, Function::acquire};
 
   const core::Offer memory_{.operations = core::kStoreOperations};
   std::span<const core::Connection> connections_;

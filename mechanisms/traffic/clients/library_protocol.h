@@ -30,6 +30,7 @@
 
 #include "mechanisms/core/contract.h"
 #include "mechanisms/interfaces/call.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/interfaces/store/transaction.h"
 #include "mechanisms/traffic/clients/clients.h"
 #include "mechanisms/traffic/clients/metrics.h"
@@ -88,6 +89,8 @@ inline CallResult expired_session_result() {
 template <class Result>
 CallResult to_call_result(core::Function function, const Result& result) {
   using Status = decltype(Result::status);
+  if (function == core::Function::scan && result.status == Status::ok)
+    return {.rows = parse_rows(result.value.value_or(""))};
   const bool missing = function == core::Function::get && !result.value;
   if (result.status == Status::ok && !missing) return {.value = result.value.value_or("")};
   if (result.status == Status::mismatch) return {.status = CallStatus::mismatch};
@@ -156,9 +159,7 @@ class LibraryProtocol {
                      .expected = call.expected};
   }
   // Whether the outstanding operation can change anything.
-  static bool may_write(const Session& session) {
-    return session.wants.function != core::Function::get;
-  }
+  static bool may_write(const Session& session) { return !core::is_lookup(session.wants.function); }
   // `session.target` has not answered within the attempt's time. The call may have ended already.
   static void on_timeout(const Session&) {}
   // Whether the operation is a read that any server can answer, so that it can probe silent ones.

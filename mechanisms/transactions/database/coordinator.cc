@@ -83,9 +83,7 @@ void Database::run_next_access(Step& step, TransactionId id) {
     if (!run_application_step(step, id)) return;
   if (t.seen.size() == t.accesses.size()) return begin_commit(step, id);
   const Access next = next_access(t);
-  if (next.does == Op::scan && roster_.peers.size() > 1)
-    return abort_transaction(step, id, "a scan needs all keys in one database", false);
-  const core::NodeId place = database_for_key(next.key, roster_.peers);
+  const core::NodeId place = next_place(t);
   send_to(
       step, place,
       AccessRequest{
@@ -118,6 +116,11 @@ bool Database::run_application_step(Step& step, TransactionId id) {
   return true;
 }
 
+core::NodeId Database::next_place(const ActiveTransaction& t) const {
+  const Access& next = t.accesses[t.seen.size()];
+  return next.scans() ? roster_.peers[t.scanned] : database_for_key(next.key, roster_.peers);
+}
+
 // The application writes its computed result as a plain value.
 Access Database::next_access(const ActiveTransaction& t) const {
   Access next = t.accesses[t.seen.size()];
@@ -144,13 +147,19 @@ void Database::handle(Step& step, core::NodeId from, const AccessReply& m) {
   ActiveTransaction& t = it->second;
   const auto place = t.places.find(from);
   const bool expected = !t.voting && t.seen.size() < t.accesses.size() && place != t.places.end() &&
-                        m.place + 1 == place->second &&
-                        database_for_key(t.accesses[t.seen.size()].key, roster_.peers) == from &&
+                        m.place + 1 == place->second && next_place(t) == from &&
                         m.seen.access == next_access(t);
   if (!expected) return;  // A duplicate.
   if (m.seen.violates_expectation())
     return abort_transaction(step, m.id, m.seen.access.key + std::string(kUnexpectedValue), false);
   AccessResult result = m.seen;
+  if (result.access.scans()) {
+    t.rows.insert(t.rows.end(), result.rows.begin(), result.rows.end());
+    if (++t.scanned < roster_.peers.size()) return run_next_access(step, m.id);
+    t.scanned = 0;
+    result.rows = std::exchange(t.rows, {});
+    keep_first_rows(result.rows);
+  }
   if (const Access& asked = t.accesses[t.seen.size()]; asked.does == Op::change)
     result = {asked, true, m.seen.access.value, 0, {}};
   t.seen.push_back(std::move(result));
@@ -307,6 +316,8 @@ void Database::abort_transaction(Step& step, TransactionId id, const std::string
   // It keeps its age, so it eventually becomes the oldest and wins.
   ++t.attempts;
   t.seen.clear();
+  t.scanned = 0;
+  t.rows.clear();
   t.places.clear();
   t.awaited.clear();
   t.voting = false;

@@ -134,7 +134,10 @@ class Database {
     core::NodeId client = core::kNobody;
     std::uint64_t session = 0, serial = 0, writer = 0;
     std::vector<Access> accesses;
-    std::vector<AccessResult> seen;                // The results of completed accesses.
+    std::vector<AccessResult> seen;  // The results of completed accesses.
+    // A scan visits every database: how many have answered, and with what.
+    std::size_t scanned = 0;
+    std::vector<Row> rows;
     std::map<core::NodeId, std::uint32_t> places;  // The number of accesses on each database.
     TransactionId age = 0;
     std::uint32_t attempts = 1;
@@ -192,6 +195,7 @@ class Database {
   std::uint32_t computing_count() const;  // Of the transactions that need a core.
   void begin_transaction(Step& step, ActiveTransaction transaction, core::Duration after);
   void run_next_access(Step& step, TransactionId id);
+  core::NodeId next_place(const ActiveTransaction& t) const;
   Access next_access(const ActiveTransaction& transaction) const;
   bool run_application_step(Step& step, TransactionId id);
   bool meets_requirement(const ActiveTransaction& transaction, const Access& requirement) const;

@@ -20,7 +20,7 @@ inline constexpr core::Descriptor kDatabase{
                       .limit = 20}}},
     .workers = {.time = "time"},
     .provides = {core::Interface::store},
-    .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
+    .operations = core::kStoreOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},
     .costs = core::kDatabaseCosts,
 };

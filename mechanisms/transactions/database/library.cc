@@ -56,6 +56,8 @@ Statements first_statements(const Call& call) {
       if (std::int64_t amount = 0; !core::parse(call.value, amount)) return read_statements(call);
       return {{.does = Op::add, .key = call.key, .value = call.value},
               {.does = Op::get, .key = call.key, .value = ""}};
+    case Function::scan:
+      return {{.does = Op::between, .key = call.key, .value = call.value}};
     case Function::txn:
       return txn_statements(call);
     case Function::statements:
@@ -71,6 +73,13 @@ KeyValues values_read(const std::vector<AccessResult>& results) {
     if (result.access.reads() && !result.value.empty())
       values.emplace(result.access.key, decode_row(result.value));
   return values;
+}
+
+CallResult scan_result(const std::vector<AccessResult>& results) {
+  CallResult result;
+  for (const AccessResult& scan : results)
+    for (const Row& row : scan.rows) result.rows.emplace_back(row.key, decode_row(row.value));
+  return result;
 }
 
 // For clients::perform(): it reads `values`, and collects the writes as statements.
@@ -98,6 +107,7 @@ struct PerformResult {
 std::string LibraryProtocol::refusal(const Call& call) {
   if (call.function == Function::statements)
     return parse_accesses(call.value).empty() ? "does not understand the statements" : "";
+  if (call.function == Function::scan) return "";
   const bool is_txn = call.function == Function::txn;
   const std::vector<std::string> keys =
       is_txn ? clients::keys_of(clients::parse_accesses(call.value)) : std::vector{call.key};
@@ -126,12 +136,14 @@ std::optional<CallResult> LibraryProtocol::end_operation(core::Step&, Session& s
     // The expectations of a `txn` are the library's own, and fail only by a conflict.
     if (call.function == Function::statements && is_application_refusal(m.why))
       return CallResult{.status = CallStatus::mismatch};
-    if (call.function == Function::txn || call.function == Function::statements)
+    if (call.function == Function::txn || call.function == Function::statements ||
+        call.function == Function::scan)
       return CallResult{.status = CallStatus::aborted, .reason = "aborts a transaction: " + m.why};
     if (call.function != Function::put) session.own.accesses = read_statements(call);
     return std::nullopt;
   }
   if (call.function == Function::statements) return CallResult{.value = to_edn(m.seen, call.trace)};
+  if (call.function == Function::scan) return scan_result(m.seen);
   if (!m.seen.empty() && m.seen.front().access.does == Op::add)
     return CallResult{.value = m.seen.back().value};
 

@@ -1,5 +1,6 @@
 // The participant side of a database, which owns the keys: locks, versions, votes.
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/transactions/database/database.h"
 
 namespace transactions {
@@ -75,7 +76,7 @@ bool Database::lock(TransactionId id, Branch& branch, const Access& access) {
                            settings_.control == ConcurrencyControl::locking;
   if (!locks_reads && !(only_writers && access.writes())) return true;
   // Keys that do not exist yet cannot be locked, so a scan locks the whole table.
-  const bool whole = branch.keys_locked >= settings_.escalate_after || access.does == Op::scan;
+  const bool whole = branch.keys_locked >= settings_.escalate_after || access.scans();
   const LockMode mode = access.writes() ? LockMode::write : LockMode::read;
   if (whole) return locks_.lock(id, kWhole, mode);
   if (!locks_.lock(id, kWhole, access.writes() ? LockMode::intend_write : LockMode::intend_read))
@@ -134,9 +135,16 @@ AccessResult Database::perform_access(TransactionId id, Branch& branch, const Ac
     if (found.own) return branch.writer;
     return found.dirty == 0 ? found.writer : branches_.at(found.dirty).writer;
   };
-  if (access.does == Op::scan) {
-    for (const auto& [key, found] : data_.scan(id, access.key))
-      result.rows.push_back({key, *found.value, writer_of(found)});
+  if (access.scans()) {
+    const std::string until = access.scan_end();
+    const auto initial = roster_.initial_data.keys_between(
+        access.key, until, clients::kMaxScanRows, [this](const std::string& key) {
+          return database_for_key(key, roster_.peers) == roster_.self &&
+                 !data_.store().keys().contains(key);
+        });
+    for (const auto& [key, found] : data_.scan(id, access.key, until, initial))
+      if (!found.value->empty()) result.rows.push_back({key, *found.value, writer_of(found)});
+    keep_first_rows(result.rows);
     return result;
   }
   const bool reads = access.reads();
@@ -158,6 +166,7 @@ AccessResult Database::perform_access(TransactionId id, Branch& branch, const Ac
     case Op::change:
     case Op::require:
     case Op::scan:
+    case Op::between:
     case Op::at:
     case Op::rollback:
     case Op::as_of:

@@ -20,7 +20,8 @@ inline constexpr core::Descriptor kTable{
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
     .provides = {core::Interface::store},
-    .operations = {core::Function::get, core::Function::put, core::Function::find},
+    .operations = {core::Function::get, core::Function::put, core::Function::scan,
+                   core::Function::find},
     .properties = {core::Property::linearizable, core::Property::durable},
     .costs = core::kDatabaseCosts,
 };

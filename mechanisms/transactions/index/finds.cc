@@ -1,6 +1,7 @@
 // Finding rows by their value, and checking the tree that is used for it.
 #include <algorithm>
 
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/transactions/index/shard.h"
 
 namespace indexes {
@@ -26,16 +27,18 @@ void Shard::on_message(Step& step, core::NodeId from, const Query& m) {
     case QueryType::put:
       return handle_put(step, from, m);
     case QueryType::find:
+    case QueryType::scan:
       if (finds_.size() >= kMaxFinds) finds_.erase(finds_.begin());
       return start_find(step, finds_[m.operation_id()] = {from, m});
   }
 }
 
 void Shard::start_find(Step& step, PendingFind& find) {
-  const Search asked{.operation = find.query.operation_id(), .value = find.query.value};
+  Search asked{.operation = find.query.operation_id(), .value = find.query.value};
+  if (find.query.statement == QueryType::scan) asked.from = find.query.key;
   find.blocked = false;
   // No index has entries for initial rows, so every shard is asked for those.
-  if (!has_global_index() || is_initial_value(asked.value)) {
+  if (asked.from || !has_global_index() || is_initial_value(asked.value)) {
     find.awaited.insert(roster_.peers.begin(), roster_.peers.end());
     for (const core::NodeId shard : roster_.peers) step.send(shard, asked);
     return;
@@ -49,7 +52,17 @@ void Shard::start_find(Step& step, PendingFind& find) {
 }
 
 void Shard::on_message(Step& step, core::NodeId from, const Search& m) {
-  search(step, from, m, settings_.index == IndexType::local);
+  if (!m.from) return search(step, from, m, settings_.index == IndexType::local);
+  storage::look_up(step, *m.from);
+  clients::ScanRows rows;
+  for (auto row = data_.rows.lower_bound(*m.from); row != data_.rows.end() && row->first < m.value;
+       ++row)
+    rows.emplace_back(row->first, row->second.value);
+  for (std::string& key : initial_keys(*m.from, m.value, clients::kMaxScanRows))
+    rows.emplace_back(std::move(key), roster_.initial_data.value);
+  clients::finish_scan(rows);
+  step.count(metrics::kRead, static_cast<double>(rows.size()));
+  step.send(from, SearchReply{.operation = m.operation, .keys = {clients::format_rows(rows)}});
 }
 
 void Shard::search(Step& step, core::NodeId from, const Search& asked, bool in_tree) {

@@ -1,5 +1,7 @@
 #include "mechanisms/transactions/index/library.h"
 
+#include "mechanisms/interfaces/store/scan.h"
+
 namespace indexes {
 
 using core::Function;
@@ -21,9 +23,10 @@ Query LibraryProtocol::request(const Session& session) {
   const clients::KvOperation& wants = session.wants;
   if (wants.function == Function::find)
     return {session.process, session.own.serial, QueryType::find, "", wants.value};
-  return {session.process, session.own.serial,
-          wants.function == Function::put ? QueryType::put : QueryType::get, wants.key,
-          wants.value};
+  QueryType type = QueryType::get;
+  if (wants.function == Function::put) type = QueryType::put;
+  if (wants.function == Function::scan) type = QueryType::scan;
+  return {session.process, session.own.serial, type, wants.key, wants.value};
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from,
@@ -40,6 +43,13 @@ interfaces::CallResult LibraryProtocol::end_operation(core::Step& step, Session&
   if (call.function == Function::get) {
     if (m.found.empty()) return {.status = interfaces::CallStatus::absent};
     return {.value = m.found[0]};
+  }
+  if (call.function == Function::scan) {
+    interfaces::CallResult result;
+    for (const std::string& of_shard : m.found)
+      for (auto& row : clients::parse_rows(of_shard)) result.rows.push_back(std::move(row));
+    clients::finish_scan(result.rows);
+    return result;
   }
   step.timing(call.function == Function::put ? metrics::kWriteTime : metrics::kFindTime,
               core::to_ms(step.now - session.began));

@@ -21,8 +21,11 @@ enum class QueryType : std::uint8_t {
   get,  // The value of a key.
   put,
   find,  // The keys of all rows that have a value.
+  scan,  // The rows from the key up to the value.
 };
-constexpr auto names(QueryType) { return std::array<std::string_view, 3>{"get", "put", "find"}; }
+constexpr auto names(QueryType) {
+  return std::array<std::string_view, 4>{"get", "put", "find", "scan"};
+}
 
 struct Query {
   std::uint64_t session{}, serial{};
@@ -55,11 +58,12 @@ struct QueryReply {
 struct Search {
   std::uint64_t operation{};
   std::string value;
-  FIELDS(Search, operation, value)
+  std::optional<std::string> from{};  // Instead: which are from this key up to `value`?
+  FIELDS(Search, operation, value, from)
 };
 struct SearchReply {
   std::uint64_t operation{};
-  std::vector<std::string> keys;
+  std::vector<std::string> keys;  // For a scan, all rows in one text: clients::format_rows().
   static constexpr bool kReply = true;
   FIELDS(SearchReply, operation, keys)
 };

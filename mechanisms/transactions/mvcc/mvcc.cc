@@ -76,22 +76,26 @@ Mvcc::ReadResult Mvcc::peek(Id id, const std::string& key) const {
 }
 
 bool Mvcc::Transaction::has_read(const std::string& key) const {
-  return reads.count(key) > 0 || std::any_of(scans.begin(), scans.end(), [&](const auto& prefix) {
-           return key.starts_with(prefix);
+  return reads.count(key) > 0 || std::any_of(scans.begin(), scans.end(), [&](const auto& range) {
+           return range.first <= key && key < range.second;
          });
 }
 
-std::vector<std::pair<std::string, Mvcc::ReadResult>> Mvcc::scan(Id id, const std::string& prefix) {
-  const auto committed = store_.keys_with_prefix(prefix);
+std::vector<std::pair<std::string, Mvcc::ReadResult>> Mvcc::scan(
+    Id id, const std::string& from, const std::string& until,
+    const std::vector<std::string>& initial_keys) {
+  if (until <= from) return {};
+  const auto committed = store_.index().keys_in_range(from, until);
   std::set<std::string> keys(committed.begin(), committed.end());
+  keys.insert(initial_keys.begin(), initial_keys.end());
   for (const auto& [other_id, other] : active_)
-    for (auto it = other.changes.lower_bound(prefix);
-         it != other.changes.end() && it->first.starts_with(prefix); ++it)
+    for (auto it = other.changes.lower_bound(from); it != other.changes.end() && it->first < until;
+         ++it)
       keys.insert(it->first);
   std::vector<std::pair<std::string, ReadResult>> rows;
   for (const auto& key : keys)
     if (ReadResult found = read(id, key); found.value) rows.emplace_back(key, std::move(found));
-  if (isolation_ == Isolation::serializable) active_.at(id).scans.insert(prefix);
+  if (isolation_ == Isolation::serializable) active_.at(id).scans.emplace(from, until);
   return rows;
 }
 

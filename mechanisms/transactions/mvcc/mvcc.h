@@ -79,8 +79,11 @@ class Mvcc {
   void begin(Id id);
   bool is_active(Id id) const { return active_.count(id) > 0; }
   ReadResult read(Id id, const std::string& key);
-  // All keys with this prefix. Serializable transactions also detect keys inserted later.
-  std::vector<std::pair<std::string, ReadResult>> scan(Id id, const std::string& prefix);
+  // All keys in [from, until), of the initial ones only those given. Serializable transactions also
+  // detect keys inserted later.
+  std::vector<std::pair<std::string, ReadResult>> scan(
+      Id id, const std::string& from, const std::string& until,
+      const std::vector<std::string>& initial_keys = {});
   // The same, without side effects.
   ReadResult peek(Id id, const std::string& key) const;
   void write(Id id, const std::string& key, Change change);
@@ -111,7 +114,8 @@ class Mvcc {
     Timestamp snapshot = 0;
     // From a counter of all begins and ends. `ended` is 0 while it runs.
     std::uint64_t began = 0, ended = 0;
-    std::set<std::string> reads, scans;
+    std::set<std::string> reads;
+    std::set<std::pair<std::string, std::string>> scans;  // From, until.
     bool has_read(const std::string& key) const;
     std::map<std::string, std::vector<Change>> changes;
     std::set<Id> missed, missed_by;  // Whose writes it did not see; who did not see its writes.

@@ -59,12 +59,6 @@ std::vector<core::KeyState> IndexedVersionStore::version_chains() const {
   return chains;
 }
 
-std::vector<std::string> IndexedVersionStore::keys_with_prefix(const std::string& prefix) const {
-  std::string behind = prefix;  // The smallest string past this prefix.
-  if (!behind.empty()) ++behind.back();
-  return index_.keys_in_range(prefix, behind);
-}
-
 void VersionStore::collect_garbage(Timestamp oldest) {
   for (auto& [key, versions] : keys_) {
     const auto next = first_version_after(versions, oldest);

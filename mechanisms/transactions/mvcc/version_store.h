@@ -53,8 +53,6 @@ class IndexedVersionStore : VersionStore {
       VersionStore::set_initial_data, VersionStore::version_count;
   void write(const std::string& key, Version version);
 
-  // All keys with this prefix, regardless of their versions.
-  std::vector<std::string> keys_with_prefix(const std::string& prefix) const;
   // The keys that were written last, each with its newest versions in a row: `90 <- 95 <- 100`.
   std::vector<core::KeyState> version_chains() const;
   const BPlusTree& index() const { return index_; }

@@ -23,7 +23,7 @@ inline constexpr core::Descriptor kSpanner{
                       .limit = 250}}},
     .provides = {core::Interface::store},
     .uses = {core::Interface::clock},
-    .operations = core::kAtomicOperations | core::Operations{core::Function::statements},
+    .operations = core::kStoreOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .has_routing_table = true,

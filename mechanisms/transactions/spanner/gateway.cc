@@ -47,14 +47,15 @@ void Spanner::handle(Step& step, core::NodeId from, const TransactionRequest& m)
                                             .seen = {},
                                             .why = "it has no key",
                                             .life = 0});
-  if (std::any_of(m.accesses.begin(), m.accesses.end(),
-                  [](const Access& access) { return access.does == Op::scan; }))
-    return step.send(from, TransactionReply{.session = m.session,
-                                            .serial = m.serial,
-                                            .ending = TransactionStatus::aborted,
-                                            .seen = {},
-                                            .why = "keys are spread by hash: no scans",
-                                            .life = 0});
+  if (std::ranges::any_of(m.accesses, &Access::scans) &&
+      std::ranges::any_of(m.accesses, &Access::writes))
+    return step.send(from,
+                     TransactionReply{.session = m.session,
+                                      .serial = m.serial,
+                                      .ending = TransactionStatus::aborted,
+                                      .seen = {},
+                                      .why = "only a transaction that writes nothing can scan",
+                                      .life = 0});
   if (std::none_of(m.accesses.begin(), m.accesses.end(),
                    [](const Access& access) { return access.writes(); })) {
     const TransactionId id = new_id(step);

@@ -41,7 +41,8 @@ struct ReadOnlyTransaction {  // One that only reads.
   TransactionRequest request;
   Timestamp at = 0, limit = 0;
   std::uint32_t attempts = 1;
-  std::map<std::uint32_t, ReadResult> found;  // By access.
+  std::map<std::uint32_t, ReadResult> found;   // By access.
+  std::map<std::uint32_t, ScannedRows> scans;  // Likewise: all their parts so far.
   friend bool operator==(const ReadOnlyTransaction&, const ReadOnlyTransaction&) = default;
 };
 

@@ -167,7 +167,7 @@ void Spanner::grant_lock(Step& step, RangeId range, TransactionId id) {
   send_to(step, it->second.gateway,
           Locked{.id = id,
                  .number = lock.number,
-                 .found = read(find_tablet(range)->data(), lock.key, ~Timestamp{0}),
+                 .found = read_key(find_tablet(range)->data(), lock.key, ~Timestamp{0}),
                  .refused = "",
                  .branch = it->second.id});
 }

@@ -84,12 +84,24 @@ struct Inquire {
   FIELDS(Inquire, id, anchor, key)
 };
 
+// A scan visits the ranges in order, all at its transaction's timestamp.
+struct ScanPart {
+  std::string until{};  // The first key after the scan.
+  std::string point{};  // Where this part begins (partitioning/point.h). It ends with that range.
+  FIELDS(ScanPart, until, point)
+};
+struct ScannedRows {
+  std::string point{}, next{};  // Of this part and of the next; empty: there is no next.
+  std::vector<transactions::Row> rows{};
+  FIELDS(ScannedRows, point, next, rows)
+};
 struct ReadKey {
   TransactionId id{};
   std::uint32_t number{};
   std::string key;
   Timestamp at{}, limit{};  // The uncertainty interval: a write in it may have preceded the read.
-  FIELDS(ReadKey, id, number, key, at, limit)
+  std::optional<ScanPart> scan{};
+  FIELDS(ReadKey, id, number, key, at, limit, scan)
 };
 struct ReadReply {
   TransactionId id{};
@@ -98,7 +110,8 @@ struct ReadReply {
   ReadResult found;
   Timestamp restart{};  // Retry the read at this timestamp; 0: this is the result.
   static constexpr bool kReply = true;
-  FIELDS(ReadReply, id, number, at, found, restart)
+  std::optional<ScannedRows> scanned{};
+  FIELDS(ReadReply, id, number, at, found, restart, scanned)
 };
 // The versions that this read needs have been collected.
 struct TooOld {

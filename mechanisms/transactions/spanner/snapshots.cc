@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/store/scan.h"
 #include "mechanisms/transactions/spanner/spanner.h"
 
 namespace spanner {
@@ -52,17 +53,41 @@ void Spanner::send_reads(Step& step, TransactionId id) {
   if (reading.at == 0 && true_time_now(step)) return begin_read_only(step, id);
   if (reading.at == 0) return;
   const auto& accesses = reading.request.accesses;
-  for (std::uint32_t i = 0; i < accesses.size(); ++i) {
-    if (accesses[i].is_application_step() || reading.found.count(i) > 0) continue;
-    const bool here = settings_.read_at == ReadPreference::nearest &&
-                      find_tablet(range_of(accesses[i].key)) != nullptr;
-    send_to(step, here ? id_ : leader_of(accesses[i].key),
-            ReadKey{.id = id,
-                    .number = i,
-                    .key = accesses[i].key,
-                    .at = reading.at,
-                    .limit = reading.limit});
+  for (std::uint32_t i = 0; i < accesses.size(); ++i)
+    if (!accesses[i].is_application_step() && !reading.found.contains(i)) send_read(step, id, i);
+}
+
+void Spanner::send_read(Step& step, TransactionId id, std::uint32_t number) {
+  ReadOnlyTransaction& reading = reading_.at(id);
+  const Access& access = reading.request.accesses[number];
+  ReadKey read{
+      .id = id, .number = number, .key = access.key, .at = reading.at, .limit = reading.limit};
+  if (access.scans()) {
+    // With hashed keys, every range has some of them.
+    const bool is_ordered = ranges().directory().table().order == partitioning::KeyOrder::key;
+    const auto part =
+        reading.scans.try_emplace(number, ScannedRows{.next = is_ordered ? access.key : ""}).first;
+    read.scan = {.until = access.scan_end(), .point = part->second.next};
   }
+  const RangeId range = read.scan ? range_at(read.scan->point) : range_of(read.key);
+  const bool here = settings_.read_at == ReadPreference::nearest && find_tablet(range) != nullptr;
+  send_to(step, here ? id_ : leader_of(range), read);
+}
+
+// Returns whether the scan is complete.
+bool Spanner::add_scanned_rows(Step& step, const ReadReply& m) {
+  ReadOnlyTransaction& reading = reading_.at(m.id);
+  const auto scan = reading.scans.find(m.number);
+  const bool is_duplicate = scan == reading.scans.end() || scan->second.next != m.scanned->point ||
+                            reading.found.contains(m.number);
+  if (is_duplicate) return false;
+  std::vector<transactions::Row>& rows = scan->second.rows;
+  rows.insert(rows.end(), m.scanned->rows.begin(), m.scanned->rows.end());
+  transactions::keep_first_rows(rows);
+  scan->second.next = m.scanned->next;
+  if (m.scanned->next.empty()) return true;
+  send_read(step, m.id, m.number);
+  return false;
 }
 
 void Spanner::handle(Step& step, core::NodeId, const ReadReply& m) {
@@ -74,10 +99,11 @@ void Spanner::handle(Step& step, core::NodeId, const ReadReply& m) {
     step.count(metrics::kRestarts);
     reading.at = m.restart;
     reading.found.clear();
+    reading.scans.clear();
     return send_reads(step, m.id);
   }
   const auto& accesses = reading.request.accesses;
-  if (m.number >= accesses.size()) return;
+  if (m.number >= accesses.size() || (m.scanned && !add_scanned_rows(step, m))) return;
   reading.found[m.number] = m.found;
   std::vector<AccessResult> results;
   for (std::uint32_t i = 0; i < accesses.size(); ++i) {
@@ -87,6 +113,7 @@ void Spanner::handle(Step& step, core::NodeId, const ReadReply& m) {
     else
       results.push_back(
           {accesses[i], found->second.there, found->second.value, found->second.writer});
+    if (accesses[i].scans()) results.back().rows = reading.scans[i].rows;
   }
   const TransactionRequest& asked = reading.request;
   const bool met =
@@ -124,9 +151,12 @@ void Spanner::serve_reads(Step& step) {
 // False if it must wait: an unfinished transaction with an earlier timestamp may have to be
 // visible.
 bool Spanner::try_serve_read(Step& step, const PendingRead& pending_read) {
-  const RangeId range = range_of(pending_read.read.key);
+  const std::optional<ScanPart>& part = pending_read.read.scan;
+  const std::string point = part ? part->point : point_of(pending_read.read.key);
+  const RangeId range = range_at(point);
   const Tablet* const tablet = find_tablet(range);
-  if (tablet == nullptr || !tablet->shape().serves_key(pending_read.read.key)) return false;
+  if (tablet == nullptr || tablet->shape().frozen || !tablet->shape().span.contains(point))
+    return false;
   const TabletState& data = tablet->data();
   const Timestamp at = pending_read.read.at;
   if (at < data.gc_horizon()) {
@@ -141,7 +171,7 @@ bool Spanner::try_serve_read(Step& step, const PendingRead& pending_read) {
     const bool unsure =
         std::any_of(data.prepared().begin(), data.prepared().end(), [&](const auto& other) {
           return other.second.at <= pending_read.read.limit &&
-                 other.second.writes.count(pending_read.read.key) > 0;
+                 (part || other.second.writes.contains(pending_read.read.key));
         });
     if (open || unsure || (at >= data.lease().until && !settings_.flaws.keep_lease)) return false;
     led->last = std::max(led->last, at);
@@ -153,15 +183,46 @@ bool Spanner::try_serve_read(Step& step, const PendingRead& pending_read) {
     step.count(metrics::kLocalReads);
   }
   storage::look_up(step, pending_read.read.key);
+  if (part) {
+    send_to(step, pending_read.from, scan(data, pending_read.read));
+    return true;
+  }
   const Timestamp restart =
       data.first_write_between(pending_read.read.key, at, pending_read.read.limit);
   send_to(step, pending_read.from,
           ReadReply{.id = pending_read.read.id,
                     .number = pending_read.read.number,
                     .at = at,
-                    .found = read(data, pending_read.read.key, at),
+                    .found = read_key(data, pending_read.read.key, at),
                     .restart = restart});
   return true;
+}
+
+ReadReply Spanner::scan(const TabletState& data, const ReadKey& read) const {
+  const auto& [until, point] = *read.scan;
+  const partitioning::Range points{point, data.shape().span.until};
+  const bool is_last = data.shape().order == partitioning::KeyOrder::key && points.until >= until;
+  ScannedRows scanned{.point = point, .next = is_last ? "" : points.until};
+  Timestamp restart = 0;
+  const auto& written = data.version_store().keys();
+  std::vector<std::string> keys = initial_data_.keys_between(
+      read.key, until, clients::kMaxScanRows, [&](const std::string& key) {
+        return points.contains(point_of(key)) && !written.contains(key);
+      });
+  for (auto it = written.lower_bound(read.key); it != written.end() && it->first < until; ++it)
+    if (points.contains(point_of(it->first))) keys.push_back(it->first);
+  for (const std::string& key : keys) {
+    restart = std::max(restart, data.first_write_between(key, read.at, read.limit));
+    if (const ReadResult found = read_key(data, key, read.at); !found.value.empty())
+      scanned.rows.push_back({.key = key, .value = found.value, .writer = found.writer});
+  }
+  transactions::keep_first_rows(scanned.rows);
+  return {.id = read.id,
+          .number = read.number,
+          .at = read.at,
+          .found = {},
+          .restart = restart,
+          .scanned = std::move(scanned)};
 }
 
 // Section 4.1.3, t-safe: the timestamp up to which a copy is complete. The leader promises to add

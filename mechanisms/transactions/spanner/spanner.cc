@@ -109,20 +109,22 @@ void Spanner::list_rows(storage::Listing& rows) const {
     transactions::list_newest_rows(find_tablet(range)->data().version_store().keys(), rows);
 }
 
-ReadResult Spanner::read(const TabletState& data, const std::string& key, Timestamp at) const {
+ReadResult Spanner::read_key(const TabletState& data, const std::string& key, Timestamp at) const {
   ReadResult found = data.read(key, at);
   if (!found.there && initial_data_.contains(key))
     found = {.there = true, .value = initial_data_.value};
   return found;
 }
 
-RangeId Spanner::range_of(const std::string& key) const {
-  const auto& table = ranges().directory().table();
-  return table.find(partitioning::point_of(table.order, key))->id;
+std::string Spanner::point_of(const std::string& key) const {
+  return partitioning::point_of(ranges().directory().table().order, key);
 }
 
-core::NodeId Spanner::leader_of(const std::string& key) const {
-  const RangeId range = range_of(key);
+RangeId Spanner::range_at(const std::string& point) const {
+  return ranges().directory().table().find(point)->id;
+}
+
+core::NodeId Spanner::leader_of(RangeId range) const {
   if (const Tablet* const tablet = find_tablet(range); tablet != nullptr &&
                                                        tablet->shape().version > 0 &&
                                                        tablet->server().leader() != core::kNobody)

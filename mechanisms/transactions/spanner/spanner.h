@@ -202,6 +202,9 @@ class Spanner {
   void handle(Step& step, core::NodeId from, const ClosedTimestamps& m);
   void begin_read_only(Step& step, TransactionId id);
   void send_reads(Step& step, TransactionId id);
+  void send_read(Step& step, TransactionId id, std::uint32_t number);
+  bool add_scanned_rows(Step& step, const ReadReply& m);
+  ReadReply scan(const TabletState& data, const ReadKey& read) const;
   bool try_serve_read(Step& step, const PendingRead& pending_read);
   void serve_reads(Step& step);
   void close_timestamps(Step& step);
@@ -222,9 +225,12 @@ class Spanner {
     else if (to != core::kNobody) step.send(to, message);
   }
   std::optional<TrueTimeInterval> true_time_now(const Step& step) const;
-  RangeId range_of(const std::string& key) const;
-  ReadResult read(const TabletState& data, const std::string& key, Timestamp at) const;
-  core::NodeId leader_of(const std::string& key) const;
+  std::string point_of(const std::string& key) const;
+  RangeId range_at(const std::string& point) const;
+  RangeId range_of(const std::string& key) const { return range_at(point_of(key)); }
+  ReadResult read_key(const TabletState& data, const std::string& key, Timestamp at) const;
+  core::NodeId leader_of(RangeId range) const;
+  core::NodeId leader_of(const std::string& key) const { return leader_of(range_of(key)); }
   const Tablet* find_tablet(RangeId range) const { return ranges().find(range); }
   bool propose(Step& step, RangeId range, const core::Packed& command);
   TransactionId new_id(Step& step);

@@ -53,10 +53,10 @@ TEST(Mvcc, ReadUncommittedSeesUncommittedWrites) {
   put(data, 1, "x2", "more");
   EXPECT_EQ(read(data, 2, "x"), "new");
   EXPECT_EQ(data.read(2, "x").dirty, 1u);
-  EXPECT_EQ(data.scan(2, "x").size(), 2u);
+  EXPECT_EQ(data.scan(2, "x", "y").size(), 2u);
   data.abort(1);
   EXPECT_EQ(read(data, 2, "x"), "old");
-  EXPECT_EQ(data.scan(2, "x").size(), 1u);
+  EXPECT_EQ(data.scan(2, "x", "y").size(), 1u);
 }
 
 // The anomaly comes from keys that did not exist when both scanned.
@@ -65,7 +65,7 @@ TEST(Mvcc, ASerializableScanNoticesKeysThatComeLater) {
     Mvcc data = holding(isolation, {{"a1", "1"}, {"b1", "1"}});
     data.begin(1);
     data.begin(2);
-    EXPECT_EQ(data.scan(1, "a").size() + data.scan(2, "a").size(), 2u);
+    EXPECT_EQ(data.scan(1, "a", "b").size() + data.scan(2, "a", "b").size(), 2u);
     put(data, 1, "a2", "1");
     put(data, 2, "a3", "1");
     EXPECT_TRUE(commit(data, 1));
