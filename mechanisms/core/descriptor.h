@@ -110,7 +110,8 @@ struct Descriptor {
   bool routes_to_cells = false;
   // Each node stands beside one of the group that its line leads to, and handles that node's calls.
   bool is_sidecar = false;
-  bool sees_all_writes = false;  // To the store behind it, so nobody may go around it.
+  bool sees_all_writes = false;    // To the store behind it, so nobody may go around it.
+  bool reads_change_feed = false;  // Of the store that its line leads to.
   Costs costs{};
 
   // A line to it carries none of the caller's requests.

@@ -107,6 +107,7 @@ struct Effects {
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
   Effort effort;
+  bool is_one_record = false;  // A torn write keeps all of `writes` or none.
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
@@ -152,6 +153,7 @@ struct Effects {
     operations.clear();
     parts.clear();
     effort = {};
+    is_one_record = false;
   }
 };
 

@@ -56,6 +56,9 @@ using Properties = EnumSet<Property>;
 // Stands for the operations of the store interface where endpoints are named.
 inline constexpr std::string_view kStoreRequests = "store";
 
+// The topic of a store's changes in its own broker. In any other, the topic has the store's name.
+inline constexpr std::string_view kChangesTopic = "changes";
+
 // Whether an endpoint has a property, and the group that decides it.
 struct Guarantee {
   std::string endpoint;  // Or kStoreRequests.
@@ -77,6 +80,9 @@ struct Offer {
   bool has_routing_table = false;     // Its callers can fetch a table of which node has which keys.
   storage::InitialData initial_data{};  // Of the store that serves its gets.
   std::string why_no_scans{};           // As in its descriptor.
+  bool has_local_store = false;         // It is a store itself, and not something in front of one.
+  std::string
+      feed_of{};  // For the broker that a store has brought for its subscribers: that store.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.
   std::string connection_defaults{};
   std::vector<Guarantee> guarantees{};

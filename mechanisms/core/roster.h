@@ -34,6 +34,8 @@ struct Connection {
   std::size_t port = 0;   // For a sidecar: which of its service's connections this one carries.
   // Only its client library uses it, so the node's own code does not see it.
   bool is_auxiliary() const { return reports_telemetry || authenticates; }
+  // What a handler of its messages calls it: `db` in `db.changes`.
+  const std::string& source_name() const { return offer.feed_of.empty() ? group : offer.feed_of; }
   friend bool operator==(const Connection&, const Connection&) = default;
 };
 
@@ -56,6 +58,7 @@ struct Roster {
   std::vector<NodeId> collectors{};
   NodeId identity = kNobody;  // Likewise, that of its identity provider: interfaces/identity.h.
   storage::InitialData initial_data{};  // For a store: that of its shard.
+  std::size_t feed_readers = 0;         // For a store: how many nodes read its change feed.
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {

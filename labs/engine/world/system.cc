@@ -6,6 +6,7 @@
 
 #include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/connected_kind.h"
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/machine/machine.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
@@ -63,10 +64,6 @@ std::string describe_group(const Group& group) {
          (group.name == group.kind->name ? "" : " (" + group.kind->name + ")");
 }
 
-bool is_connected_to(const Group& from, const Group& to) {
-  return std::find(from.to.begin(), from.to.end(), to.name) != from.to.end();
-}
-
 // The first group whose requests never reach a group that can answer by itself; null if there is
 // none.
 const Group* find_unserved_group(const System& system) {
@@ -76,7 +73,7 @@ const Group* find_unserved_group(const System& system) {
   for (bool more = true; std::exchange(more, false);)
     for (std::size_t from = 0; from < groups.size(); ++from)
       for (std::size_t to = 0; to < groups.size() && !served[from]; ++to)
-        if (served[to] && is_connected_to(groups[from], groups[to])) served[from] = more = true;
+        if (served[to] && has_line(groups[from], groups[to])) served[from] = more = true;
   const auto first =
       static_cast<std::size_t>(std::find(served.begin(), served.end(), false) - served.begin());
   return first == groups.size() ? nullptr : &groups[first];
@@ -109,7 +106,7 @@ WiringError missing_upstream_error(const System& system, const std::vector<const
 std::string sharding_error(const System& system, const Group& group) {
   if (group.shards == 1) return "";
   const auto is_accompanied = [&](const Group& store) {
-    return is_connected_to(group, store) && accompanies_each_shard(group, store);
+    return has_line(group, store) && accompanies_each_shard(group, store);
   };
   if (!can_be_sharded(*group.kind) && std::ranges::none_of(system.groups, is_accompanied))
     return describe_group(group) +
@@ -132,8 +129,8 @@ std::vector<const Group*> store_path(const System& system, const Group& group) {
   std::vector<const Group*> path{&group};
   for (std::size_t i = 0; i < path.size(); ++i)
     for (const Group& next : system.groups)
-      if (is_connected_to(*path[i], next) && next.contract.offer.is_store() &&
-          std::ranges::count(path, &next) == 0)
+      if (has_line(*path[i], next) && !is_feed_line(*path[i], next) &&
+          next.contract.offer.is_store() && std::ranges::count(path, &next) == 0)
         path.push_back(&next);
   return path;
 }
@@ -170,7 +167,7 @@ std::string bypass_error(const System& system, const Group& guard) {
   const std::vector<const Group*> path = store_path(system, guard);
   for (const Group* store : std::span(path).subspan(1))
     for (const Group& caller : system.groups)
-      if (caller.kind->calls_interfaces() && is_connected_to(caller, *store) &&
+      if (caller.kind->calls_interfaces() && has_line(caller, *store) &&
           std::ranges::count(path, &caller) == 0)
         return describe_group(guard) + " would miss what `" + caller.name + "` writes to `" +
                store->name + "`. Connect `" + caller.name + "` to `" + guard.name + "` instead";
@@ -278,9 +275,12 @@ std::uint64_t Group::data_per_node() const {
       std::min(bytes * copies() / static_cast<double>(count), static_cast<double>(kMaxData)));
 }
 
-storage::InitialData Group::initial_data() const {
+storage::InitialData Group::initial_data(std::optional<std::size_t> shard) const {
   if (preload == 0) return {};
-  return {.keys = preload, .value = preload_value};
+  return {.keys = preload,
+          .value = preload_value,
+          .shard = static_cast<std::uint32_t>(shard.value_or(0)),
+          .shards = static_cast<std::uint32_t>(shard ? shards : 1)};
 }
 
 void Group::change_machine(const std::string& setting, const std::string& value) {
@@ -311,6 +311,7 @@ std::string connection_error(const Group& from, const Group& to,
   if (from.kind->transport != nullptr) return "";
   if (to.kind->descriptor.is_sidecar)
     return "nobody calls " + describe_group(to) + " by name. Calls to its service go through it";
+  if (is_feed_line(from, to)) return "";  // Its companions are checked.
   if (auto why = is_subscription(from, to) ? cell_error(to, from) : cell_error(from, to);
       !why.empty())
     return why;
@@ -375,13 +376,13 @@ WiringError find_wiring_error(const System& system, const std::vector<const Kind
   }
   for (const Group& from : system.groups)
     for (const Group& to : system.groups)
-      if (is_connected_to(from, to))
+      if (has_line(from, to))
         if (auto why = connection_error(from, to, kinds); !why.empty())
           return {why, from.name, connection_prefix(to.name)};
   for (const Group& group : system.groups)
     for (const auto& awaited : group.kind->awaits) {
       const auto is_target = [&](const Group& other) {
-        return is_connected_to(other, group) && sends_message(*other.kind, awaited);
+        return has_line(other, group) && sends_message(*other.kind, awaited);
       };
       if (std::any_of(system.groups.begin(), system.groups.end(), is_target)) continue;
       return {describe_group(group) + " needs a " + awaited.name +

@@ -81,7 +81,7 @@ struct Group {
   // On how many nodes of a shard each key is kept.
   double copies() const;
   std::uint64_t data_per_node() const;
-  storage::InitialData initial_data() const;  // Of all its shards.
+  storage::InitialData initial_data(std::optional<std::size_t> shard = {}) const;
   std::size_t cluster_count() const { return cells * shards; }
   std::size_t shard_size() const { return count / cluster_count(); }
 };

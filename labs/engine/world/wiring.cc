@@ -5,6 +5,7 @@
 
 #include "labs/engine/world/connected_kind.h"
 #include "labs/engine/world/connected_node.h"
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/regions/deployment.h"
 
@@ -12,10 +13,6 @@ namespace world {
 namespace {
 
 using core::Property;
-
-bool has_line(const Group& from, const Group& to) {
-  return std::ranges::count(from.to, to.name) > 0;
-}
 
 core::Guarantee declared_guarantee(const Group& group, Property property) {
   const core::Descriptor& descriptor = group.kind->descriptor;
@@ -68,9 +65,9 @@ std::vector<core::Connection> drawn_connections(const System& system, const Grou
     return std::ranges::find(connections, other.name, &core::Connection::group);
   };
   for (const std::string& name : group.to)
-    if (const Group* callee = system.find(name); callee != nullptr &&
-                                                 !is_subscription(group, *callee) &&
-                                                 connection_to(*callee) == connections.end())
+    if (const Group* callee = system.find(name);
+        callee != nullptr && !is_subscription(group, *callee) && !is_feed_line(group, *callee) &&
+        connection_to(*callee) == connections.end())
       connections.push_back(make_outgoing_connection(system, group, *callee));
   for (const Group& topic : system.groups) {
     if (!has_line(topic, group) || !is_subscription(topic, group)) continue;
@@ -115,7 +112,8 @@ std::vector<core::Connection> connections_of(const System& system, const Group& 
 
 // The topics of this group that others publish or subscribe to.
 std::vector<std::string> topics_in_use(const System& system, const Group& topic) {
-  std::set<std::string> topics;
+  const std::vector<std::string> of_stores = change_topics(system, topic);
+  std::set<std::string> topics(of_stores.begin(), of_stores.end());
   for (const Group& group : system.groups)
     for (const core::Contract::Reference& reference : group.contract.references)
       if (reference.group == topic.name && !reference.topic.empty()) topics.insert(reference.topic);
@@ -154,7 +152,7 @@ bool update_contract(const System& system, Group& group) {
     connection.offer = offer;
   }
   core::Contract contract = contract_of(group);
-  if (group.kind->has_local_store) contract.offer.initial_data = group.initial_data();
+  add_store_offer(system, group, contract.offer);
   if (ignores_tokens(system, group)) contract.offer.connection_defaults += " pass_token=false";
   depend_on_controller(system, group, contract.offer);
   if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
@@ -192,8 +190,8 @@ void add_named_lines(System& system, Group& group) {
     if (other == system.groups.end()) continue;
     Group& from = reference.subscribes ? *other : group;
     const Group& to = reference.subscribes ? group : *other;
-    if (!has_line(from, to) && is_subscription(from, to) == reference.subscribes)
-      from.to.push_back(to.name);
+    const bool subscribes = is_subscription(from, to) || is_feed_line(from, to);
+    if (!has_line(from, to) && subscribes == reference.subscribes) from.to.push_back(to.name);
   }
 }
 
@@ -243,6 +241,10 @@ core::Contract contract_of(const Group& group) {
       group_context(group.name, group.shard_size(), group.connections, declared_offer(group)));
 }
 
+bool has_line(const Group& from, const Group& to) {
+  return std::ranges::count(from.to, to.name) > 0;
+}
+
 bool is_subscription(const Group& from, const Group& to) {
   return from.kind->descriptor.provides.contains(core::Interface::topic) &&
          from.kind->library != nullptr && to.kind->calls_interfaces();
@@ -252,11 +254,11 @@ bool can_be_sharded(const Kind& kind) {
   return kind.library != nullptr && kind.descriptor.operations.contains(core::Function::get);
 }
 
-void add_implied_parts(System& system,
-                       const std::function<const Kind*(std::string_view)>& find_kind) {
+void add_implied_parts(System& system, const KindFinder& find_kind) {
   align_sidecars(system);
   for (Group& group : system.groups)
     if (group.kind->calls_interfaces()) add_named_lines(system, group);
+  add_store_companions(system, find_kind);
   for (std::size_t i = 0; i < system.groups.size(); ++i)
     if (lacks_companion(system, system.groups[i]))
       if (const Kind* const kind = find_kind(system.groups[i].kind->descriptor.companion.kind))

@@ -7,6 +7,10 @@
 
 namespace world {
 
+using KindFinder = std::function<const Kind*(std::string_view)>;
+
+bool has_line(const Group& from, const Group& to);
+
 // Whether a line between these groups makes `to` a subscriber of `from`, rather than its callee.
 bool is_subscription(const Group& from, const Group& to);
 
@@ -15,8 +19,7 @@ bool can_be_sharded(const Kind& kind);
 
 // Adds a line for each group that a handler names, and the companion of each group that needs one,
 // such as a log's controller. Companions come last, so the other nodes keep their numbers.
-void add_implied_parts(System& system,
-                       const std::function<const Kind*(std::string_view)>& find_kind);
+void add_implied_parts(System& system, const KindFinder& find_kind);
 
 // What its kind says of it, with its present settings and connections.
 core::Contract contract_of(const Group& group);

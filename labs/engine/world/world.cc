@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "labs/engine/world/crypto/host_crypto.h"
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/node_selection.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
@@ -100,9 +101,8 @@ void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
                       .names = names,
                       .group = group.name,
                       .locations = locations(),
-                      .initial_data = group.initial_data()};
-  roster.initial_data.shard = static_cast<std::uint32_t>(shard);
-  roster.initial_data.shards = static_cast<std::uint32_t>(group.shards);
+                      .initial_data = group.initial_data(shard),
+                      .feed_readers = count_feed_readers(system_, group)};
   for (std::size_t i = 1; i <= group.shard_size(); ++i)
     roster.peers.emplace_back(slots_.size() + i);
   for (core::Connection& connection : roster.upstream) {
@@ -426,12 +426,13 @@ void World::tear_write(NodeSlot& s) {
   std::size_t total = 0;
   for (const PendingEffects& item : s.pending) total += item.effects.writes.size();
   std::size_t left = total / 2;
-  for (const PendingEffects& item : s.pending)
-    for (const auto& write : item.effects.writes)
-      if (left > 0) {
-        --left;
-        s.disk.append(encode_disk_write(item.effects, write));
-      }
+  for (const PendingEffects& item : s.pending) {
+    if (item.effects.is_one_record && item.effects.writes.size() > left) return;
+    for (const auto& write : item.effects.writes) {
+      if (left-- == 0) return;
+      s.disk.append(encode_disk_write(item.effects, write));
+    }
+  }
 }
 
 NodeEnvironment World::environment_of(core::NodeId node) const {

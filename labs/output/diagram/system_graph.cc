@@ -1,5 +1,6 @@
 #include "labs/output/diagram/system_graph.h"
 
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/engine/world/wiring.h"
 
@@ -22,7 +23,8 @@ const world::Group* host_of(const world::System& system, const world::Group& gro
 }  // namespace
 
 bool carries_messages(const world::Group& from, const world::Group& to) {
-  return world::is_subscription(from, to) || to.contract.offer.is_topic();
+  return world::is_subscription(from, to) || world::is_feed_line(from, to) ||
+         to.contract.offer.is_topic();
 }
 
 SystemGraph graph_of(const world::System& system) {

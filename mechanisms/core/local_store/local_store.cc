@@ -11,8 +11,10 @@ Value engine_value(const Change& change) {
 
 }  // namespace
 
-LocalStore::LocalStore(const core::Roster&, const Settings& settings, Durable durable)
-    : settings_(settings), engine_(std::move(durable.engine)) {
+LocalStore::LocalStore(const core::Roster& roster, const Settings& settings, Durable durable)
+    : settings_(settings),
+      engine_(std::move(durable.engine)),
+      log_(roster.feed_readers, std::move(durable.log)) {
   if (engine_.is_on()) written_ = engine_.scan();
 }
 
@@ -30,24 +32,35 @@ Orders& LocalStore::new_orders() {
   return orders_;
 }
 
-bool LocalStore::has_work(const Step&) const {
+bool LocalStore::has_work(const Step& step) const {
   return !orders_.changes.empty() || !orders_.lookups.empty() || orders_.reloads ||
-         has_new_settings_;
+         has_new_settings_ || (!step.writes.empty() && log_.has_unsaved_entries());
 }
 
 void LocalStore::carry_out(Step& step, const ListRows& list_rows) {
   const bool reloads = std::exchange(has_new_settings_, false) || orders_.reloads;
-  has_started_ = true;
+  if (!std::exchange(has_started_, true)) log_.start(step);
   if (engine_.is_on() && !reloads) {
     for (const std::string& key : orders_.lookups) engine_.get(step, key);
     for (const Change& change : orders_.changes) write_to_engine(step, change);
   }
+  for (Change& change : orders_.changes) log_.add(step, std::move(change));
   if (reloads) {
     Listing rows;
     list_rows(rows);
     reload_engine(step, rows);
+    for (Change& row : rows) log_.add(step, std::move(row));
   }
   check_engine(step);
+  save_log(step);
+}
+
+// A step that writes nothing commits only what the protocol can apply again from its disk, so the log
+// waits for the next sync and holds up no reply. Otherwise the two must reach the disk together.
+void LocalStore::save_log(Step& step) {
+  if (step.writes.empty() || !log_.has_unsaved_entries()) return;
+  log_.save(step);
+  step.is_one_record = true;
 }
 
 void LocalStore::write_to_engine(Step& step, const Change& change) {

@@ -108,11 +108,16 @@ HandlerTexts default_handlers(const HandlerTexts& given, Connections connections
   for (const core::Connection& connection : connections)
     if (connection.subscribes) std::erase(used.topics, connection.group);
   for (const core::Connection& connection : connections) {
-    if (!connection.subscribes || handles_messages_of(given, connection.group)) continue;
+    if (!connection.subscribes || handles_messages_of(given, connection.source_name())) continue;
     std::vector<std::string> topics = connection.offer.topics;
     if (topics.empty()) topics.emplace_back(kDefaultTopic);
-    for (const std::string& topic : topics)
-      defaults[connection.group + "." + topic] = default_write(used);
+    // Nor would writing a store's changes back to it.
+    Dependencies targets = used;
+    std::erase(targets.stores, connection.offer.feed_of);
+    for (const std::string& topic : topics) {
+      std::erase(targets.stores, topic);
+      defaults[connection.source_name() + "." + topic] = default_write(targets);
+    }
   }
   return defaults;
 }

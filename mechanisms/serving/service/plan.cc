@@ -42,10 +42,14 @@ class Planner {
 
   std::string check_trigger() const {
     if (plan_.trigger.type != TriggerType::message) return "";
-    const auto source = find_connection(plan_.trigger.group);
-    if (source && connections_[*source].subscribes) return "";
+    for (const core::Connection& connection : connections_) {
+      if (!connection.subscribes || connection.source_name() != plan_.trigger.group) continue;
+      if (connection.offer.feed_of.empty() || plan_.trigger.topic == core::kChangesTopic) return "";
+      return "a store has only the topic " + in_ticks(core::kChangesTopic);
+    }
     return in_ticks(plan_.trigger.group) +
-           " is not a log, a queue or a topic broker with a line to this service";
+           " is not a log, a queue or a topic broker with a line to this service, nor a store with "
+           "one";
   }
 
   std::string add_action(const handlers::Action& source) {

@@ -93,9 +93,11 @@ void Service::update_subscriptions(Step& step) {
   for (const auto& [name, plan] : plans_) {
     const handlers::Trigger& trigger = plan->trigger;
     if (trigger.type != handlers::Trigger::Type::message) continue;
+    const auto is_source = [&](const core::Connection& connection) {
+      return connection.subscribes && connection.source_name() == trigger.group;
+    };
     for (const core::NodeId library :
-         std::ranges::find(upstreams_.connections(), trigger.group, &core::Connection::group)
-             ->libraries)
+         std::ranges::find_if(upstreams_.connections(), is_source)->libraries)
       if (is_subscribed_)
         step.send(library, interfaces::Subscribe{.topic = trigger.topic, .group = group_});
       else step.send(library, interfaces::Unsubscribe{});
@@ -118,7 +120,7 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
     request.id = request.operation = new_operation(step);
     request.trace = m.trace;
     request.function = Function::put;
-    request.endpoint = connection.group + "." + m.topic;
+    request.endpoint = connection.source_name() + "." + m.topic;
     request.key = m.key;
     request.value = m.value;
     request.session = own_session_;

@@ -243,7 +243,8 @@ Diagnostic unused_diagnostic(Draft trial, std::size_t which) {
 }  // namespace
 
 bool has_out_port(const world::Kind& kind) {
-  return !kind.requests.empty() || kind.descriptor.provides.contains(core::Interface::topic);
+  return !kind.requests.empty() || kind.has_local_store ||
+         kind.descriptor.provides.contains(core::Interface::topic);
 }
 
 bool only_attaches(const world::Kind& kind) {

@@ -13,6 +13,7 @@
 #include "labs/analysis/review/design.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/markdown.h"
@@ -270,7 +271,8 @@ void connect(Draft& draft, std::size_t from, std::size_t to) {
 void disconnect(Draft& draft, std::size_t from, std::size_t to) {
   world::Group &source = draft.system.groups[from], &target = draft.system.groups[to];
   std::erase(source.to, std::string(target.name));
-  if (world::is_subscription(source, target)) forget_in_settings(target, source.name, true);
+  if (world::is_subscription(source, target) || world::is_feed_line(source, target))
+    forget_in_settings(target, source.name, true);
   else forget_in_settings(source, target.name, false);
   update_wiring(draft);
 }

@@ -1,0 +1,120 @@
+#include "labs/engine/world/layers/store_wiring.h"
+
+#include <algorithm>
+
+#include "mechanisms/interfaces/call.h"
+
+namespace world {
+namespace {
+
+constexpr std::string_view kRelayKind = "change-relay", kOwnBrokerKind = "broker";
+
+bool is_broker(const Group& group) {
+  return group.kind->descriptor.provides.contains(core::Interface::topic);
+}
+
+bool is_relay_of(const Group& group, const Group& store) {
+  return group.kind->name == kRelayKind && has_line(group, store);
+}
+
+// A system may spell it out, to choose its kind or its size.
+std::string own_broker_name(const Group& store) {
+  return store.name + "-" + std::string(core::kChangesTopic);
+}
+
+void add_line(Group& from, const std::string& to) {
+  if (std::ranges::count(from.to, to) == 0) from.to.push_back(to);
+}
+
+// Invalidates references to groups. Null if there is no such kind.
+Group* add_group_beside(System& system, const Group& store, std::string name, const Kind* kind) {
+  if (kind == nullptr) return nullptr;
+  while (system.find(name) != nullptr) name += "-2";
+  return &system.groups.emplace_back(Group{.name = name,
+                                           .kind = kind,
+                                           .count = kind->descriptor.nodes * store.cells,
+                                           .to = {},
+                                           .settings = {},
+                                           .owner = store.name,
+                                           .cells = store.cells});
+}
+
+// Returns the brokers that get the store's changes.
+std::vector<std::string> add_own_broker(System& system, const Group& store,
+                                        const KindFinder& find_kind) {
+  std::vector<std::string> brokers, subscribers;
+  for (const Group& target : system.groups)
+    if (has_line(store, target) && is_feed_line(store, target))
+      (is_broker(target) ? brokers : subscribers).push_back(target.name);
+  if (subscribers.empty()) return brokers;
+  const auto given = std::ranges::find(system.groups, own_broker_name(store), &Group::name);
+  Group* const own =
+      given != system.groups.end()
+          ? &*given
+          : add_group_beside(system, store, own_broker_name(store), find_kind(kOwnBrokerKind));
+  if (own == nullptr || !is_broker(*own)) return brokers;
+  for (const std::string& subscriber : subscribers) add_line(*own, subscriber);
+  brokers.push_back(own->name);
+  return brokers;
+}
+
+// Unless the system spells out a relay for each of these brokers.
+void add_relay(System& system, const Group& store, std::vector<std::string> brokers,
+               const KindFinder& find_kind) {
+  for (const Group& group : system.groups)
+    if (is_relay_of(group, store))
+      for (const std::string& served : group.to) std::erase(brokers, served);
+  if (brokers.empty()) return;
+  Group* const relay =
+      add_group_beside(system, store, store.name + "-relay", find_kind(kRelayKind));
+  if (relay == nullptr) return;
+  relay->to = {store.name};
+  for (const std::string& broker : brokers) add_line(*relay, broker);
+}
+
+}  // namespace
+
+bool is_feed_line(const Group& from, const Group& to) {
+  return from.kind->has_local_store &&
+         (is_broker(to) ||
+          std::ranges::count(to.kind->understands, core::type_id<interfaces::Delivery>) > 0);
+}
+
+void add_store_companions(System& system, const KindFinder& find_kind) {
+  for (std::size_t i = 0; i < system.groups.size(); ++i) {
+    if (!system.groups[i].kind->has_local_store) continue;
+    const Group store = system.groups[i];
+    std::vector<std::string> brokers = add_own_broker(system, store, find_kind);
+    add_relay(system, store, std::move(brokers), find_kind);
+  }
+}
+
+void add_store_offer(const System& system, const Group& group, core::Offer& offer) {
+  if (group.kind->has_local_store) {
+    offer.has_local_store = true;
+    offer.initial_data = group.initial_data();
+  }
+  for (const Group& store : system.groups)
+    if (offer.is_topic() && store.kind->has_local_store && own_broker_name(store) == group.name)
+      offer.feed_of = store.name;
+}
+
+std::vector<std::string> change_topics(const System& system, const Group& broker) {
+  std::vector<std::string> topics;
+  for (const Group& store : system.groups) {
+    if (!store.kind->has_local_store) continue;
+    if (own_broker_name(store) == broker.name) topics.emplace_back(core::kChangesTopic);
+    else if (has_line(store, broker)) topics.push_back(store.name);
+  }
+  return topics;
+}
+
+std::size_t count_feed_readers(const System& system, const Group& store) {
+  std::size_t readers = 0;
+  for (const Group& group : system.groups)
+    if (group.kind->descriptor.reads_change_feed && has_line(group, store))
+      readers += group.count / (group.cells == store.cells ? group.cells : 1);
+  return readers;
+}
+
+}  // namespace world

@@ -1,0 +1,61 @@
+// How far a reader has come in a store's change feed, and what it needs to recognize a change that it
+// has already got from another replica.
+#pragma once
+#include <map>
+#include <set>
+
+#include "mechanisms/core/ids.h"
+#include "mechanisms/core/local_store/feed_messages.h"
+
+namespace feed {
+
+using Cursors = std::map<core::NodeId, storage::FeedCursor>;
+
+// A change without its value.
+struct Mark {
+  std::string key{};
+  storage::Version version{};
+  std::uint64_t fingerprint{};  // Of the value. 0: the key is deleted.
+  bool is_copy{};
+  FIELDS(Mark, key, version, fingerprint, is_copy)
+  static Mark of(const storage::Change& change);
+};
+
+// One batch that has been read. Applied to the state before it, it gives the state after it.
+struct FeedProgress {
+  core::NodeId source{};
+  storage::FeedCursor cursor{};
+  std::vector<Mark> marks{};
+  FIELDS(FeedProgress, source, cursor, marks)
+};
+
+class FeedState {
+ public:
+  const Cursors& cursors() const { return cursors_; }
+  bool is_news(core::NodeId source, const Mark& mark) const;
+
+  // For each batch, before its marks.
+  void advance(core::NodeId source, storage::FeedCursor cursor);
+  // Returns whether it was news.
+  bool add(core::NodeId source, const Mark& mark);
+  void apply(const FeedProgress& progress);
+
+  FIELDS(FeedState, cursors_, keys_, deleted_keys_, deletions_)
+
+ private:
+  static constexpr std::size_t kMaxDeletedKeys = 20'000;
+  struct LatestChange {
+    storage::Version version{};
+    std::uint64_t fingerprint{};
+    std::set<core::NodeId> sources{};  // Those whose logs have come as far as this change.
+    std::uint64_t deletion{};          // Its number in `deleted_keys_`; 0: it is none.
+    FIELDS(LatestChange, version, fingerprint, sources, deletion)
+  };
+
+  Cursors cursors_;
+  std::map<std::string, LatestChange> keys_;
+  std::map<std::uint64_t, std::string> deleted_keys_;  // The oldest is forgotten first.
+  std::uint64_t deletions_ = 0;
+};
+
+}  // namespace feed
