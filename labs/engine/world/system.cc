@@ -139,7 +139,7 @@ bool has_identity_provider(const Group& group) {
   return std::ranges::any_of(group.connections, &core::Connection::authenticates);
 }
 
-// A cache would serve protected values to anybody, and a backup's own requests would be denied.
+// A cache would serve protected values to anybody.
 std::string token_error(const System& system, const Group& group) {
   using core::Interface;
   const core::Descriptor& kind = group.kind->descriptor;
@@ -334,6 +334,9 @@ std::string connection_error(const Group& from, const Group& to,
     return describe_group(from) + " cannot spread keys over the shards of " + describe_group(to) +
            "; users, a service, a proxy or a cache can";
   }
+  if (to.kind->descriptor.reads_change_feed)
+    return describe_group(to) + " stands beside its store, and serves no requests. Connect " +
+           describe_group(from) + " to that store instead";
   if (from.kind->calls_interfaces())
     return describe_group(from) + " cannot be connected to " + describe_group(to) +
            ", which provides none of what it uses (" + from.kind->descriptor.uses.to_text() +

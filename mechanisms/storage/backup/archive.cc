@@ -8,20 +8,11 @@
 namespace backup {
 namespace {
 
-void apply_changes(KeyValues& data, const Changes& changes) {
-  for (const auto& [key, value] : changes) {
-    if (value) data[key] = *value;
-    else data.erase(key);
-  }
-}
-
-// A key that the archive first met after `moment` had the same value then.
-void add_preexisting(KeyValues& data, const std::vector<LogEntry>& log, core::Time moment) {
-  Keys met;
-  for (const LogEntry& entry : log)
-    for (const auto& [key, value] : entry.changes)
-      if (met.insert(key).second && entry.is_preexisting && entry.at > moment && value)
-        data.emplace(key, *value);
+// A delete is remembered only if the key would otherwise have its initial value.
+void apply_change(Changes& data, const storage::InitialData& initial, const std::string& key,
+                  const std::optional<std::string>& value) {
+  if (value || initial.contains(key)) data[key] = value;
+  else data.erase(key);
 }
 
 // An incremental snapshot is of no use without the one before it.
@@ -49,22 +40,16 @@ std::uint64_t Archive::entries_since_snapshot() const {
   return log_end() - (snapshots.empty() ? log_start : snapshots.rbegin()->second.position);
 }
 
-core::Time Archive::timestamp(core::Time now) const {
-  if (!log.empty()) now = std::max(now, log.back().at);
-  return snapshots.empty() ? now : std::max(now, snapshots.rbegin()->second.at);
-}
-
 Snapshot Archive::next_snapshot(core::Time now, bool is_full, const Flaws& flaws) const {
   Snapshot snapshot{.number = snapshots.empty() ? 1 : snapshots.rbegin()->first + 1,
                     .at = timestamp(now),
                     .position = log_end(),
                     .is_full = is_full};
   if (is_full) {
-    snapshot.rows.insert(current.begin(), current.end());
+    snapshot.rows = current;
   } else {
     for (const LogEntry& entry : std::span(log).last(entries_since_snapshot()))
-      for (const auto& [key, value] : entry.changes)
-        if (value || !flaws.omit_deletes) snapshot.rows[key] = value;
+      if (entry.value || !flaws.omit_deletes) snapshot.rows[entry.key] = entry.value;
   }
   snapshot.checksum = snapshot.compute_checksum();
   return snapshot;
@@ -74,24 +59,29 @@ Recovery Archive::recover(core::Time moment, const Flaws& flaws) const {
   Recovery recovery{.data = {}, .sources = choose_snapshots(*this, moment, flaws)};
   const std::set<std::uint64_t>& used = recovery.sources.used;
   if (used.empty()) return recovery;
-  for (const std::uint64_t number : used) apply_changes(recovery.data, snapshots.at(number).rows);
+  for (const std::uint64_t number : used)
+    for (const auto& [key, value] : snapshots.at(number).rows)
+      apply_change(recovery.data, initial, key, value);
   const std::uint64_t position = snapshots.at(*used.rbegin()).position;
   for (const LogEntry& entry : std::span(log).subspan(position - log_start)) {
-    if (entry.at > moment) break;
-    apply_changes(recovery.data, entry.changes);
+    if (entry.at > moment) continue;
+    apply_change(recovery.data, initial, entry.key, entry.value);
     ++recovery.sources.replayed;
   }
-  add_preexisting(recovery.data, log, moment);
   return recovery;
 }
 
-void Archive::apply(const ResolveIntent& write) {
-  for (const std::string& key : write.keys) unresolved.erase(key);
+void Archive::apply(const ArchiveChanges& write) {
+  for (const LogEntry& entry : write.entries) {
+    log.push_back(entry);
+    apply_change(current, initial, entry.key, entry.value);
+    latest = std::max(latest, entry.at);
+  }
 }
 
-void Archive::apply(const LogEntry& write) {
-  log.push_back(write);
-  apply_changes(current, write.changes);
+void Archive::apply(const Snapshot& write) {
+  snapshots[write.number] = write;
+  latest = std::max(latest, write.at);
 }
 
 void Archive::apply(const ExpireBackups& write) {

@@ -10,30 +10,23 @@
 
 #include "mechanisms/core/step.h"
 #include "mechanisms/storage/backup/settings.h"
+#include "mechanisms/storage/feed/feed_state.h"
 
 namespace backup {
 
 using Changes = std::map<std::string, std::optional<std::string>>;  // No value: deleted.
-using KeyValues = std::map<std::string, std::string>;
-using Keys = std::set<std::string>;
 
-// Saved before a write goes to the store, so that a crash cannot hide it from the archive.
-struct WriteIntent {
-  Keys keys;
-  FIELDS(WriteIntent, keys)
-};
-// No earlier write can still change these keys.
-struct ResolveIntent {
-  Keys keys;
-  FIELDS(ResolveIntent, keys)
-};
-// One write or transaction.
+// One change, at the time of the node that committed it. Nodes are read one after the other, so the
+// log is in the order of time only for each key.
 struct LogEntry {
   core::Time at{};
-  Changes changes;
-  bool
-      is_preexisting{};  // Not a write: the store had these values before the archive knew the keys.
-  FIELDS(LogEntry, at, changes, is_preexisting)
+  std::string key{};
+  std::optional<std::string> value{};
+  FIELDS(LogEntry, at, key, value)
+};
+struct ArchiveChanges {
+  std::vector<LogEntry> entries{};
+  FIELDS(ArchiveChanges, entries)
 };
 struct Snapshot {
   std::uint64_t number{};
@@ -69,7 +62,7 @@ struct RecoverySources {
   FIELDS(RecoverySources, used, damaged, replayed)
 };
 struct Recovery {
-  KeyValues data;
+  Changes data;  // As in Archive::current.
   RecoverySources sources;
 };
 
@@ -77,25 +70,28 @@ struct Archive {
   std::map<std::uint64_t, Snapshot> snapshots;  // By number. The first is full.
   std::uint64_t log_start{};                    // The position of the first entry.
   std::vector<LogEntry> log;
-  KeyValues current;  // As of the end of the log. New snapshots are taken from it.
-  Keys unresolved;    // The store may have other values for these.
+  // As of the end of the log: how the store differs from its initial data. New snapshots are taken
+  // from it.
+  Changes current;
+  storage::InitialData initial;
+  core::Time latest{};  // Of all entries and snapshots.
   std::vector<RestorePoint> points;
   RestorePlan plan;
-  FIELDS(Archive, snapshots, log_start, log, current, unresolved, points, plan)
+  feed::FeedState feed;
+  FIELDS(Archive, snapshots, log_start, log, current, initial, latest, points, plan, feed)
 
   std::uint64_t log_end() const { return log_start + log.size(); }
   std::uint64_t entries_since_snapshot() const;
-  // Keeps the archive in order even if the clock jumps back.
-  core::Time timestamp(core::Time now) const;
+  // Not before anything in the archive, even if this clock is behind the store's or jumps back.
+  core::Time timestamp(core::Time now) const { return std::max(now, latest); }
   Snapshot next_snapshot(core::Time now, bool is_full, const Flaws& flaws) const;
   Recovery recover(core::Time moment, const Flaws& flaws) const;
 
-  using Writes = core::Types<WriteIntent, ResolveIntent, LogEntry, Snapshot, ExpireBackups,
-                             RestorePoint, RestorePlan, Archive>;
-  void apply(const WriteIntent& write) { unresolved.insert(write.keys.begin(), write.keys.end()); }
-  void apply(const ResolveIntent& write);
-  void apply(const LogEntry& write);
-  void apply(const Snapshot& write) { snapshots[write.number] = write; }
+  using Writes = core::Types<ArchiveChanges, Snapshot, ExpireBackups, RestorePoint, RestorePlan,
+                             Archive, feed::FeedProgress>;
+  void apply(const ArchiveChanges& write);
+  void apply(const feed::FeedProgress& write) { feed.apply(write); }
+  void apply(const Snapshot& write);
   void apply(const ExpireBackups& write);
   void apply(const RestorePoint& write);
   void apply(const RestorePlan& write) { plan = write; }

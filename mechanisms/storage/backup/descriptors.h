@@ -7,17 +7,15 @@ namespace descriptors {
 inline constexpr core::Descriptor kBackup{
     .name = "backup",
     .title = "Backup server",
-    .summary = "Stands in front of any store, archives its writes, and restores it to any moment.",
+    .summary = "Stands beside any store, archives its changes, and restores it to any moment.",
     .products = "pgBackRest, WAL-G, DynamoDB point-in-time recovery",
     .purpose = core::NodeCategory::data,
-    .guarantees = {"A restore returns the data as it was archived at that moment",
+    .guarantees = {"A restore returns the data as it was at that moment",
                    "A damaged snapshot is never restored"},
     .usual_role = "archiving",
     .main_settings = {"snapshot_every", "full_every", "keep"},
-    .workers = {.count = "workers", .time = "time"},
-    .provides = {core::Interface::store},
     .uses = {core::Interface::store},
-    .sees_all_writes = true,
+    .reads_change_feed = true,
 };
 
 }  // namespace descriptors

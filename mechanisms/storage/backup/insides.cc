@@ -26,7 +26,7 @@ core::Picture picture(const Insides& shown) {
     log.files.push_back({.name = "replayed",
                          .contents = core::counted(shown.last_restore.replayed, "write"),
                          .state = FileState::recovered});
-  return {.workers = shown.work, .files = {full, incremental, log}};
+  return {.files = {full, incremental, log}};
 }
 
 }  // namespace backup

@@ -5,8 +5,9 @@
 
 namespace backup {
 
-inline constexpr core::Metric kKeys{"backup_keys", core::Metric::Kind::gauge, "keys",
-                                    "Keys in the store, as far as its backup server knows."};
+inline constexpr core::Metric kKeys{
+    "backup_keys", core::Metric::Kind::gauge, "keys",
+    "Keys that the backup has, apart from the store's initial data."};
 inline constexpr core::Metric kSnapshots{"backup_snapshots_total", core::Metric::Kind::counter,
                                          "snapshots", "Full and incremental snapshots taken."};
 inline constexpr core::Metric kRestores{"backup_restores_total", core::Metric::Kind::counter,
@@ -23,11 +24,10 @@ struct SnapshotSummary {
 };
 
 struct Insides {
-  core::WorkerStats work{};
   std::vector<SnapshotSummary> snapshots{};  // The latest.
-  std::uint64_t log_entries{}, unresolved_keys{};
+  std::uint64_t log_entries{};
   RecoverySources last_restore{};
-  FIELDS(Insides, work, snapshots, log_entries, unresolved_keys, last_restore)
+  FIELDS(Insides, snapshots, log_entries, last_restore)
 };
 
 core::Picture picture(const Insides& shown);

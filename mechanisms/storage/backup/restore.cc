@@ -34,11 +34,12 @@ std::string recovery_error(const Archive& archive, const RecoverySources& source
 }
 
 // Rows that seem unchanged are written too, since the store may have lost its disks.
-RestorePlan plan_restore(const Archive& archive, const KeyValues& wanted,
-                         const std::string& prefix) {
-  RestorePlan plan{.rows = Changes(wanted.begin(), wanted.end())};
-  for (const auto& [key, value] : archive.current) plan.rows.try_emplace(key);
-  for (const std::string& key : archive.unresolved) plan.rows.try_emplace(key);
+RestorePlan plan_restore(const Archive& archive, const Changes& wanted, const std::string& prefix) {
+  RestorePlan plan{.rows = wanted};
+  for (const auto& [key, value] : archive.current) {
+    const std::string* const initial = archive.initial.find(key);
+    plan.rows.try_emplace(key, initial != nullptr ? std::optional(*initial) : std::nullopt);
+  }
   std::erase_if(plan.rows, [&](const auto& row) { return !row.first.starts_with(prefix); });
   return plan;
 }
@@ -76,10 +77,12 @@ std::string Server::begin_restore(Step& step, const std::string& when, const std
 
 // Its writes join the run's history. The checkers would otherwise take old values for stale reads.
 void Server::continue_restore(Step& step) {
-  for (; restoring_ < kRowsInFlight && !unrestored_.empty(); ++restoring_) {
+  while (restoring_.size() < kRowsInFlight && !unrestored_.empty()) {
     const auto row = unrestored_.extract(unrestored_.begin());
-    serving::Request request = archiver_.make_request(
-        step, row.mapped() ? core::Function::put : core::Function::del, row.key());
+    serving::Request request;
+    request.operation = std::uint64_t{self_} << 40 | step.numbers->take();
+    request.function = row.mapped() ? core::Function::put : core::Function::del;
+    request.key = row.key();
     request.value = row.mapped().value_or("");
     step.invoke({.id = request.operation,
                  .process = request.operation,
@@ -87,24 +90,27 @@ void Server::continue_restore(Step& step) {
                  .key = request.key,
                  .value = request.value,
                  .expected = {}});
-    archiver_.submit(context(step), {.request = std::move(request)});
+    restoring_[request.operation] = request.key;
+    upstreams_[0].call(step, request.operation, request, {});
   }
 }
 
-void Server::on_row_restored(Step& step, const Archiver::Write& write) {
-  --restoring_;
-  core::Completion completion = serving::to_completion(write.request.function, write.reply);
-  completion.id = write.request.operation;
+void Server::on_row_restored(Step& step, const serving::UpstreamClient::Result& result) {
+  const std::string key = restoring_.extract(result.tag).mapped();
+  const std::optional<std::string>& value = archive_.plan.rows.at(key);
+  core::Completion completion =
+      serving::to_completion(value ? core::Function::put : core::Function::del, result.reply);
+  completion.id = result.tag;
   step.complete(completion);
-  if (write.reply.status == serving::Status::unsupported) {
-    step.refuse("cannot restore " + write.request.key + ": " + write.reply.value);
-  } else if (!serving::is_answered(write.reply.status)) {
+  if (result.reply.status == serving::Status::unsupported) {
+    step.refuse("cannot restore " + key + ": " + result.reply.value);
+  } else if (!serving::is_answered(result.reply.status)) {
     // Not sent again at once: that would spin while the store is down.
-    unrestored_[write.request.key] = archive_.plan.rows.at(write.request.key);
+    unrestored_[key] = value;
     return;
   }
   continue_restore(step);
-  if (restoring_ == 0) finish_restore(step);
+  if (restoring_.empty()) finish_restore(step);
 }
 
 void Server::finish_restore(Step& step) {

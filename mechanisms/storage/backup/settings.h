@@ -1,7 +1,7 @@
 // The settings of a backup server, and the known bugs that can be switched on.
 #pragma once
 #include "mechanisms/core/contract.h"
-#include "mechanisms/serving/request_queue.h"
+#include "mechanisms/core/settings.h"
 
 namespace backup {
 
@@ -20,9 +20,8 @@ struct Flaws {
 struct Settings {
   core::Duration snapshot_every = std::chrono::seconds(5);
   std::uint32_t full_every = 3, keep = 2;
-  serving::RequestQueue::Settings requests = default_queue();
   Flaws flaws;
-  FIELDS(Settings, snapshot_every, full_every, keep, requests, flaws)
+  FIELDS(Settings, snapshot_every, full_every, keep, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"snapshot_every", "100ms", "24h", "",
                     "How often it takes a snapshot, if anything has changed."},
@@ -30,17 +29,11 @@ struct Settings {
                     "One snapshot in this many is full. The others are incremental."},
       core::Setting{"keep", "1", "100", "snapshots",
                     "How many intact full snapshots it keeps, with everything after them."}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
   core::Contract contract(const core::GroupContext& group) const;
   std::string check_node_count(std::size_t nodes) const {
-    return nodes == 1 ? "" : "one backup server must see all writes. Set count = 1";
-  }
-
- private:
-  static serving::RequestQueue::Settings default_queue() {
-    serving::RequestQueue::Settings queue;
-    queue.work.time = core::Distribution::exponential(std::chrono::microseconds(100));
-    return queue;
+    return nodes == 1
+               ? ""
+               : "a backup is one archive. Set count = 1, and add another group for a second one";
   }
 };
 

@@ -53,7 +53,7 @@ std::string Server::Invariants::after(std::span<const Server* const> servers, st
   if (server == nullptr || server->snapshot_changes_ == snapshot_changes_) return "";
   snapshot_changes_ = server->snapshot_changes_;
   const Recovery drill = server->archive_.recover(core::Time::max(), server->settings_.flaws);
-  KeyValues differences;
+  Changes differences;
   std::ranges::set_symmetric_difference(drill.data, server->archive_.current,
                                         std::inserter(differences, differences.end()));
   if (drill.sources.used.empty() || differences.empty()) return "";

@@ -221,7 +221,6 @@ TEST(ShadowTraffic, WritesNothingThroughAnythingThatStandsBeforeAStore) {
        {group("shadow", "cache", 1, "to = ['db']\nsettings = { mode = 'write_through' }"),
         group("shadow", "cache", 1, "to = ['db']\nsettings = { mode = 'write_back' }"),
         group("shadow", "cell-router", 1, "to = ['db']"),
-        group("shadow", "backup", 1, "to = ['db']"),
         group("shadow", "encryptor", 1, "to = ['db', 'keys']") + group("keys", "key-service", 1)}) {
     SystemRun run(mirrored_store() + group("app", "service", 1) + group("db", "service", 1) +
                   shadow);

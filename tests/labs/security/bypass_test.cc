@@ -101,14 +101,17 @@ TEST(RoutePolicies, AHeaderDoesNotGetACallerAroundARole) {
 TEST(GuardedStores, HaveNothingInFrontThatKnowsNoTokens) {
   const std::string guarded =
       service("app", "to = ['auth']") + group("proxy", "proxy", 1, "to = ['app']");
-  for (const std::string kind : {"cache", "backup"}) {
-    for (const std::string line : {"to = ['app']", "to = ['proxy']"})
+  for (const std::string line : {"to = ['app']", "to = ['proxy']"})
+    for (const std::string kind : {"cache", "backup"}) {
+      const std::string front = kind == "cache"
+                                    ? group("front", kind, 1, line)
+                                    : service("front", "") + group("copy", kind, 1, line);
       EXPECT_PRED_FORMAT2(testing::IsSubstring, "the store behind `app`",
-                          refusal(kSignedIn + guarded + group("front", kind, 1, line)));
-    EXPECT_EQ(refusal(kSignedIn + service("front", "to = ['auth', 'middle']") +
-                      group("middle", kind, 1, "to = ['db']") + group("db", "raft", 1)),
-              "");
-  }
+                          refusal(kSignedIn + guarded + front));
+    }
+  EXPECT_EQ(refusal(kSignedIn + service("front", "to = ['auth', 'middle']") +
+                    group("middle", "cache", 1, "to = ['db']") + group("db", "raft", 1)),
+            "");
 }
 
 TEST(GuardedStores, AnEncryptorPassesTokensOnOrChecksThem) {

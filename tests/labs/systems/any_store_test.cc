@@ -107,27 +107,6 @@ TEST_P(AnyStore, ServesBehindAProxyAndACacheThatReadsThrough) {
                   .is_healthy());
 }
 
-TEST_P(AnyStore, IsRestoredByABackupServer) {
-  SystemRun run(users("active = false", "backup") + group("backup", "backup", 1, R"(to = ["db"])") +
-                store(GetParam()));
-  run.run_for(2s);
-  perform_at_users(run, {Function::put, "deleted", "1", ""});
-  run.apply("send B1 snapshot");
-  perform_at_users(run, {Function::put, "changed", "2", ""});
-  run.apply("send B1 mark good");
-  if (kind_of(GetParam()).descriptor.operations.contains(Function::del)) {
-    perform_at_users(run, {Function::del, "deleted", "", ""});
-    perform_at_users(run, {Function::put, "added", "4", ""});
-  }
-  perform_at_users(run, {Function::put, "changed", "3", ""});
-  run.apply("send B1 restore good");
-  run.run_for(500ms);
-  EXPECT_EQ(perform_at_users(run, {Function::get, "deleted", "", ""}).result, "1");
-  EXPECT_EQ(perform_at_users(run, {Function::get, "changed", "", ""}).result, "2");
-  EXPECT_EQ(perform_at_users(run, {Function::get, "added", "", ""}).result, std::nullopt);
-  EXPECT_TRUE(run.is_linearizable());
-}
-
 TEST_P(AnyStore, AnswersEachOperationThatItListsAsAMapWould) {
   const std::vector<clients::KvOperation> script{
       {Function::get, "x", "", ""},

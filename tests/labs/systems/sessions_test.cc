@@ -31,7 +31,7 @@ TEST(SessionGuarantees, HoldThroughAnyNodesBetweenAUserAndAStore) {
   const std::string paths[] = {
       group("front", "proxy", 2, to_app) + app,
       group("front", "service", 2, to_app) + group("app", "proxy", 3),
-      group("front", "cell-router", 1, to_app) + app, group("front", "backup", 1, to_app) + app,
+      group("front", "cell-router", 1, to_app) + app,
       group("front", "proxy", 1, to_app) + app + group("mesh", "sidecar", 3, to_app),
       // Named endpoints, of which those that write are in a service that asks for no guarantee.
       group("front", "service", 2, "on.read = ['app.load']\non.write = ['writer.save']") +

@@ -1,4 +1,4 @@
-// Storage engines and backup servers in whole systems. any_store_test.cc restores every kind of store.
+// Storage engines and backup servers in whole systems. local_store_test.cc has every kind of store.
 #include "tests/labs/systems/system_run.h"
 
 namespace systems::storage_tests {
@@ -8,8 +8,7 @@ std::string idle_users(const std::string& callee) {
   return group("users", "users", 1, "to = [\"" + callee + "\"]\nsettings = { active = false }");
 }
 std::string backed_up(const std::string& store) {
-  return idle_users("backup") + group("backup", "backup", 1, R"(to = ["db"])") +
-         group("db", store, 1);
+  return idle_users("db") + group("backup", "backup", 1, R"(to = ["db"])") + group("db", store, 1);
 }
 
 void play(SystemRun& run, std::initializer_list<std::string> commands) {
@@ -67,14 +66,28 @@ TEST(Backup, RefillsAnEmptyStoreThoughItCrashesMeanwhile) {
   EXPECT_EQ(value_of(run, "x"), "1");
 }
 
-TEST(Backup, ArchivesAWriteWhoseReplyItNeverGot) {
+TEST(Backup, RestoresAMomentAtWhichItWasDown) {
   SystemRun run(backed_up("raft"));
-  play(run, {"send users put x 1", "partition db -> backup", "send users put x 2"});
-  run.run_for(20ms);
-  run.apply("crash backup users");
-  play(run, {"heal", "restart all", "send backup mark good", "send users put x 3",
-             "send backup restore good"});
+  play(run, {"send users put x 1", "crash backup", "send users put x 2", "send users put x 3",
+             "restart backup", "send backup restore 3500ms"});
   EXPECT_EQ(value_of(run, "x"), "2");
+}
+
+TEST(Backup, IsCompleteAgainAfterItHasLostItsDisk) {
+  SystemRun run(backed_up("raft"));
+  play(run, {"send users put x 1", "send users put y 1", "send users get y", "crash backup",
+             "restart backup wipe", "send backup mark good", "send users put x 2",
+             "send users delete y", "send backup restore good"});
+  EXPECT_EQ(value_of(run, "x"), "1");
+  EXPECT_EQ(value_of(run, "y"), "1");
+}
+
+TEST(Backup, SeesTheWritesOfAStoreThatHasLostItsDisksAndCountsFromOneAgain) {
+  SystemRun run(backed_up("raft"));
+  play(run, {"send users put x 1", "send users put x 2", "crash db", "restart db wipe",
+             "crash users", "restart users", "send users put x 3", "send backup mark good",
+             "send users put x 4", "send backup restore good"});
+  EXPECT_EQ(value_of(run, "x"), "3");
 }
 
 TEST(Backup, SaysWhichKeysStayInAStoreThatCannotDelete) {
@@ -85,9 +98,10 @@ TEST(Backup, SaysWhichKeysStayInAStoreThatCannotDelete) {
   EXPECT_EQ(run.metric("backup", "backup_restores_total"), 1);
 }
 
-TEST(Backup, RefusesALineThatGoesAroundIt) {
-  const std::string why = refusal(backed_up("raft") + group("jobs", "users", 1, R"(to = ["db"])"));
-  EXPECT_NE(why.find("Connect `jobs` to `backup` instead"), why.npos) << why;
+TEST(Backup, RefusesToStandBeforeItsStore) {
+  const std::string why =
+      refusal(backed_up("raft") + group("jobs", "users", 1, R"(to = ["backup"])"));
+  EXPECT_NE(why.find("to that store instead"), why.npos) << why;
 }
 
 TEST(Backup, SaysWhatToDoIfItCannotRestore) {

@@ -9,14 +9,14 @@ namespace {
 struct BackupArchive : testing::Test {
   // Six snapshots, of which 1 and 4 are full.
   BackupArchive() {
+    archive.initial = {.keys = 5, .value = "initial"};
     core::Rng rng(1);
     for (int second = 0; second < 60; ++second) {
       const core::Time now = core::kStart + std::chrono::seconds(second);
       if (second % 10 == 0) archive.apply(archive.next_snapshot(now, second % 30 == 0, {}));
-      LogEntry entry{.at = now, .changes = {}};
-      auto& value = entry.changes[std::to_string(rng.below(15))];
-      if (rng.chance(0.7)) value = std::to_string(second);
-      archive.apply(entry);
+      LogEntry entry{.at = now, .key = "k" + std::to_string(rng.below(15))};
+      if (rng.chance(0.7)) entry.value = std::to_string(second);
+      archive.apply(ArchiveChanges{.entries = {entry}});
       history[now] = archive.current;
     }
   }
@@ -28,7 +28,7 @@ struct BackupArchive : testing::Test {
   }
 
   Archive archive;
-  std::map<core::Time, KeyValues> history;
+  std::map<core::Time, Changes> history;
 };
 
 TEST_F(BackupArchive, RecoversEveryMomentWhicheverSnapshotsAreDamaged) {
@@ -47,6 +47,13 @@ TEST_F(BackupArchive, FallsBackToTheSnapshotBeforeADamagedOne) {
   EXPECT_EQ(snapshots_used(), (std::set<std::uint64_t>{4}));
   damage(4);
   EXPECT_EQ(snapshots_used(), (std::set<std::uint64_t>{1, 2, 3}));
+}
+
+TEST_F(BackupArchive, FindsAChangeThatWasArchivedAfterALaterOne) {
+  const core::Time early = core::kStart + std::chrono::seconds(55);
+  archive.apply(ArchiveChanges{.entries = {{.at = early, .key = "late", .value = "1"}}});
+  EXPECT_EQ(archive.recover(early, {}).data.at("late"), "1");
+  EXPECT_FALSE(archive.recover(early - core::Duration(1), {}).data.contains("late"));
 }
 
 TEST_F(BackupArchive, ExpiresItsLogWithItsSnapshots) {

@@ -1,4 +1,4 @@
-// A store behind a backup server under every fault, while snapshots are damaged and restored.
+// A store with a backup server under every fault, while snapshots are damaged and restored.
 #include "labs/analysis/fuzz/scenarios.h"
 #include "labs/engine/catalog/kinds.h"
 
@@ -10,7 +10,7 @@ check::Scenario backup_scenario(core::Rng& rng, const std::vector<std::string>& 
   backup.settings = {{"snapshot_every", pick_random(rng, {"100ms", "400ms"})},
                      {"full_every", pick_random(rng, {"1", "3", "5"})},
                      {"keep", pick_random(rng, {"1", "3"})}};
-  world::Group users{"users", require_kind("users"), 1, {"backup"}, {}};
+  world::Group users{"users", require_kind("users"), 1, {"store"}, {}};
   users.settings = {{"rate", "0"},
                     {"sessions", "3"},
                     {"think", "30ms"},
