@@ -110,7 +110,9 @@ struct Descriptor {
   bool routes_to_cells = false;
   // Each node stands beside one of the group that its line leads to, and handles that node's calls.
   bool is_sidecar = false;
-  bool sees_all_writes = false;    // To the store behind it, so nobody may go around it.
+  bool keeps_master_keys = false;  // For the encrypted groups whose lines lead to it.
+  bool archives_store =
+      false;  // Its disk has a store's data, so it can be encrypted as a store's is.
   bool reads_change_feed = false;  // Of the store that its line leads to.
   Costs costs{};
 

@@ -108,6 +108,9 @@ struct Effects {
   std::vector<std::string> parts;  // The parts that produced effects.
   Effort effort;
   bool is_one_record = false;  // A torn write keeps all of `writes` or none.
+  bool rewrites_disk = false;  // After `writes`, the disk is compacted.
+  // Added by the host: by index, what the disk gets in place of these writes. Empty: the write itself.
+  std::vector<Bytes> encrypted_writes;
 
   // `range 7`, or `range 7 / lease` for a nested part; empty: the node itself.
   std::string_view part_name(std::uint32_t part) const {
@@ -153,7 +156,8 @@ struct Effects {
     operations.clear();
     parts.clear();
     effort = {};
-    is_one_record = false;
+    is_one_record = rewrites_disk = false;
+    encrypted_writes.clear();
   }
 };
 

@@ -59,6 +59,7 @@ struct Roster {
   NodeId identity = kNobody;  // Likewise, that of its identity provider: interfaces/identity.h.
   storage::InitialData initial_data{};  // For a store: that of its shard.
   std::size_t feed_readers = 0;         // For a store: how many nodes read its change feed.
+  std::vector<NodeId> key_service{};  // For encryption at rest. It is not among `upstream` either.
 
   // The nodes of all upstream groups, for a client with just one group of servers.
   std::vector<NodeId> servers() const {

@@ -63,7 +63,7 @@ list(REMOVE_DUPLICATES gateways)
 
 execute_process(COMMAND ${CMAKE_COMMAND} -DFOLDER=${root}/labs/course -DOUT=${CMAKE_BINARY_DIR}/lab_files.cc -P ${root}/labs/engine/catalog/embed.cmake)
 units(sessions mechanisms/core mechanisms/core/containers mechanisms/core/timing
-      mechanisms/core/local_store mechanisms/core/local_store/engine mechanisms/core/local_store/filters
+      mechanisms/core/local_store mechanisms/core/local_store/encryption mechanisms/core/local_store/engine mechanisms/core/local_store/filters
       mechanisms/interfaces mechanisms/interfaces/store mechanisms/interfaces/endpoint mechanisms/time/clocks mechanisms/consensus/raft mechanisms/consensus/paxos mechanisms/consensus/store
       mechanisms/traffic/clients mechanisms/traffic/workload mechanisms/membership/gossip mechanisms/consensus/broadcast
       mechanisms/replication/crdt mechanisms/replication/multi_leader

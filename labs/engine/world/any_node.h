@@ -91,11 +91,15 @@ class AnyNode {
   // False if its role and insides are known to be as at the last call, so they need no encoding.
   virtual bool take_changed() = 0;
 
-  // These three are for the layers around a node: layers/layered_node.h.
+  // These are for the layers around a node: layers/layered_node.h.
   virtual void list_rows(std::vector<storage::Change>&) const {}
   virtual void reapply_settings(core::Step&) {}
-  // The node within them, as the invariants of its kind know it.
+  // The node within them, as the invariants of its kind know it. Null while its disk is locked.
   virtual const AnyNode* innermost() const { return this; }
+  // Kind::compact_disk(), for a disk that only the running node can read. Nullopt for any other.
+  virtual std::optional<std::vector<core::Bytes>> compact_disk(std::span<const core::Bytes>) const {
+    return std::nullopt;
+  }
 };
 
 // Watches all nodes of a group and reports invariant violations. A value type, like the nodes.
@@ -192,6 +196,8 @@ class Kind {
   // Why individually valid settings conflict with each other or with the size of their group, or an
   // empty string. Settings that are not given have their defaults.
   virtual std::string conflict(const SettingValues&, std::size_t nodes) const = 0;
+  // Why a node that is running cannot change to these settings, or an empty string.
+  virtual std::string change_error(const SettingValues&, const core::Roster&) const { return ""; }
   // What such a group offers, and whether its connections can work.
   virtual core::Contract contract(const SettingValues&, const core::GroupContext&) const = 0;
   // Why these cannot be the settings of one of its connections, or an empty string.

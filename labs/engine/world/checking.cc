@@ -31,7 +31,8 @@ void World::bind_checkers() {
 
 void World::update_checker(core::NodeId node) {
   NodeSlot& s = slot(node);
-  const bool is_checked = s.node && s.pending.empty() && !s.liar.lied;
+  const bool is_checked =
+      s.node && s.pending.empty() && !s.liar.lied && s.node->innermost() != nullptr;
   if (std::exchange(s.is_checked, is_checked) != is_checked && checkers_[s.group])
     checkers_[s.group]->set_node(s.place, is_checked ? s.node.get() : nullptr);
 }

@@ -399,9 +399,9 @@ void CommandExecutor::operator()(const SetCommand& c) {
     if (!has) continue;
     std::string refused = world_.kind(id).check_setting(setting, c.value);
     const auto& slot = world_.slot(id);
-    if (refused.empty())
-      refused = world_.kind(id).conflict(with_setting(slot.settings, std::string(setting), c.value),
-                                         slot.roster.peers.size());
+    const SettingValues values = with_setting(slot.settings, std::string(setting), c.value);
+    if (refused.empty()) refused = world_.kind(id).conflict(values, slot.roster.peers.size());
+    if (refused.empty()) refused = world_.kind(id).change_error(values, slot.roster);
     if (refused.empty()) fitting.emplace_back(id, setting);
     else why = refused;
   }

@@ -42,14 +42,6 @@ class ConnectedChecker final : public InvariantChecker {
   std::vector<Member> members_;
 };
 
-// A library keeps nothing, but the removal of one of its parts is a write.
-std::vector<core::Bytes> writes_of_caller(std::span<const core::Bytes> disk) {
-  std::vector<core::Bytes> writes;
-  for (const core::Bytes& write : disk)
-    if (!decode_disk_write(write).part.starts_with(kConnectionPart)) writes.push_back(write);
-  return writes;
-}
-
 // `route=table retry.attempts=5`
 SettingValues parse_assignments(std::string_view text) {
   SettingValues values;

@@ -40,6 +40,9 @@ class ConnectedKind final : public Kind {
                           const core::GroupContext& group) const override {
     return unconnected().contract(values, group);
   }
+  std::string change_error(const SettingValues& values, const core::Roster& roster) const override {
+    return unconnected().change_error(values, roster);
+  }
   std::string connection_conflict(const SettingValues& values) const override {
     return unconnected().connection_conflict(values);
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/disk.h"
+
 namespace world {
 namespace {
 
@@ -15,6 +17,13 @@ void take_sends(core::Step& step, std::size_t first, const Take& take) {
 }
 
 }  // namespace
+
+std::vector<core::Bytes> writes_of_caller(std::span<const core::Bytes> disk) {
+  std::vector<core::Bytes> writes;
+  for (const core::Bytes& write : disk)
+    if (!decode_disk_write(write).part.starts_with(kConnectionPart)) writes.push_back(write);
+  return writes;
+}
 
 ConnectedNode::ConnectedNode(const core::Roster& roster, std::unique_ptr<AnyNode> caller,
                              std::vector<Library> libraries)
@@ -156,6 +165,11 @@ std::optional<core::RoleInfo> ConnectedNode::insides(std::string_view part,
   const auto library = std::ranges::find(libraries_, part.substr(0, end), &Library::part);
   if (library == libraries_.end()) return std::nullopt;
   return library->node->insides(part.substr(end + core::kInside.size()), out);
+}
+
+std::optional<std::vector<core::Bytes>> ConnectedNode::compact_disk(
+    std::span<const core::Bytes> disk) const {
+  return caller_->compact_disk(writes_of_caller(disk));
 }
 
 std::uint64_t ConnectedNode::on_operation(core::Step& step, clients::KvOperation operation) {

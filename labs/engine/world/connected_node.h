@@ -16,6 +16,9 @@ inline constexpr std::uint32_t kFirstLibraryAddress = 0x10000;
 // `to db` labels the timers, metrics and parts of a connection.
 inline constexpr std::string_view kConnectionPart = "to ";
 
+// A library keeps nothing, but the removal of one of its parts is a write.
+std::vector<core::Bytes> writes_of_caller(std::span<const core::Bytes> disk);
+
 class ConnectedNode final : public AnyNode {
  public:
   struct Library {
@@ -49,6 +52,9 @@ class ConnectedNode final : public AnyNode {
   core::RoleInfo role_info() const override { return caller_->role_info(); }
   std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override;
   bool take_changed() override { return caller_->take_changed(); }
+  const AnyNode* innermost() const override { return caller_->innermost(); }
+  std::optional<std::vector<core::Bytes>> compact_disk(
+      std::span<const core::Bytes> disk) const override;
 
  private:
   struct LocalMessage {

@@ -15,6 +15,9 @@ core::Bytes encode_disk_write(const DiskWrite& write) {
 
 core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write) {
+  const auto index = static_cast<std::size_t>(&write - effects.writes.data());
+  if (index < effects.encrypted_writes.size() && !effects.encrypted_writes[index].empty())
+    return effects.encrypted_writes[index];
   return encode_disk_write({.part = std::string(effects.part_name(write.part)),
                             .type = write.type,
                             .bytes = effects.view(write)});

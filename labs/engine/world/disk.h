@@ -45,6 +45,7 @@ struct DiskWrite {
   core::BytesView bytes;
 };
 core::Bytes encode_disk_write(const DiskWrite& write);
+// For an element of `effects.writes`.
 core::Bytes encode_disk_write(const core::Effects& effects,
                               const core::Effects::EncodedMessage& write);
 DiskWrite decode_disk_write(core::BytesView bytes);  // Throws core::Malformed.

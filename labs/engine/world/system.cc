@@ -161,19 +161,6 @@ std::string token_error(const System& system, const Group& group) {
   return "";
 }
 
-// A snapshot that lacks such writes would look complete until the day of the restore.
-std::string bypass_error(const System& system, const Group& guard) {
-  if (!guard.kind->descriptor.sees_all_writes) return "";
-  const std::vector<const Group*> path = store_path(system, guard);
-  for (const Group* store : std::span(path).subspan(1))
-    for (const Group& caller : system.groups)
-      if (caller.kind->calls_interfaces() && has_line(caller, *store) &&
-          std::ranges::count(path, &caller) == 0)
-        return describe_group(guard) + " would miss what `" + caller.name + "` writes to `" +
-               store->name + "`. Connect `" + caller.name + "` to `" + guard.name + "` instead";
-  return "";
-}
-
 ConnectedKind::Conflict settings_error(const Group& group) {
   for (const auto& [setting, value] : group.settings)
     if (std::string error = group.kind->check_setting(setting, value); !error.empty())
@@ -248,9 +235,8 @@ WiringError find_call_cycle(const System& system, const Group& group) {
 }
 
 std::string position_error(const System& system, const Group& group) {
-  std::string why = mesh_error(system, group);
-  if (why.empty()) why = token_error(system, group);
-  return why.empty() ? bypass_error(system, group) : why;
+  const std::string why = mesh_error(system, group);
+  return why.empty() ? token_error(system, group) : why;
 }
 
 const Group* System::find(std::string_view name) const {
@@ -311,7 +297,7 @@ std::string connection_error(const Group& from, const Group& to,
   if (from.kind->transport != nullptr) return "";
   if (to.kind->descriptor.is_sidecar)
     return "nobody calls " + describe_group(to) + " by name. Calls to its service go through it";
-  if (is_feed_line(from, to)) return "";  // Its companions are checked.
+  if (is_feed_line(from, to) || is_key_line(from, to)) return "";
   if (auto why = is_subscription(from, to) ? cell_error(to, from) : cell_error(from, to);
       !why.empty())
     return why;

@@ -67,7 +67,7 @@ std::vector<core::Connection> drawn_connections(const System& system, const Grou
   for (const std::string& name : group.to)
     if (const Group* callee = system.find(name);
         callee != nullptr && !is_subscription(group, *callee) && !is_feed_line(group, *callee) &&
-        connection_to(*callee) == connections.end())
+        !is_key_line(group, *callee) && connection_to(*callee) == connections.end())
       connections.push_back(make_outgoing_connection(system, group, *callee));
   for (const Group& topic : system.groups) {
     if (!has_line(topic, group) || !is_subscription(topic, group)) continue;

@@ -31,7 +31,7 @@ void connect_groups(System& system);
 // After connect_groups(): removes the settings of connections that could not act there.
 void remove_ignored_settings(System& system);
 
-// Why a sidecar, a controller of transports or a guard of a store cannot stand where it does, if so.
+// Why a sidecar, a controller of transports or a caller without tokens cannot stand where it does.
 std::string position_error(const System& system, const Group& group);
 
 }  // namespace world

@@ -102,7 +102,8 @@ void World::add_shard(const Group& group, std::size_t cell, std::size_t shard,
                       .group = group.name,
                       .locations = locations(),
                       .initial_data = group.initial_data(shard),
-                      .feed_readers = count_feed_readers(system_, group)};
+                      .feed_readers = count_feed_readers(system_, group),
+                      .key_service = key_service_nodes(system_, group, cell)};
   for (std::size_t i = 1; i <= group.shard_size(); ++i)
     roster.peers.emplace_back(slots_.size() + i);
   for (core::Connection& connection : roster.upstream) {
@@ -571,13 +572,15 @@ void World::append_writes(core::NodeId node, const core::Effects& effects, std::
          effects.view(write));
     if (write.type == core::kRemoved) remove_part(node, part, cause);
   }
-  if (s.disk.needs_compaction()) compact_disk(node);
+  if (s.disk.needs_compaction() || (effects.rewrites_disk && s.disk.is_synced()))
+    compact_disk(node);
   s.machine.set_written(s.disk.size());
 }
 
 void World::compact_disk(core::NodeId node) {
   NodeSlot& s = slot(node);
-  s.disk.replace(s.kind->compact_disk(s.disk.writes()));
+  auto fewest = s.node->compact_disk(s.disk.writes());
+  s.disk.replace(fewest ? std::move(*fewest) : s.kind->compact_disk(s.disk.writes()));
   on_disk_replaced(node);
 }
 

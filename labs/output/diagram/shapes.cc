@@ -159,10 +159,9 @@ char32_t icon_of(const core::Descriptor& kind) {
   namespace icons = charts::icons;
   using core::NodeCategory;
   if (kind.generates_load()) return icons::kUsers;
+  if (kind.archives_store) return icons::kDatabase;
   if (kind.provides.contains(core::Interface::store) && kind.purpose == NodeCategory::data)
-    return kind.properties.empty() && !kind.uses.empty() && !kind.sees_all_writes
-               ? icons::kBolt
-               : icons::kDatabase;
+    return kind.properties.empty() && !kind.uses.empty() ? icons::kBolt : icons::kDatabase;
   switch (kind.purpose) {
     case NodeCategory::traffic:
       return icons::kFork;

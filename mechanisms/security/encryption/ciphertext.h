@@ -1,16 +1,13 @@
-// Encrypted text that names its key: `NUMBER:BASE64URL`. Values and wrapped data keys both have this form.
+// Encrypted text that names its key: `NUMBER:BASE64URL`. A wrapped data key has this form.
 #pragma once
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
 #include "mechanisms/core/crypto.h"
+#include "mechanisms/core/local_store/encryption/key_messages.h"
 
 namespace encryption {
-
-// By number. The last one encrypts, and all of them decrypt.
-using KeyRing = std::map<std::uint64_t, std::string>;
 
 // `context` says where the result belongs: it cannot be decrypted for another. Equal plaintexts can
 // be recognized only if `context` and `salt` are equal too.

@@ -15,7 +15,7 @@ void KeyService::start(Step& step) {
 std::string KeyService::on_admin_command(Step& step, std::string_view line) {
   if (line != "rotate") return "expected `rotate`";
   if (masters_.keys.size() >= kMaxKeys)
-    return "too many master keys are in use. Let the encryptors reach this node first";
+    return "too many master keys are in use. Let the encrypted stores reach this node first";
   add_master_key(step);
   return "";
 }
@@ -41,7 +41,7 @@ void KeyService::on_message(Step& step, core::NodeId from, const WrapKeys& m) {
     step.report_secret("data key", key);
     plain[newest_number(m.wrapped) + 1] = key;
   }
-  WrappedKeys reply{.id = m.id};
+  WrappedKeys reply{.id = m.id, .master = newest_number(masters_.keys)};
   for (const auto& [number, key] : plain) {
     reply.wrapped[number] = seal(*step.crypto, masters_.keys, context(number), 0, key);
     if (m.unwrap || !m.wrapped.contains(number)) reply.plain[number] = key;

@@ -1,4 +1,4 @@
-// A key service for envelope encryption (NIST SP 800-57, key-wrapping keys). Values are encrypted
+// A key service for envelope encryption (NIST SP 800-57, key-wrapping keys). Disks are encrypted
 // with data keys, which are stored only *wrapped*: encrypted with a master key that never leaves
 // this node. A new master key therefore means wrapping a few keys again, and touches no value.
 //
@@ -13,23 +13,6 @@
 #include "mechanisms/security/encryption/ciphertext.h"
 
 namespace encryption {
-
-inline constexpr std::size_t kMaxKeys = 64;  // In a ring.
-
-struct WrapKeys {
-  std::uint64_t id{};
-  KeyRing wrapped{};  // All that the sender has on its disk.
-  bool unwrap{};      // It does not have them in memory.
-  bool add{};         // It wants one more.
-  FIELDS(WrapKeys, id, wrapped, unwrap, add)
-};
-struct WrappedKeys {
-  std::uint64_t id{};
-  KeyRing wrapped{};  // Under the newest master key. Those that cannot be unwrapped are missing.
-  KeyRing plain{};    // Those that were asked for.
-  static constexpr bool kReply = true;
-  FIELDS(WrappedKeys, id, wrapped, plain)
-};
 
 inline constexpr core::Metric kMasterKeys{"encryption_master_keys", core::Metric::Kind::gauge,
                                           "keys", "Master keys that have not been destroyed."};

@@ -15,6 +15,7 @@ inline constexpr core::Descriptor kBackup{
     .usual_role = "archiving",
     .main_settings = {"snapshot_every", "full_every", "keep"},
     .uses = {core::Interface::store},
+    .archives_store = true,
     .reads_change_feed = true,
 };
 

@@ -220,8 +220,7 @@ TEST(ShadowTraffic, WritesNothingThroughAnythingThatStandsBeforeAStore) {
   for (const std::string& shadow :
        {group("shadow", "cache", 1, "to = ['db']\nsettings = { mode = 'write_through' }"),
         group("shadow", "cache", 1, "to = ['db']\nsettings = { mode = 'write_back' }"),
-        group("shadow", "cell-router", 1, "to = ['db']"),
-        group("shadow", "encryptor", 1, "to = ['db', 'keys']") + group("keys", "key-service", 1)}) {
+        group("shadow", "cell-router", 1, "to = ['db']")}) {
     SystemRun run(mirrored_store() + group("app", "service", 1) + group("db", "service", 1) +
                   shadow);
     run.apply("set users.mix.reads=0");

@@ -147,7 +147,7 @@ TEST(Kinds, AreFewAndMostOfThemJoinOthers) {
       "sidecar",       // Unlike a proxy, it has no lines of its own, and serves one node.
       "chord",         // No node knows all the others.
       "auth-server",   // Its client library runs inside users, proxies and services.
-      "encryptor",     // It changes the values, and has keys on its disk.
+      "change-relay",  // Publishing inside a store would need a leader, and could hold up requests.
       "key-service",   // Its disk must not be stolen with the data.
       "backup",        // Its disk must outlive the store.
       "cell-router"};  // Unlike a proxy, it keeps a map on disk, and moves data.

@@ -52,8 +52,7 @@ TEST(Delegation, NoStoreOrSideCacheSeesAToken) {
 
 TEST(Delegation, NothingInFrontOfAStoreWithoutALibraryShowsItAToken) {
   const std::vector<std::string> fronts{
-      group("front", "proxy", 1, "to = ['db', 'auth']"),
-      group("front", "encryptor", 1, "to = ['db']"), group("front", "cache", 1, "to = ['db']"),
+      group("front", "proxy", 1, "to = ['db', 'auth']"), group("front", "cache", 1, "to = ['db']"),
       service("front", "to = ['auth']\non.buy = ['db.put undo db.delete', 'bank.pay']") +
           service("bank", "on.pay = ['work 1ms']\nsettings.errors = 1")};
   for (const world::Kind* kind : catalog::kinds()) {
@@ -112,19 +111,6 @@ TEST(GuardedStores, HaveNothingInFrontThatKnowsNoTokens) {
   EXPECT_EQ(refusal(kSignedIn + service("front", "to = ['auth', 'middle']") +
                     group("middle", "cache", 1, "to = ['db']") + group("db", "raft", 1)),
             "");
-}
-
-TEST(GuardedStores, AnEncryptorPassesTokensOnOrChecksThem) {
-  for (const std::string guard : {"app", "front"}) {
-    SystemRun run(
-        kSignedIn + service("app", "to = ['auth']") +
-        group("front", "encryptor", 1, guard == "app" ? "to = ['app']" : "to = ['app', 'auth']"));
-    EXPECT_TRUE(run.serves(1s)) << guard;
-    run.apply("set " + guard + ".allow.read=\"role staff\"");
-    run.apply("set " + guard + ".allow.write=\"role staff\"");
-    run.run_for(100ms);
-    EXPECT_EQ(run.measure(1s).all.answered(), 0u) << guard;
-  }
 }
 
 TEST(GuardedStores, AStreamJobWritesWithItsOwnToken) {

@@ -1,54 +1,30 @@
-// Encryption at rest in whole systems.
-#include "labs/engine/catalog/kinds.h"
+// Encryption at rest in whole systems. systems/local_store_test.cc encrypts every kind of store.
 #include "tests/labs/systems/system_run.h"
 
 namespace systems::encryption_tests {
 namespace {
 
-std::string card_holders(const std::string& callee, const std::string& more = "") {
-  return group(
-      "users", "users", 1,
-      "to = ['" + callee +
-          "']\nsettings = { rate = 30, keys.count = 20, mix.reads = 0.5, secret_values = true" +
-          more + " }");
+const std::string kCardHolders = group("users", "users", 1,
+                                       "to = ['db']\nsettings = { rate = 30, keys.count = 20, "
+                                       "mix.reads = 0.5, secret_values = true }");
+const std::string kEncrypted = "settings.storage.encrypt = true";
+
+bool leaks_cards(SystemRun& run, const std::string& victim) {
+  run.run_for(2s);
+  run.apply("steal " + victim + " disk");
+  return run.stats.violation().find("card number") != std::string::npos;
 }
-const std::string kEncryptor = group("vault", "encryptor", 1, "to = ['db']");
-const std::string kKeyService = "vault-key-service";
 
 TEST(EncryptionAtRest, WithoutItAStolenDiskHasCardNumbers) {
-  SystemRun run(card_holders("db") + group("db", "raft", 1));
-  run.run_for(2s);
-  run.apply("steal db disk");
-  EXPECT_NE(run.stats.violation().find("card number"), std::string::npos);
-}
-
-TEST(EncryptionAtRest, AnyStoreServesThroughRotationsAndItsDisksHaveNoSecret) {
-  for (const world::Kind* kind : catalog::kinds()) {
-    if (kind->calls_interfaces() || !kind->descriptor.operations.contains(core::Function::get))
-      continue;
-    SCOPED_TRACE(kind->name);
-    SystemRun run(card_holders("vault") + kEncryptor +
-                  group("db", kind->name, kind->descriptor.nodes));
-    run.run_for(3s);
-    run.apply("send vault rotate");
-    run.apply("send " + kKeyService + " rotate");
-    EXPECT_TRUE(run.serves());
-    EXPECT_EQ(run.metric(kKeyService, "encryption_master_keys"), 1);
-    for (const char* command :
-         {"steal db disk", "steal vault disk", "crash vault", "restart vault"})
-      run.apply(command);
-    run.run_for(100ms);
-    EXPECT_TRUE(run.serves(1s));
-    EXPECT_TRUE(!kind->descriptor.properties.contains(core::Property::linearizable) ||
-                run.is_linearizable());
-  }
+  SystemRun run(kCardHolders + group("db", "raft", 1));
+  EXPECT_TRUE(leaks_cards(run, "db"));
 }
 
 TEST(EncryptionAtRest, OnlyARestartNeedsTheKeyServiceWhichKeepsOldKeysUntilThen) {
-  SystemRun run(card_holders("vault") + kEncryptor + group("db", "raft", 1));
+  SystemRun run(kCardHolders + group("db", "raft", 1, kEncrypted));
   run.run_for(2s);
-  run.apply("partition vault | " + kKeyService);
-  run.apply("send " + kKeyService + " rotate");
+  run.apply("partition db | db-keys");
+  run.apply("send db-keys rotate");
   EXPECT_TRUE(run.serves());
   run.apply("crash all");
   run.apply("restart all");
@@ -58,10 +34,26 @@ TEST(EncryptionAtRest, OnlyARestartNeedsTheKeyServiceWhichKeepsOldKeysUntilThen)
   EXPECT_TRUE(run.is_linearizable());
 }
 
-TEST(EncryptionAtRest, RefusesWhatNeedsThePlainValue) {
-  EXPECT_NE(
-      refusal(card_holders("vault", ", mix.counters = 0.5") + kEncryptor + group("db", "raft", 1)),
-      "");
+TEST(EncryptionAtRest, CoversTheBackupsOfAStoreUnlessTheySayOtherwise) {
+  const std::string store = kCardHolders + group("db", "raft", 1, kEncrypted);
+  SystemRun by_default(store + group("copy", "backup", 1, "to = ['db']"));
+  EXPECT_FALSE(leaks_cards(by_default, "copy"));
+  EXPECT_GT(by_default.metric("copy", "backup_keys"), 5);
+  SystemRun plain(store +
+                  group("copy", "backup", 1, "to = ['db']\nsettings.storage.encrypt = false"));
+  EXPECT_TRUE(leaks_cards(plain, "copy"));
+}
+
+TEST(EncryptionAtRest, SwitchedOnLaterItRewritesTheDiskButNeedsAKeyService) {
+  SystemRun run(kCardHolders + group("db", "raft", 1, "to = ['keys']") +
+                group("keys", "key-service", 1));
+  run.run_for(2s);
+  run.apply("set db.storage.encrypt=on");
+  EXPECT_FALSE(leaks_cards(run, "db"));
+  run.apply("set db.storage.encrypt=off");
+  EXPECT_TRUE(leaks_cards(run, "db"));
+  SystemRun alone(kCardHolders + group("db", "raft", 1));
+  EXPECT_THROW(alone.apply("set db.storage.encrypt=on"), world::BadCommand);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/engine/world/disk.h"
+#include "labs/engine/world/layers/encrypted_node.h"
 #include "labs/engine/world/layers/store_node.h"
 #include "mechanisms/core/picture.h"
 
@@ -55,6 +56,13 @@ std::optional<core::Picture> LayeredKind::layer_picture(std::string_view part,
   return part == part_ ? layer_.picture(bytes, true) : inner_.layer_picture(part, bytes);
 }
 
-Kind* with_layers(Kind* kind) { return kind->has_local_store ? with_local_store(*kind) : kind; }
+bool can_be_encrypted(const Kind& kind) {
+  return kind.has_local_store || kind.descriptor.archives_store;
+}
+
+Kind* with_layers(Kind* kind) {
+  if (kind->has_local_store) kind = with_local_store(*kind);
+  return can_be_encrypted(*kind) ? with_encryption(*kind) : kind;
+}
 
 }  // namespace world

@@ -69,6 +69,7 @@ class LayeredKind : public Kind {
   std::string_view part_;
 };
 
+bool can_be_encrypted(const Kind& kind);
 // The kind with the layers that it asks for, or the kind itself. Kinds live as long as the program.
 Kind* with_layers(Kind* kind);
 

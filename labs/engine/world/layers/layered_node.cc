@@ -40,12 +40,8 @@ std::string LayeredNode::on_admin_command(core::Step& step, std::string_view com
 
 std::string LayeredNode::set(core::Step& step, std::string_view setting, std::string_view value) {
   std::string error;
-  if (kind_->is_layer_setting(setting)) {
-    as_layer(step, [&] { error = layer_->set(step, setting, value); });
-    run(step, false, [&](AnyNode& node) { node.reapply_settings(step); });
-  } else {
-    run(step, false, [&](AnyNode& node) { error = node.set(step, setting, value); });
-  }
+  run(step, kind_->is_layer_setting(setting),
+      [&](AnyNode& node) { error = node.set(step, setting, value); });
   return error;
 }
 

@@ -16,6 +16,16 @@ class StoreNode final : public LayeredNode {
       : LayeredNode(kind, std::move(protocol), std::move(local_store)) {}
   std::unique_ptr<AnyNode> clone() const override { return std::make_unique<StoreNode>(*this); }
 
+  // The protocol may have to act before the engine changes: see storage::Orders.
+  std::string set(core::Step& step, std::string_view setting, std::string_view value) override {
+    if (!kind_->is_layer_setting(setting)) return LayeredNode::set(step, setting, value);
+    std::string error = layer_->set(step, setting, value);
+    begin_step(step);
+    inner_->reapply_settings(step);
+    end_step(step);
+    return error;
+  }
+
  private:
   LocalStore& local_store() { return static_cast<HostedNode<LocalStore>&>(*layer_).node(); }
 

@@ -2,12 +2,17 @@
 
 #include <algorithm>
 
+#include "labs/engine/world/layers/encrypted_node.h"
+#include "labs/engine/world/layers/layered_kind.h"
+#include "labs/engine/world/mesh/mesh.h"
+#include "mechanisms/core/local_store/encryption/disk_encryption.h"
 #include "mechanisms/interfaces/call.h"
 
 namespace world {
 namespace {
 
-constexpr std::string_view kRelayKind = "change-relay", kOwnBrokerKind = "broker";
+constexpr std::string_view kRelayKind = "change-relay", kOwnBrokerKind = "broker",
+                           kKeyServiceKind = "key-service";
 
 bool is_broker(const Group& group) {
   return group.kind->descriptor.provides.contains(core::Interface::topic);
@@ -72,6 +77,34 @@ void add_relay(System& system, const Group& store, std::vector<std::string> brok
   for (const std::string& broker : brokers) add_line(*relay, broker);
 }
 
+const Group* key_service_of(const System& system, const Group& group) {
+  for (const Group& other : system.groups)
+    if (has_line(group, other) && is_key_line(group, other)) return &other;
+  return nullptr;
+}
+
+void add_key_service(System& system, std::size_t index, const KindFinder& find_kind) {
+  const Group group = system.groups[index];
+  if (!wants_encryption(group.settings) || key_service_of(system, group) != nullptr) return;
+  if (const Group* const added =
+          add_group_beside(system, group, group.name + "-keys", find_kind(kKeyServiceKind)))
+    system.groups[index].to.push_back(added->name);
+}
+
+// Unless it says otherwise. A readable backup would give away all that the store protects.
+void encrypt_like_its_store(const System& system, Group& backup) {
+  const auto is_set = [](const auto& entry) { return entry.first == encryption::kEncryptSetting; };
+  for (const Group& store : system.groups) {
+    if (!has_line(backup, store) || !wants_encryption(store.settings)) continue;
+    if (std::ranges::none_of(backup.settings, is_set))
+      backup.settings.emplace_back(encryption::kEncryptSetting, "true");
+    const Group* const service = key_service_of(system, store);
+    if (service != nullptr && key_service_of(system, backup) == nullptr)
+      backup.to.push_back(service->name);
+    return;
+  }
+}
+
 }  // namespace
 
 bool is_feed_line(const Group& from, const Group& to) {
@@ -80,12 +113,22 @@ bool is_feed_line(const Group& from, const Group& to) {
           std::ranges::count(to.kind->understands, core::type_id<interfaces::Delivery>) > 0);
 }
 
+bool is_key_line(const Group& from, const Group& to) {
+  return to.kind->descriptor.keeps_master_keys && can_be_encrypted(*from.kind);
+}
+
 void add_store_companions(System& system, const KindFinder& find_kind) {
   for (std::size_t i = 0; i < system.groups.size(); ++i) {
     if (!system.groups[i].kind->has_local_store) continue;
     const Group store = system.groups[i];
     std::vector<std::string> brokers = add_own_broker(system, store, find_kind);
     add_relay(system, store, std::move(brokers), find_kind);
+    add_key_service(system, i, find_kind);
+  }
+  for (std::size_t i = 0; i < system.groups.size(); ++i) {
+    if (!system.groups[i].kind->descriptor.archives_store) continue;
+    encrypt_like_its_store(system, system.groups[i]);
+    add_key_service(system, i, find_kind);
   }
 }
 
@@ -115,6 +158,14 @@ std::size_t count_feed_readers(const System& system, const Group& store) {
     if (group.kind->descriptor.reads_change_feed && has_line(group, store))
       readers += group.count / (group.cells == store.cells ? group.cells : 1);
   return readers;
+}
+
+std::vector<core::NodeId> key_service_nodes(const System& system, const Group& group,
+                                            std::size_t cell) {
+  const Group* const service = key_service_of(system, group);
+  if (service == nullptr) return {};
+  const std::vector<core::NodeId> nodes = nodes_of(system, *service);
+  return service->cells == group.cells ? core::equal_share(nodes, cell, group.cells) : nodes;
 }
 
 }  // namespace world

@@ -5,23 +5,22 @@
 namespace catalog {
 
 check::Scenario encryption_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
-  const world::Group store{"store", require_kind(pick_random(rng, {"raft", "paxos"})), 3, {}, {}};
-  const world::Group encryptor{"encryptor", require_kind("encryptor"), 1, {"store", "keys"}, {}};
+  world::Group store{"store", require_kind(pick_random(rng, {"raft", "paxos"})), 3, {"keys"}, {}};
+  store.settings = {{"storage.encrypt", "on"}};
   const world::Group keys{"keys", require_kind("key-service"), 1, {}, {}};
-  world::Group users{"users", require_kind("users"), 1, {"encryptor"}, {}};
+  world::Group users{"users", require_kind("users"), 1, {"store"}, {}};
   users.settings = {{"rate", "0"},        {"sessions", "3"},
                     {"think", "30ms"},    {"keys.count", pick_random(rng, {"2", "12"})},
                     {"mix.reads", "0.5"}, {"secret_values", "on"}};
-  std::vector<world::Group> groups{store, encryptor, keys, users};
-  std::swap(groups[0], groups[rng.below(3)]);  // Most faults hit the first group.
+  std::vector<world::Group> groups{store, keys, users};
+  std::swap(groups[0], groups[rng.below(2)]);  // Most faults hit the first group.
   check::Scenario draw = make_scenario(groups, std::chrono::milliseconds(200), rng, flaws);
   draw.promises = {check::Promise::linearizable};
   for (int i = 0; i < 4; ++i)
     draw.faults.insert(draw.faults.end(), {{"send keys rotate", ""},
-                                           {"send encryptor rotate", ""},
-                                           {"partition keys -> encryptor", "heal"},
-                                           {"crash encryptor", "restart all"},
-                                           {"steal encryptor disk", ""},
+                                           {"send store-1 rotate", ""},
+                                           {"partition keys -> store", "heal"},
+                                           {"crash store-1", "restart all"},
                                            {"steal store disk", ""}});
   return draw;
 }

@@ -9,7 +9,7 @@ void faultline_fuzz_targets(std::vector<check::FuzzTarget>& targets) {
       {.name = "tokens", .draw = tokens_scenario, .flaws = flaws_of({"auth-server"})});
   targets.push_back({.name = "encryption",
                      .draw = encryption_scenario,
-                     .flaws = own_flaws_of({"encryptor", "key-service"})});
+                     .flaws = {"save_plain_keys", "destroy_at_once"}});
 }
 
 }  // namespace catalog
