@@ -27,7 +27,7 @@ clients::ScanRows scan_keys(const Tree& tree, const std::string& from_path,
 }
 
 void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,
-                 Index index, storage::Origin origin) {
+                 Index index, storage::Origin origin, storage::Outbox outbox) {
   if (!storage::is_in_use(step)) return;
   std::map<std::string, EventType> first_events;
   for (const NodeEvent& event : happened)
@@ -37,7 +37,9 @@ void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent
     if (const Tree::Node* const node = tree.find(path)) change.value = node->data;
     // To check that a node is missing, a client creates and removes it.
     const bool never_existed = !change.value && first_event == EventType::created;
-    if (!change.key.empty() && !never_existed) storage::commit(step, std::move(change));
+    if (change.key.empty() || never_existed) continue;
+    change.outbox = std::exchange(outbox, {});
+    storage::commit(step, std::move(change));
   }
 }
 

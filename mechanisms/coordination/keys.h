@@ -17,7 +17,7 @@ clients::ScanRows scan_keys(const Tree& tree, const std::string& from_path,
 
 // For the local store. `index`: that of the last command.
 void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,
-                 Index index, storage::Origin origin);
+                 Index index, storage::Origin origin, storage::Outbox outbox = {});
 void list_keys(const Tree& tree, Index index, storage::Listing& rows);
 
 }  // namespace coordination

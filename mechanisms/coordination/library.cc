@@ -77,8 +77,13 @@ void LibraryProtocol::abandon(core::Step& step, Session& session) {
 }
 
 void LibraryProtocol::send(core::Step& step, Session& session) const {
-  session.own.connection->submit(
-      step, session.own.update ? session.own.update->next_call() : make_call(session, *step.rng));
+  SessionClient::Call call =
+      session.own.update ? session.own.update->next_call() : make_call(session, *step.rng);
+  // A request that only compares changes no key, so its messages are not committed.
+  if (auto* const changes = std::get_if<std::vector<Change>>(&call);
+      changes != nullptr && !changes->empty())
+    changes->back().outbox = session.call.outbox;
+  session.own.connection->submit(step, std::move(call));
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step& step, core::NodeId from,

@@ -44,7 +44,8 @@ void Service::apply(Step& step, Index index, const core::Packed& packed) {
   const auto applied =
       state_.apply(index, *command, settings_.flaws.repeat_calls, settings_.flaws.keep_ephemerals);
   if (state_.has_space_alarm() && !alarm) step.log("out of space: only deletes are allowed now");
-  commit_keys(step, state_.tree(), applied.happened, index, storage::Origin::ordered);
+  commit_keys(step, state_.tree(), applied.happened, index, storage::Origin::ordered,
+              command->changes.empty() ? storage::Outbox{} : command->changes.back().outbox);
   const SessionId session = command->session;
   notify_watchers(step, applied.happened, command->action == CommandType::change ? session : 0);
   const auto it = connections_.find(session);

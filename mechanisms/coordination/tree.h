@@ -18,6 +18,7 @@
 #include "mechanisms/consensus/agreement.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/local_store/initial_data.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/time.h"
 
 namespace coordination {
@@ -83,8 +84,9 @@ struct Change {
   std::int64_t version = kAnyVersion;  // For set, remove and check.
   // For create. Sequential: an increasing number is appended to the path.
   bool ephemeral{}, sequential{};
-  bool null{};  // For create and set: there is no data, not even an empty string.
-  FIELDS(Change, verb, path, data, version, ephemeral, sequential, null)
+  bool null{};               // For create and set: there is no data, not even an empty string.
+  storage::Outbox outbox{};  // Of a request, only its last change has them.
+  FIELDS(Change, verb, path, data, version, ephemeral, sequential, null, outbox)
 };
 struct ChangeResult {
   Status status{};

@@ -35,9 +35,11 @@ SessionClient::Call OptimisticUpdate::next_call() {
       changes.push_back({ChangeType::remove, path_of(key)});
     }
   }
-  for (const auto& [key, value] : after)
-    if (const auto before = found_.find(key); before == found_.end() || before->second != value)
-      changes.push_back({ChangeType::put, path_of(key), value});
+  const bool is_txn = wants_.function == core::Function::txn;
+  if (applies_)
+    for (const std::string& key :
+         is_txn ? clients::keys_of(clients::parse_accesses(wants_.value), true) : keys_)
+      changes.push_back({ChangeType::put, path_of(key), after.at(key)});
   return changes;
 }
 

@@ -39,6 +39,7 @@ struct Contract {
     std::string topic{};      // If it publishes or subscribes.
     // If a handler makes the call: its name, and that of the handler that it starts in the group.
     std::string handler{}, called_handler{};
+    std::string outbox_of{};  // If it publishes through the outbox of a store: that store.
     friend bool operator==(const Reference&, const Reference&) = default;
   };
 

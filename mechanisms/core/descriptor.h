@@ -94,7 +94,7 @@ struct Descriptor {
   Interfaces uses{};  // What it can be connected to.
   Operations operations{};
   // For a store whose protocol rules them out: why. Each is a clause, with `it` for the store.
-  std::string_view why_no_scans{};
+  std::string_view why_no_scans{}, why_no_outbox{};
   Properties properties{};  // With default settings, in a group of the usual size.
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};

@@ -78,9 +78,10 @@ struct Offer {
   bool is_side_cache = false;         // It holds only what its callers put there.
   bool is_registry = false;           // It only tells its callers which nodes to ask.
   bool has_routing_table = false;     // Its callers can fetch a table of which node has which keys.
-  storage::InitialData initial_data{};  // Of the store that serves its gets.
-  std::string why_no_scans{};           // As in its descriptor.
-  bool has_local_store = false;         // It is a store itself, and not something in front of one.
+  storage::InitialData initial_data{};          // Of the store that serves its gets.
+  std::string why_no_scans{}, why_no_outbox{};  // As in its descriptor.
+  bool has_local_store = false;  // It is a store itself, and not something in front of one.
+  std::vector<std::string> outbox_brokers{};  // For a store: those that a relay publishes to.
   std::string
       feed_of{};  // For the broker that a store has brought for its subscribers: that store.
   // How it is called unless the connection says otherwise: `route=table retry.attempts=5`.

@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/time.h"
 #include "mechanisms/interfaces/session_token.h"
@@ -40,7 +41,8 @@ struct Call {
   std::string topic{};
   core::Duration timeout{};  // Nobody waits for it any longer, so the library stops retrying.
   SessionToken session{};
-  FIELDS(Call, id, trace, user, function, key, value, expected, topic, timeout, session)
+  storage::Outbox outbox{};  // To be committed with an update.
+  FIELDS(Call, id, trace, user, function, key, value, expected, topic, timeout, session, outbox)
 };
 
 enum class CallStatus : std::uint8_t {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "mechanisms/core/fields.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/interfaces/session_token.h"
 #include "mechanisms/partitioning/table.h"
@@ -50,8 +51,10 @@ struct Request {
   std::uint64_t trace{};
   std::map<std::string, std::string> headers{};  // As in HTTP, with names in lower case.
   interfaces::SessionToken session{};            // What its user has seen.
+  storage::Outbox outbox{};                      // For a store to commit with this update.
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
-         attempt, version, epoch, lease, within, expected, endpoint, trace, headers, session)
+         attempt, version, epoch, lease, within, expected, endpoint, trace, headers, session,
+         outbox)
   // Empty if it has none.
   std::string_view header(std::string_view name) const {
     for (const auto& [header_name, text] : headers)

@@ -101,7 +101,8 @@ interfaces::Call to_library_call(const Request& request, core::Duration timeout)
           .expected = request.expected,
           .topic = request.endpoint,
           .timeout = timeout,
-          .session = request.session};
+          .session = request.session,
+          .outbox = request.outbox};
 }
 
 Reply to_reply(const interfaces::CallResult& result) {

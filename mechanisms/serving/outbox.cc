@@ -8,34 +8,19 @@
 namespace serving {
 
 void Outbox::start(Step& step) {
-  for (const auto& [id, entry] : durable_.entries) {
-    if (entry.row.empty()) lane_of(entry).due.push_back(id);
-    else step.set_timer(OutboxTimer::in_doubt, id, kInDoubtFor);
-  }
+  for (const auto& [id, entry] : durable_.entries) lanes_[entry.group].due.push_back(id);
   if (!durable_.entries.empty())
     step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
 }
 
-std::uint64_t Outbox::add(Step& step, OutboxEntry entry) {
+void Outbox::add(Step& step, OutboxEntry entry) {
   entry.id = step.numbers->take();
   if (auto token = entry.request.headers.extract(interfaces::kAuthorization))
     caller_tokens_[entry.id] = std::move(token.mapped());
   step.persist(entry);
   durable_.apply(entry);
-  if (entry.row.empty()) lane_of(entry).due.push_back(entry.id);
+  lanes_[entry.group].due.push_back(entry.id);
   step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
-  return entry.id;
-}
-
-void Outbox::on_row_written(Step& step, std::uint64_t id, Status status) {
-  if (status == Status::ok) confirm(durable_.entries.at(id));
-  else if (status == Status::timed_out) step.set_timer(OutboxTimer::in_doubt, id, kInDoubtFor);
-  else remove(step, id);
-}
-
-void Outbox::confirm(OutboxEntry& entry) {
-  entry.row.clear();
-  lane_of(entry).due.push_back(entry.id);
 }
 
 void Outbox::remove(Step& step, std::uint64_t id) {
@@ -45,9 +30,7 @@ void Outbox::remove(Step& step, std::uint64_t id) {
   step.gauge(kOutboxLength, static_cast<double>(durable_.entries.size()));
 }
 
-void Outbox::on_timer(core::Timer<OutboxTimer> timer) {
-  if (timer.kind == OutboxTimer::in_doubt)
-    return lane_of(durable_.entries.at(timer.key)).due.push_back(timer.key);
+void Outbox::on_timer(core::Timer<OutboxTimer>) {
   for (auto& [group, lane] : lanes_) lane.paused = false;
 }
 
@@ -60,10 +43,6 @@ bool Outbox::send_due(Step& step, Upstreams& upstreams, const std::string& autho
     for (; !lane.paused && !lane.due.empty() && lane.open < kMaxOpenCalls; lane.due.pop_front()) {
       const OutboxEntry& entry = durable_.entries.at(lane.due.front());
       Request request = entry.request;
-      if (!entry.row.empty()) {
-        request.function = Function::get;
-        request.key = entry.row;
-      }
       add_token(request, authorization);
       if (caller_tokens_.contains(entry.id)) add_token(request, caller_tokens_.at(entry.id));
       ++lane.open;
@@ -77,14 +56,12 @@ bool Outbox::send_due(Step& step, Upstreams& upstreams, const std::string& autho
 
 void Outbox::on_result(Step& step, const UpstreamClient::Result& result) {
   OutboxEntry& entry = durable_.entries.at(result.tag & ~kTagBit);
-  Lane& lane = lane_of(entry);
+  Lane& lane = lanes_[entry.group];
   --lane.open;
   const Status status = result.reply.status;
   if (!is_answered(status) && status != Status::unsupported) {
     lane.due.push_back(entry.id);
     if (!std::exchange(lane.paused, true)) step.set_timer(OutboxTimer::resend, kPause);
-  } else if (!entry.row.empty() && status == Status::ok) {
-    confirm(entry);
   } else {
     remove(step, entry.id);
   }

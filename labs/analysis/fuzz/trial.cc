@@ -16,7 +16,7 @@ using Endpoints = std::map<std::string, outcome::Requests>;
 
 constexpr core::Duration kDowntime = 1s;  // Nothing that was sent before the crash arrives after.
 constexpr core::Duration kReadTime = 6s;  // For elections, and then for reads of the old keys.
-constexpr core::Duration kSettleTime = 10s;  // For elections, and for outboxes to find their rows.
+constexpr core::Duration kSettleTime = 10s;  // For elections, and for relays to catch up.
 constexpr core::Duration kReadBackGap = 5ms;
 constexpr std::size_t kMaxReadBacks = 1000;
 constexpr core::Duration kWindow = 2s;  // Over which a share of failed requests is measured.

@@ -31,6 +31,7 @@ core::Offer declared_offer(const Group& group) {
   core::Offer offer{.operations = descriptor.operations,
                     .has_routing_table = descriptor.has_routing_table,
                     .why_no_scans = std::string(descriptor.why_no_scans),
+                    .why_no_outbox = std::string(descriptor.why_no_outbox),
                     .connection_defaults = std::string(descriptor.connection_defaults)};
   if (offer.operations.empty()) return offer;
   if (group.shards > 1) offer.operations = offer.operations - core::kQueryOperations;

@@ -30,7 +30,8 @@ Request LibraryProtocol::request(const Session& session) const {
                                    .key = o.key,
                                    .value = o.value,
                                    .expected = o.expected,
-                                   .max_sessions = 0};
+                                   .max_sessions = 0,
+                                   .outbox = session.call.outbox};
   return {command, signer_.sign(command)};
 }
 

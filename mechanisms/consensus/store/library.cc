@@ -23,7 +23,8 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
 
 ClientRequest LibraryProtocol::request(const Session& session) const {
   const auto& o = session.wants;
-  return {{session.process, session.own.serial, o.function, o.key, o.value, o.expected, 0}};
+  return {{session.process, session.own.serial, o.function, o.key, o.value, o.expected, 0,
+           session.call.outbox}};
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from,

@@ -8,6 +8,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/interfaces/store/kv_operation.h"
@@ -33,7 +34,8 @@ struct Command {
   // Set by the server that accepts the command: the session limit from here on, so that all servers
   // evict the same sessions. 0: unchanged.
   std::uint32_t max_sessions{};
-  FIELDS(Command, session, serial, function, key, value, expected, max_sessions)
+  storage::Outbox outbox{};
+  FIELDS(Command, session, serial, function, key, value, expected, max_sessions, outbox)
 };
 
 enum class Status : std::uint8_t {

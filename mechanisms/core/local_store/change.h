@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "mechanisms/core/fields.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/time.h"
 
 namespace storage {
@@ -37,7 +38,8 @@ struct Change {
   Origin origin{};
   // If not empty, an engine stores this in place of the value: the value with its metadata.
   std::string record{};
-  FIELDS(Change, key, value, version, origin, record)
+  Outbox outbox{};  // Of a transaction, only its first change has them.
+  FIELDS(Change, key, value, version, origin, record, outbox)
 };
 
 // All that a node holds, deleted keys included if it remembers them.

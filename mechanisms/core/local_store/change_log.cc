@@ -25,7 +25,8 @@ void SavedChangeLog::append(const FeedEntry& entry) {
   if (entries.size() <= compact_above) return;
   std::erase_if(entries, [this](const auto& numbered) {
     const auto newest = latest.find(numbered.second.change.key);
-    return newest != latest.end() && newest->second.number != numbered.first;
+    return newest != latest.end() && newest->second.number != numbered.first &&
+           numbered.second.change.outbox.empty();
   });
   compact_above = std::max<std::uint64_t>(kMaxEntries, 2 * entries.size());
 }
@@ -56,7 +57,7 @@ bool ChangeLog::is_news(const Change& change) const {
   if (known == state_.latest.end()) return true;
   const bool is_newer = change.version > known->second.change.version;
   const bool differs = change.value != known->second.change.value;
-  if (change.origin == Origin::merged) return is_newer || differs;
+  if (change.origin == Origin::merged) return is_newer || differs || !change.outbox.empty();
   return is_newer && (differs || change.origin == Origin::ordered);
 }
 

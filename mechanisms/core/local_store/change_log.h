@@ -7,6 +7,7 @@
 //   3. A reader that is far behind, or has lost its place, still gets the latest value of every key.
 //
 // The log stays small while a reader is away: beyond kMaxEntries, it keeps only each key's latest.
+// The messages of an outbox are never given up, so only the disk limits those.
 #pragma once
 #include <map>
 

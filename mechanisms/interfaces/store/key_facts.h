@@ -37,8 +37,12 @@ void commit_applied(core::Step& step, const Command& command, const Rows& data,
   const std::vector<std::string> keys = command.function == core::Function::txn
                                             ? keys_of(parse_accesses(command.value), true)
                                             : std::vector{command.key};
-  for (const std::string& key : keys)
-    storage::commit(step, current_row(data, key, version, storage::Origin::ordered));
+  storage::Outbox outbox = command.outbox;
+  for (const std::string& key : keys) {
+    storage::Change change = current_row(data, key, version, storage::Origin::ordered);
+    change.outbox = std::exchange(outbox, {});
+    storage::commit(step, std::move(change));
+  }
 }
 
 // Before it is applied. Only commands whose effect does not depend on a condition name a key.

@@ -18,6 +18,7 @@ inline constexpr core::Descriptor kChord{
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .why_no_scans = "it places keys by their hash, and no peer knows the whole ring",
+    .why_no_outbox = "it has no transactions, and a later write silently replaces an earlier one",
     .properties = {core::Property::available},
     .connection_defaults = "health_checks=true retry.attempts=2 pool.panic=0",
 };

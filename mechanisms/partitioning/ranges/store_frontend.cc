@@ -45,6 +45,7 @@ consensus::Command StoreFrontend::start_command(Step& step, Ticket ticket, conse
   command.key = request.key;
   command.value = request.value;
   command.expected = request.expected;
+  command.outbox = request.outbox;
   if (request.function == Function::scan) {
     // The parts of a scan have the same operation, and several may be here at once.
     command.session = std::uint64_t{1} << 63 | ticket;

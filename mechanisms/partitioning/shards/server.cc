@@ -176,11 +176,13 @@ Reply Server::apply_write_request(Step& step, const Request& request,
   if (answer.outcome != AccessResult::Outcome::ok) return make_refusal(step, answer);
   answered_ = {answered_.count + 1, point, first.version,
                !first.value && first.done.empty() && !initial_data_.contains(request.key)};
-  if (reply.status == Status::ok)
-    for (auto& [key, value] : done.writes)
-      storage::commit(step, {.key = std::move(key),
-                             .value = std::move(value),
-                             .version = {.position = reply.version}});
+  if (reply.status != Status::ok) return reply;
+  storage::Outbox outbox = request.outbox;
+  for (auto& [key, value] : done.writes)
+    storage::commit(step, {.key = std::move(key),
+                           .value = std::move(value),
+                           .version = {.position = reply.version},
+                           .outbox = std::exchange(outbox, {})});
   return reply;
 }
 

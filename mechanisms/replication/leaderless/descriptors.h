@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kDynamo{
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .why_no_scans = "it places keys by their hash, and has a quorum only for one key at a time",
+    .why_no_outbox = "it has no transactions, and a write that fails may still appear",
     .properties = {core::Property::durable, core::Property::available},
     .copies_setting = "n",
     // Not measured. A change is only appended, so it costs less than in a database.

@@ -139,8 +139,13 @@ Result Leader::perform(Step& step, const Command& command, std::vector<Update>& 
   auto [result, operations] =
       prepare(command, value_of(command.key), settings_.merge, disk_.id, next_stamp(step));
   const bool keeps_unread = command.context && !picks_a_winner(settings_.merge);
+  storage::Outbox outbox = command.outbox;
   for (const crdt::Operation& operation : operations)
-    updates.push_back(originate(step, command.key, operation, keeps_unread ? &command : nullptr));
+    updates.push_back(originate(step, command.key, operation, keeps_unread ? &command : nullptr,
+                                std::exchange(outbox, {})));
+  // A put of a set's own words changes nothing, and still succeeds.
+  if (!outbox.empty() && result.status == Status::ok)
+    commit_row(step, command.key, next_stamp(step), self_, outbox);
   if (keeps_unread && !updates.empty()) result.dot = updates.back().dot;
   push(step, updates);
   report_gauges(step);
@@ -174,8 +179,11 @@ std::uint64_t Leader::next_stamp(const Step& step) const {
 }
 
 Update Leader::originate(Step& step, const std::string& key, const crdt::Operation& operation,
-                         const Command* with_context) {
-  Update update{.dot = applied().next(disk_.id), .stamp = next_stamp(step), .key = key};
+                         const Command* with_context, storage::Outbox outbox) {
+  Update update{.dot = applied().next(disk_.id),
+                .stamp = next_stamp(step),
+                .key = key,
+                .outbox = std::move(outbox)};
   // A collection that overtook its causes could uncover a version that one of them replaces.
   const bool as_operation =
       settings_.ship == Shipping::operations || std::holds_alternative<crdt::Collect>(operation);
@@ -201,10 +209,16 @@ void Leader::apply(Step& step, const Update& update) {
   while (log_.bytes() > settings_.log_bytes) log_.drop_oldest();
   disk_.apply(update);
   on_key_changed(step, update.key, versions);
+  commit_row(step, update.key, update.stamp, update.dot.replica.node, update.outbox);
+}
+
+void Leader::commit_row(Step& step, const std::string& key, std::uint64_t stamp,
+                        core::NodeId origin, const storage::Outbox& outbox) const {
   if (!storage::is_in_use(step)) return;
-  storage::Change change = current_row(update.key);
-  change.version = {.epoch = update.stamp, .position = update.dot.replica.node};
+  storage::Change change = current_row(key);
+  change.version = {.epoch = stamp, .position = origin};
   change.origin = storage::Origin::merged;
+  change.outbox = outbox;
   storage::commit(step, std::move(change));
 }
 

@@ -80,10 +80,12 @@ class Leader {
   std::uint64_t next_stamp(const Step& step) const;
   // These two leave it to their callers to persist the update.
   Update originate(Step& step, const std::string& key, const crdt::Operation& operation,
-                   const Command* with_context = nullptr);
+                   const Command* with_context = nullptr, storage::Outbox outbox = {});
   void apply(Step& step, const Update& update);
   void on_key_changed(Step& step, const std::string& key, std::size_t versions_before);
   void report_gauges(Step& step) const;
+  void commit_row(Step& step, const std::string& key, std::uint64_t stamp, core::NodeId origin,
+                  const storage::Outbox& outbox) const;
   storage::Change current_row(const std::string& key) const;
   crdt::Value value_of(const std::string& key) const;
   bool awaits_collection(const std::string& key, MergeRule rule) const;

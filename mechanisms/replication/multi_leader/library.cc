@@ -55,7 +55,10 @@ core::NodeId LibraryProtocol::target(core::Step& step, const Session& session) c
 
 Request LibraryProtocol::request(const Session& session) const {
   const clients::KvOperation& wants = session.wants;
-  Command command{.function = wants.function, .key = wants.key, .value = wants.value};
+  Command command{.function = wants.function,
+                  .key = wants.key,
+                  .value = wants.value,
+                  .outbox = session.call.outbox};
   const Counters* const context = session.call.session.context_of(wants.key, nodes_.front());
   if (context != nullptr &&
       (wants.function == core::Function::put || wants.function == core::Function::del)) {

@@ -3,6 +3,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/replication/crdt/map.h"
 
@@ -31,7 +32,8 @@ struct Command {
   // What its client had read. Where siblings are kept, a put or a delete replaces only that.
   std::optional<crdt::VersionVector> context{};
   std::vector<crdt::Dot> own_writes{};  // It also replaces these, which its request has made since.
-  FIELDS(Command, function, key, value, context, own_writes)
+  storage::Outbox outbox{};
+  FIELDS(Command, function, key, value, context, own_writes, outbox)
 };
 
 enum class Status : std::uint8_t { ok, absent, mismatch, expired };

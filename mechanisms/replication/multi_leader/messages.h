@@ -1,5 +1,6 @@
 // What the nodes of a multi-leader store and their clients send each other.
 #pragma once
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/replication/multi_leader/merge_rule.h"
 #include "mechanisms/traffic/clients/operation_number.h"
 
@@ -38,7 +39,8 @@ struct Update {
   std::string key{};
   std::variant<crdt::Delta, crdt::Operation> change{};
   VersionVector causes{};  // To be applied first. A delta has them only in a causal store.
-  FIELDS(Update, dot, stamp, key, change, causes)
+  storage::Outbox outbox{};
+  FIELDS(Update, dot, stamp, key, change, causes, outbox)
 };
 struct Updates {
   std::vector<Update> updates{};

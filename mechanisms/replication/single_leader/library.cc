@@ -80,7 +80,7 @@ Request LibraryProtocol::request(const Session& session) const {
                              ? std::max(state.user.written, state.user.read)
                              : Position{};
   return {{session.process, state.serial, reads ? 0 : state.writes, o.function, o.key, o.value,
-           o.expected},
+           o.expected, session.call.outbox},
           token,
           state.anywhere,
           0};

@@ -11,6 +11,7 @@
 
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/time.h"
 #include "mechanisms/interfaces/store/kv_operation.h"
 #include "mechanisms/traffic/clients/operation_number.h"
@@ -57,7 +58,8 @@ struct Command {
   std::string key;
   std::string value;
   std::string expected;  // For a cas.
-  FIELDS(Command, session, serial, write, function, key, value, expected)
+  storage::Outbox outbox{};
+  FIELDS(Command, session, serial, write, function, key, value, expected, outbox)
 };
 
 // The first entry of every epoch.

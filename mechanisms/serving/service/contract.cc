@@ -52,9 +52,11 @@ std::vector<core::Contract::Reference> references_of(const HandlerTexts& texts,
       references.push_back({.group = trigger->group, .subscribes = true, .topic = trigger->topic});
     handlers::Handler handler;
     handlers::parse_handler(text, handler);
-    for (const auto& step : handler)
-      for (const handlers::Action& action : step) {
+    for (std::size_t i = 0; i < handler.size(); ++i)
+      for (const handlers::Action& action : handler[i]) {
         if (!action.is_work()) add(name, action);
+        if (action.via == handlers::kOutbox && i > 0 && !references.empty())
+          references.back().outbox_of = handler[i - 1].front().group;
         if (action.undo) add(name, *action.undo);
         if (!action.via.empty() && action.via != handlers::kOutbox)
           references.push_back({.group = action.via});

@@ -179,9 +179,7 @@ class Planner {
     if (!offered.contains(Function::statements))
       return "a transaction is a list of `get KEY`, `put KEY VALUE` and `expect KEY VALUE`";
     call.function = Function::statements;
-    handlers::Bindings examples;
-    examples.fill("1");
-    return transactions::parse_accesses(handlers::substitute(call.value, examples)).empty()
+    return example_statements(call).empty()
                ? "a transaction is a list of statements, such as `get a1 add a1 -5 put k v`"
                : "";
   }
@@ -209,22 +207,44 @@ class Planner {
 
   std::string check_outbox(const PlannedAction& action) const {
     if (action.call.function != Function::send) return "only `publish` can go through the outbox";
-    if (action.source.each) return "the outbox ties one message to a row, so it cannot have `each`";
-    const std::string need = "the outbox ties a message to a new row, so ";
+    if (action.source.each)
+      return "the outbox ties one message to an update, so it cannot have `each`";
+    const std::string need = "the outbox commits a message with an update, so ";
     const std::size_t steps = plan_.steps.size();
-    if (steps < 2 || plan_.steps[steps - 2].size() != 1)
-      return need + "the step before must be a single put with {id} in its key";
+    if (steps < 2 || plan_.steps[steps - 2].size() != 1 || !is_update(plan_.steps[steps - 2][0]))
+      return need + "the step before must be a single update of a store";
     const PlannedAction& write = plan_.steps[steps - 2][0];
-    const std::string shown = in_ticks(handlers::format_action(write.source));
-    if (write.call.function != Function::put && write.call.function != Function::create)
-      return need + "the step before must be a put or a create with {id} in its key, not " + shown;
-    if (!write.call.connection)
-      return need + "that row must be in a store. A crash empties `memory`";
-    if (write.source.each || write.source.fallback || write.source.is_conditional() || write.undo)
-      return need + shown + " must write exactly one. It cannot have each, or, undo or a condition";
-    if (write.call.key.find("{id}") == std::string::npos)
-      return need + shown + " needs {id} in its key";
+    const core::Offer& store = offer_of(write.call);
+    const std::string name = in_ticks(write.source.group);
+    if (write.source.each)
+      return need + in_ticks(handlers::format_action(write.source)) + " cannot have `each`";
+    if (!write.call.connection) return need + "that must be in a store. A crash empties `memory`";
+    if (!store.has_local_store)
+      return need + "that must go to the store itself, and " + name +
+             " only stands in front of one";
+    if (!store.why_no_outbox.empty())
+      return name + " has no outbox: " + store.why_no_outbox + ". Subscribe to its changes instead";
+    if (std::ranges::count(store.outbox_brokers, action.source.group) == 0)
+      return "no relay leads from " + name + " to " + in_ticks(action.source.group) +
+             ". Use the outbox before the run starts, and one comes along";
     return "";
+  }
+
+  bool is_update(const PlannedAction& action) const {
+    const PlannedCall& call = action.call;
+    if (action.source.is_work()) return false;
+    if (call.forwards) return plan_.trigger.type != TriggerType::read;
+    if (call.function == Function::txn)
+      return !clients::keys_of(clients::parse_accesses(call.value), true).empty();
+    if (call.function == Function::statements)
+      return std::ranges::any_of(example_statements(call), &transactions::Access::writes);
+    return core::is_store_function(call.function) && is_write(call.function);
+  }
+
+  static std::vector<transactions::Access> example_statements(const PlannedCall& call) {
+    handlers::Bindings examples;
+    examples.fill("1");
+    return transactions::parse_accesses(handlers::substitute(call.value, examples));
   }
 
   static std::string check_options(const PlannedAction& action) {

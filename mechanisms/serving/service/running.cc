@@ -44,9 +44,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (!action.call.forwards) request.operation = new_operation(step);
   if (!action.call.connection)
     return finish_task(step, ticket, index, execute_in_memory(step, request));
-  if (!hold_messages(step, open, action.call))
-    return finish_task(step, ticket, index,
-                       make_reply(Status::overloaded, "the outbox of `" + group_ + "` is full"));
+  add_outbox(step, open.run, request);
   if (settings_.propagate_trace) propagate_context(queue_.find(ticket)->request, request);
   else drop_context(request);
   add_token(request, guard_.own_token());
@@ -66,22 +64,18 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   calls_.begin(call_context(step), std::move(job));
 }
 
-// Saves the messages that depend on this write, before the write leaves the node. False: no room.
-bool Service::hold_messages(Step& step, OpenRun& open, const PlannedCall& write) {
-  const std::vector<const PlannedAction*> actions = open.run.next_outbox_actions();
-  if (!actions.empty() && outbox_.is_full()) return false;
-  const auto& connections = upstreams_.connections();
-  for (const PlannedAction* action : actions) {
-    Request message = open.run.request_for(action->call);
-    message.operation = new_operation(step);
+// The messages of the next step travel with this update.
+void Service::add_outbox(Step& step, const HandlerRun& run, Request& update) const {
+  for (const PlannedAction* action : run.next_outbox_actions()) {
+    Request message = run.request_for(action->call);
     if (!settings_.propagate_trace) drop_context(message);
-    open.held_messages.push_back(
-        outbox_.add(step, {.group = connections[*action->call.connection].group,
-                           .request = std::move(message),
-                           .store = connections[*write.connection].group,
-                           .row = open.run.request_for(write).key}));
+    update.outbox.push_back({.id = new_operation(step),
+                             .trace = message.trace,
+                             .broker = action->source.group,
+                             .topic = std::move(message.endpoint),
+                             .key = std::move(message.key),
+                             .value = std::move(message.value)});
   }
-  return true;
 }
 
 // Tells an audit which message belongs to this row: see interfaces/audit.h.
@@ -100,8 +94,6 @@ void Service::expect_message(const HandlerRun& run, const PlannedAction& action,
 
 void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply) {
   OpenRun& open = runs_.at(ticket);
-  for (const std::uint64_t id : std::exchange(open.held_messages, {}))
-    outbox_.on_row_written(step, id, reply.status);
   if (!is_answered(reply.status) && open.run.task(index).action->source.fallback)
     step.count(kFallbacks);
   if (open.run.task(index).action->call.function == Function::acquire)

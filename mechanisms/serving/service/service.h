@@ -186,8 +186,6 @@ class Service {
   enum class LockState : std::uint8_t { none, waiting, holding };
   struct OpenRun {
     HandlerRun run;
-    std::vector<std::uint64_t>
-        held_messages{};  // In the outbox, until the current step's put ends.
     LockState lock = LockState::none;
     std::string awaited_lock{};
     friend bool operator==(const OpenRun&, const OpenRun&) = default;
@@ -222,7 +220,7 @@ class Service {
   // Running them (running.cc).
   void advance(Step& step, Ticket ticket);
   void begin_task(Step& step, Ticket ticket, std::size_t index, const HandlerRun::Task& task);
-  bool hold_messages(Step& step, OpenRun& open, const PlannedCall& write);
+  void add_outbox(Step& step, const HandlerRun& run, Request& update) const;
   void expect_message(const HandlerRun& run, const PlannedAction& action, Request& write);
   void finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply);
   void set_lock_state(OpenRun& open, LockState state);

@@ -8,7 +8,7 @@ inline constexpr core::Descriptor kChangeRelay{
     .name = "change-relay",
     .title = "Change relay",
     .summary =
-        "Reads a store's change feed, and publishes it. A line from a store brings one along.",
+        "Publishes a store's changes, and the messages in its outbox. It comes along where needed.",
     .products = "Debezium, DynamoDB Streams, CockroachDB changefeeds, change data capture, CDC",
     .purpose = core::NodeCategory::messaging,
     .nodes = 2,

@@ -88,11 +88,16 @@ std::optional<FeedReader::News> FeedReader::on_batch(core::Step& step, core::Nod
   const bool is_too_far = limits_ && (cursor_of(*limits_, from).log != m.end.log ||
                                       cursor_of(*limits_, from).number < m.end.number);
   if (!is_next || is_too_far || must_wait(step, from, m)) return std::nullopt;
-  News news{.entries = {}, .progress = {.source = from, .cursor = m.end}};
+  News news{.entries = {}, .messages = {}, .progress = {.source = from, .cursor = m.end}};
   state_.advance(from, m.end);
   for (const storage::FeedEntry& entry : m.entries) {
     news.progress.marks.push_back(Mark::of(entry.change));
     if (state_.add(from, news.progress.marks.back())) news.entries.push_back(entry);
+    for (const storage::OutboxMessage& message : entry.change.outbox) {
+      if (!state_.add_message(message.id)) continue;
+      news.progress.messages.push_back(message.id);
+      news.messages.push_back(message);
+    }
   }
   ask(step, from);
   return news;

@@ -24,7 +24,8 @@ class FeedReader {
  public:
   struct News {
     std::vector<storage::FeedEntry> entries;
-    FeedProgress progress;  // For save(), once nothing can lose the entries any more.
+    storage::Outbox messages;  // Even of changes that a later one has overtaken.
+    FeedProgress progress;     // For save(), once nothing can lose the entries any more.
   };
 
   FeedReader(const std::vector<core::NodeId>& sources, FeedState saved);

@@ -45,9 +45,16 @@ bool FeedState::add(core::NodeId source, const Mark& mark) {
   return true;
 }
 
+bool FeedState::add_message(std::uint64_t id) {
+  if (older_messages_.contains(id) || !messages_.insert(id).second) return false;
+  if (messages_.size() == kMaxMessages) older_messages_ = std::exchange(messages_, {});
+  return true;
+}
+
 void FeedState::apply(const FeedProgress& progress) {
   advance(progress.source, progress.cursor);
   for (const Mark& mark : progress.marks) add(progress.source, mark);
+  for (const std::uint64_t id : progress.messages) add_message(id);
 }
 
 }  // namespace feed

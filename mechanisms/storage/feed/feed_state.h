@@ -26,7 +26,8 @@ struct FeedProgress {
   core::NodeId source{};
   storage::FeedCursor cursor{};
   std::vector<Mark> marks{};
-  FIELDS(FeedProgress, source, cursor, marks)
+  std::vector<std::uint64_t> messages{};  // Of an outbox.
+  FIELDS(FeedProgress, source, cursor, marks, messages)
 };
 
 class FeedState {
@@ -38,12 +39,13 @@ class FeedState {
   void advance(core::NodeId source, storage::FeedCursor cursor);
   // Returns whether it was news.
   bool add(core::NodeId source, const Mark& mark);
+  bool add_message(std::uint64_t id);
   void apply(const FeedProgress& progress);
 
-  FIELDS(FeedState, cursors_, keys_, deleted_keys_, deletions_)
+  FIELDS(FeedState, cursors_, keys_, deleted_keys_, deletions_, messages_, older_messages_)
 
  private:
-  static constexpr std::size_t kMaxDeletedKeys = 20'000;
+  static constexpr std::size_t kMaxDeletedKeys = 20'000, kMaxMessages = 50'000;
   struct LatestChange {
     storage::Version version{};
     std::uint64_t fingerprint{};
@@ -56,6 +58,8 @@ class FeedState {
   std::map<std::string, LatestChange> keys_;
   std::map<std::uint64_t, std::string> deleted_keys_;  // The oldest is forgotten first.
   std::uint64_t deletions_ = 0;
+  std::set<std::uint64_t> messages_,
+      older_messages_;  // When the first is full, it replaces the second.
 };
 
 }  // namespace feed

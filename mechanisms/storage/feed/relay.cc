@@ -51,8 +51,10 @@ void Relay::on_message(Step& step, core::NodeId from, const storage::ChangeBatch
   auto news = reader_.on_batch(step, from, m);
   if (!news) return;
   // What a standby reads, the active node has published.
-  if (is_active_)
+  if (is_active_) {
     for (const storage::FeedEntry& entry : news->entries) add_messages(step, entry.change);
+    for (const storage::OutboxMessage& message : news->messages) add_outbox_message(step, message);
+  }
   unsaved_.push_back({.progress = std::move(news->progress), .last_number = last_number_});
   publish(step);
 }
@@ -69,6 +71,21 @@ void Relay::add_messages(Step& step, const storage::Change& change) {
     message.value = change.value.value_or("");
     add_message(step, i, std::move(message));
   }
+}
+
+// A message for a broker that it is not connected to is another relay's.
+void Relay::add_outbox_message(Step& step, const storage::OutboxMessage& saved) {
+  const std::vector<core::Connection>& connections = upstreams_.connections();
+  const auto broker = std::ranges::find(connections, saved.broker, &core::Connection::group);
+  if (broker == connections.end()) return;
+  serving::Request message;
+  message.trace = saved.trace;
+  message.endpoint = saved.topic;
+  message.key = saved.key;
+  message.value = saved.value;
+  if (saved.trace != 0)
+    step.report_child_operation(saved.trace, saved.trace);  // The trace goes on here.
+  add_message(step, static_cast<std::size_t>(broker - connections.begin()), std::move(message));
 }
 
 void Relay::add_message(Step& step, std::size_t connection, serving::Request message) {

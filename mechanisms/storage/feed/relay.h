@@ -1,6 +1,7 @@
 // Change data capture for any store: a relay reads the store's change feed (feed_reader.h), and
 // publishes each change to the brokers that want it. A message has the key and its new value, which is
-// empty after a delete. The relay stands beside the store, so no request waits for it.
+// empty after a delete. It also publishes the messages that updates have left in the store's outbox
+// (core/local_store/outbox.h). The relay stands beside the store, so no request waits for it.
 //
 // It saves its place in the feed only when all before it is published. One node is active. The others
 // follow it up to that place without publishing, and take over when it is silent.
@@ -90,6 +91,7 @@ class Relay {
   };
 
   void add_messages(Step& step, const storage::Change& change);
+  void add_outbox_message(Step& step, const storage::OutboxMessage& saved);
   void add_message(Step& step, std::size_t connection, serving::Request message);
   void publish(Step& step);
   std::uint64_t first_unpublished() const;

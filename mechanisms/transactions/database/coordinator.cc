@@ -39,6 +39,7 @@ void Database::handle(Step& step, core::NodeId from, const TransactionRequest& m
   transaction.serial = m.serial;
   transaction.writer = m.writer;
   transaction.accesses = m.accesses;
+  transaction.outbox = m.outbox;
   transaction.needs_core = needs_core;
   begin_transaction(step, std::move(transaction), settings_.time.draw(*step.rng));
 }
@@ -84,10 +85,11 @@ void Database::run_next_access(Step& step, TransactionId id) {
   if (t.seen.size() == t.accesses.size()) return begin_commit(step, id);
   const Access next = next_access(t);
   const core::NodeId place = next_place(t);
-  send_to(
-      step, place,
-      AccessRequest{
-          .id = id, .age = t.age, .writer = t.writer, .place = t.places[place]++, .access = next});
+  AccessRequest request{
+      .id = id, .age = t.age, .writer = t.writer, .place = t.places[place]++, .access = next};
+  const auto has_written = [](const AccessResult& result) { return result.access.writes(); };
+  if (next.writes() && std::ranges::none_of(t.seen, has_written)) request.outbox = t.outbox;
+  send_to(step, place, request);
 }
 
 // Runs an application step. False if the transaction continues later, or not at all.
@@ -207,7 +209,7 @@ void Database::commit_locally(Step& step, TransactionId id) {
   data_.commit(id, t.writer);
   install_writes({}, 0, change);
   for (const auto& [key, value] : writes) step.report_stored(key, value);
-  commit_rows(step, writes, data_.last_commit_timestamp());
+  commit_rows(step, writes, data_.last_commit_timestamp(), t.outbox);
   drop_branch(step, id);
   running_.erase(id);
   step.cancel_timer(TimerKind::patience, id);

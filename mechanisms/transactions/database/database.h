@@ -138,6 +138,7 @@ class Database {
     // A scan visits every database: how many have answered, and with what.
     std::size_t scanned = 0;
     std::vector<Row> rows;
+    storage::Outbox outbox;
     std::map<core::NodeId, std::uint32_t> places;  // The number of accesses on each database.
     TransactionId age = 0;
     std::uint32_t attempts = 1;
@@ -160,6 +161,7 @@ class Database {
     std::int64_t change = 0;                // The change to the sum of all accounts.
     bool prepared = false;
     Writes writes;                        // Once it is.
+    storage::Outbox outbox;               // Committed with them.
     std::uint32_t asked = 0;              // For the decision, in vain.
     std::set<core::NodeId> participants;  // With three phases.
     bool promised = false;                // It was told that all have voted yes.

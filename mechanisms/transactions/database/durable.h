@@ -7,6 +7,7 @@
 #include <string>
 
 #include "mechanisms/consensus/any_server.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/database/messages.h"
@@ -58,7 +59,8 @@ struct SavePrepared {
   std::uint64_t writer{};
   std::int64_t change{};
   std::set<core::NodeId> participants;  // Three-phase commit only.
-  FIELDS(SavePrepared, id, coordinator, age, writes, writer, change, participants)
+  storage::Outbox outbox{};
+  FIELDS(SavePrepared, id, coordinator, age, writes, writer, change, participants, outbox)
 };
 // Three-phase commit: it was told that all have voted yes.
 struct SavePreCommitted {

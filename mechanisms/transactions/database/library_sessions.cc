@@ -47,8 +47,9 @@ void LibraryProtocol::on_timeout(const Session& session) {
 }
 
 TransactionRequest LibraryProtocol::request(const Session& session) {
-  return {session.process, session.own.serial, session.own.life, session.own.accesses,
-          session.call.trace};
+  return {session.process,    session.own.serial,
+          session.own.life,   session.own.accesses,
+          session.call.trace, may_write(session) ? session.call.outbox : storage::Outbox{}};
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from,

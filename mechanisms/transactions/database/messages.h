@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "mechanisms/core/ids.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/packed.h"
 #include "mechanisms/core/step.h"
@@ -25,7 +26,8 @@ struct TransactionRequest {
   std::uint64_t life{};
   std::vector<Access> accesses;
   std::uint64_t writer{};  // Labels the versions that it writes: the user's operation.
-  FIELDS(TransactionRequest, session, serial, life, accesses, writer)
+  storage::Outbox outbox{};
+  FIELDS(TransactionRequest, session, serial, life, accesses, writer, outbox)
   core::CallIds call() const {
     const std::uint64_t operation = clients::make_operation_id(session, serial);
     return {operation, operation, false};
@@ -66,7 +68,8 @@ struct AccessRequest {
   std::uint64_t writer{};  // The client's operation.
   std::uint32_t place{};   // The number of earlier accesses on that database.
   Access access;
-  FIELDS(AccessRequest, id, age, writer, place, access)
+  storage::Outbox outbox{};  // With the transaction's first write.
+  FIELDS(AccessRequest, id, age, writer, place, access, outbox)
 };
 struct AccessReply {
   TransactionId id{};

@@ -29,6 +29,7 @@ void Database::restore_prepared(const SavePrepared& prepared) {
   branch.writer = prepared.writer;
   branch.change = prepared.change;
   branch.writes = prepared.writes;
+  branch.outbox = prepared.outbox;
   branch.prepared = true;
   branch.participants = prepared.participants;
   branch.recovering = true;
@@ -63,6 +64,7 @@ void Database::handle(Step& step, core::NodeId from, const AccessRequest& m) {
     return;
   ++branch.accesses;
   branch.waiting = m.access;
+  if (!m.outbox.empty()) branch.outbox = m.outbox;
   step.set_timer(TimerKind::orphan, m.id, settings_.attempt_timeout * 2);
   try_access(step, m.id);
 }
@@ -198,7 +200,8 @@ void Database::handle(Step& step, core::NodeId from, const Prepare& m) {
                                      .writes = branch.writes,
                                      .writer = branch.writer,
                                      .change = branch.change,
-                                     .participants = branch.participants});
+                                     .participants = branch.participants,
+                                     .outbox = branch.outbox});
   step.cancel_timer(TimerKind::orphan, m.id);
   step.set_timer(TimerKind::inquire, m.id, settings_.resend);
   send_to(step, from, Vote{.id = m.id, .yes = true});
@@ -244,7 +247,7 @@ void Database::finish_branch(Step& step, TransactionId id, bool commit) {
   if (commit) {
     install_writes(branch.writes, branch.writer, branch.change);
     for (const auto& [key, value] : branch.writes) step.report_stored(key, value);
-    commit_rows(step, branch.writes, data_.last_commit_timestamp());
+    commit_rows(step, branch.writes, data_.last_commit_timestamp(), branch.outbox);
   }
   drop_branch(step, id);
 }

@@ -26,7 +26,7 @@ Query LibraryProtocol::request(const Session& session) {
   QueryType type = QueryType::get;
   if (wants.function == Function::put) type = QueryType::put;
   if (wants.function == Function::scan) type = QueryType::scan;
-  return {session.process, session.own.serial, type, wants.key, wants.value};
+  return {session.process, session.own.serial, type, wants.key, wants.value, session.call.outbox};
 }
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from,

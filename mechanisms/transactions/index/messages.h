@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "mechanisms/core/fingerprint.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/step.h"
 #include "mechanisms/traffic/clients/operation_number.h"
@@ -31,7 +32,8 @@ struct Query {
   std::uint64_t session{}, serial{};
   QueryType statement{};
   std::string key, value;
-  FIELDS(Query, session, serial, statement, key, value)
+  storage::Outbox outbox{};
+  FIELDS(Query, session, serial, statement, key, value, outbox)
   std::uint64_t operation_id() const { return clients::make_operation_id(session, serial); }
   core::CallIds call() const {
     return {.operation = operation_id(),

@@ -91,8 +91,10 @@ void Shard::commit(Step& step, const Query& query) {
     step.count(metrics::kWritten);
   }
   save(step, std::move(update));
-  storage::commit(step,
-                  {.key = query.key, .value = query.value, .version = {.position = data_.version}});
+  storage::commit(step, {.key = query.key,
+                         .value = query.value,
+                         .version = {.position = data_.version},
+                         .outbox = query.outbox});
   if (const auto writer = writers_.extract(query.key))
     step.send(writer.mapped(), QueryReply{query.operation_id()});
 }

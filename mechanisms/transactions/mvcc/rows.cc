@@ -16,9 +16,14 @@ std::string decode_row(const std::string& row) {
   return row.size() >= 2 && row.front() == '"' ? row.substr(1, row.size() - 2) : row;
 }
 
-void commit_rows(core::Step& step, const std::map<std::string, std::string>& writes, Timestamp at) {
+void commit_rows(core::Step& step, const std::map<std::string, std::string>& writes, Timestamp at,
+                 storage::Outbox outbox) {
   if (!storage::is_in_use(step)) return;
-  for (const auto& [key, row] : writes) storage::commit(step, to_change(key, row, at));
+  for (const auto& [key, row] : writes) {
+    storage::Change change = to_change(key, row, at);
+    change.outbox = std::exchange(outbox, {});
+    storage::commit(step, std::move(change));
+  }
 }
 
 void list_newest_rows(const std::map<std::string, std::vector<Version>>& keys,

@@ -10,7 +10,8 @@ std::string encode_row(const std::string& value);
 std::string decode_row(const std::string& row);
 
 // For the local store.
-void commit_rows(core::Step& step, const std::map<std::string, std::string>& writes, Timestamp at);
+void commit_rows(core::Step& step, const std::map<std::string, std::string>& writes, Timestamp at,
+                 storage::Outbox outbox);
 void list_newest_rows(const std::map<std::string, std::vector<Version>>& keys,
                       storage::Listing& rows);
 

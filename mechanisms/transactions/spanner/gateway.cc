@@ -157,7 +157,8 @@ void Spanner::start_prepare_phase(Step& step, TransactionId id) {
       *std::find_if(t.branches.begin(), t.branches.end(),
                     [&](const auto& entry) { return entry.second.writes.contains(anchor); });
   const TransactionRequest& m = t.request;
-  t.commit.decide = {id, {true, 0}, its.writes, m.writer, m.session, {m.serial, true, t.seen}};
+  t.commit.decide = {id,      {true, 0}, its.writes, m.writer, m.session, {m.serial, true, t.seen},
+                     m.outbox};
   t.commit.anchor = anchor;
   t.commit.branch = coordinator;
   t.commit.until = ~Timestamp{0};

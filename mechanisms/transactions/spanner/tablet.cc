@@ -95,7 +95,7 @@ void Tablet::drain_notifications(Step& step) {
       reshaped = apply(*decided) || reshaped;
       for (const TabletState::Installed& installed : state_.take_installed()) {
         for (const auto& [key, value] : installed.writes) step.report_stored(key, value);
-        transactions::commit_rows(step, installed.writes, installed.at);
+        transactions::commit_rows(step, installed.writes, installed.at, installed.outbox);
       }
       if (decided->command.type() == core::type_id<CollectGarbage>)
         step.count(metrics::kCollected,

@@ -64,7 +64,10 @@ void TabletState::apply(const DecideCommand& command) {
   // left to act on that.
   if (outcome.commit || command.id > forgotten_)
     recent_outcomes_[decisions_++ % kRemembered] = {command.id, outcome.commit};
-  if (outcome.commit) install(command.writes, command.writer, outcome.at);
+  if (outcome.commit) {
+    install(command.writes, command.writer, outcome.at);
+    installed_.back().outbox = command.outbox;
+  }
   if (answers && !again)
     answers_.record_reply(command.session, command.answer.serial, command.answer);
   // After a merge the coordinator may also be a participant.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "mechanisms/consensus/store/shape.h"
+#include "mechanisms/core/local_store/outbox.h"
 #include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/traffic/clients/session_table.h"
 #include "mechanisms/transactions/mvcc/version_store.h"
@@ -66,7 +67,8 @@ struct DecideCommand {
   std::uint64_t writer{};
   std::uint64_t session{};  // 0: the client is not told, and the transaction runs again.
   CachedReply answer;
-  FIELDS(DecideCommand, id, outcome, writes, writer, session, answer)
+  storage::Outbox outbox{};
+  FIELDS(DecideCommand, id, outcome, writes, writer, session, answer, outbox)
 };
 struct ResolveCommand {
   TransactionId id{};
@@ -127,6 +129,7 @@ class TabletState {
   struct Installed {
     Writes writes;
     Timestamp at = 0;
+    storage::Outbox outbox{};
     friend bool operator==(const Installed&, const Installed&) = default;
   };
   std::vector<Installed> take_installed() { return std::exchange(installed_, {}); }

@@ -63,6 +63,19 @@ std::vector<std::string> add_own_broker(System& system, const Group& store,
   return brokers;
 }
 
+void add_outbox_brokers(const System& system, const Group& store,
+                        std::vector<std::string>& brokers) {
+  for (const Group& group : system.groups) {
+    if (!group.kind->calls_interfaces()) continue;
+    for (const core::Contract::Reference& reference :
+         group.kind->contract(group.settings, {.name = group.name}).references) {
+      const Group* const broker = system.find(reference.group);
+      if (reference.outbox_of == store.name && broker != nullptr && is_broker(*broker))
+        brokers.push_back(broker->name);
+    }
+  }
+}
+
 // Unless the system spells out a relay for each of these brokers.
 void add_relay(System& system, const Group& store, std::vector<std::string> brokers,
                const KindFinder& find_kind) {
@@ -122,6 +135,7 @@ void add_store_companions(System& system, const KindFinder& find_kind) {
     if (!system.groups[i].kind->has_local_store) continue;
     const Group store = system.groups[i];
     std::vector<std::string> brokers = add_own_broker(system, store, find_kind);
+    add_outbox_brokers(system, store, brokers);
     add_relay(system, store, std::move(brokers), find_kind);
     add_key_service(system, i, find_kind);
   }
@@ -136,6 +150,13 @@ void add_store_offer(const System& system, const Group& group, core::Offer& offe
   if (group.kind->has_local_store) {
     offer.has_local_store = true;
     offer.initial_data = group.initial_data();
+    // A draft has no companions yet, so what its handlers ask for counts too.
+    for (const Group& other : system.groups) {
+      if (is_relay_of(other, group))
+        offer.outbox_brokers.insert(offer.outbox_brokers.end(), other.to.begin(), other.to.end());
+      for (const core::Contract::Reference& reference : other.contract.references)
+        if (reference.outbox_of == group.name) offer.outbox_brokers.push_back(reference.group);
+    }
   }
   for (const Group& store : system.groups)
     if (offer.is_topic() && store.kind->has_local_store && own_broker_name(store) == group.name)

@@ -2,7 +2,8 @@
 //
 // A line from a store to a broker publishes the store's changes there. A line from a store to a
 // service or a stream job subscribes that group to them. Both stand for companions: a relay that reads
-// the change feed and publishes it, and in the second case a log of the store's own.
+// the change feed and publishes it, and in the second case a log of the store's own. A handler that
+// publishes through the store's outbox needs the relay too.
 //
 // An encrypted store brings a key service, and its backups are encrypted too.
 #pragma once
