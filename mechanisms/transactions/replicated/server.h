@@ -22,8 +22,8 @@
 #include <string>
 
 #include "mechanisms/consensus/store/ranges.h"
-#include "mechanisms/core/picture.h"
 #include "mechanisms/transactions/replicated/addresses.h"
+#include "mechanisms/transactions/replicated/admin.h"
 #include "mechanisms/transactions/replicated/settings.h"
 #include "mechanisms/transactions/replicated/shard.h"
 #include "mechanisms/transactions/replicated/shard_log.h"
@@ -35,32 +35,6 @@ enum class TimerKind : std::uint8_t {
   revive,  // Per shard: a handover has stopped it, but this node may still lead.
 };
 constexpr auto names(TimerKind) { return std::array<std::string_view, 2>{"resume", "revive"}; }
-
-struct Insides {
-  std::vector<core::ShardCopy> copies;
-  std::vector<core::LogOverview> shards;  // The logs of those that run here.
-  FIELDS(Insides, copies, shards)
-  friend core::Picture picture(const Insides& shown) {
-    return {.strips = shown.shards, .placement = {"shard", shown.copies}};
-  }
-};
-
-inline constexpr std::array kShardCommands{
-    core::AdminCommand{"move SHARD FROM TO", "Move a copy of a shard from one node to another.."},
-    core::AdminCommand{"transfer SHARD NODE",
-                       "Hand a shard that this node leads over to another node that has a copy."}};
-
-template <class Node>
-constexpr auto admin_commands_of() {
-  if constexpr (requires { Node::kAdminCommands; }) {
-    std::array<core::AdminCommand, Node::kAdminCommands.size() + kShardCommands.size()> commands{};
-    std::ranges::copy(kShardCommands,
-                      std::ranges::copy(Node::kAdminCommands, commands.begin()).out);
-    return commands;
-  } else {
-    return kShardCommands;
-  }
-}
 
 template <class Node, class Request>
 class Invariants;  // invariants.h
