@@ -2,6 +2,7 @@
 #include <set>
 
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/wiring.h"
 #include "tests/labs/scenarios/scenario.h"
 
@@ -105,6 +106,10 @@ TEST(AcceptedConnections, CarryMessagesThatAreUnderstoodAndServeTheirClients) {
       if (!can_connect(from, to)) continue;
       // A job needs a publisher of its topic as well: tests/labs/systems/stream_jobs_test.cc.
       if (from->name == "stream-job" || to->name == "stream-job") continue;
+      // These lines carry no requests: tests/labs/systems/local_store_test.cc.
+      if (from->descriptor.reads_change_feed || to->descriptor.keeps_master_keys ||
+          world::is_feed_line(group_of("from", from), group_of("to", to)))
+        continue;
       // It goes under whole systems: tests/labs/mesh/tls_test.cc.
       if (from->transport != nullptr) continue;
       // Sagas have no get and put, so only users call them by default.

@@ -206,7 +206,8 @@ TEST_P(AnyTopic, WhileItIsDownRequestsFailAndSayWhere) {
 }
 
 TEST_P(AnyTopic, WithAnOutboxRequestsSucceedWhileItIsDownAndTheMessagesFollow) {
-  SystemRun run(shop(events(), "db.put order:{id}; events.publish placed via outbox"));
+  SystemRun run(shop(events(), "rows.put order:{id}; events.publish placed via outbox") +
+                group("rows", "database", 1));
   Observer observer(run);
   run.run_for(2s);
   run.apply("crash events");

@@ -198,8 +198,8 @@ TEST(Connections, WhatWouldBeIgnoredOrCouldNotWorkIsRefused) {
       {"to.db.route"}));
   EXPECT_TRUE(
       is_refused(db + group("q", "queue", 1) +
-                     service_with("app", R"(on.x = ["db.put k", "q.publish t via outbox"])"),
-                 {"{id}"}));
+                     service_with("app", R"(on.x = ["db.get k", "q.publish t via outbox"])"),
+                 {"a single update"}));
 }
 
 TEST(Connections, AMistakeIsReportedWhereItIsAndNotAtTheCallers) {
@@ -301,15 +301,16 @@ TEST(WiringErrors, NameTheCauseAndItsLine) {
       {service_with("a", "on.x = ['b.y']\non.z = ['memory.gte'] # here") +
            service_with("b", "on.y = ['a.z']"),
        "`gte`"},
-      {outbox_after("db.put {key}"), "needs {id}"},
+      {outbox_after("db.get {key}"), "a single update"},
       {outbox_after("memory.put {id}"), "must be in a store"},
-      {outbox_after("db.put {id} or none"), "exactly one"},
-      {outbox_after("db.add {id} 1"), "not `db.add {id} 1`"},
+      {outbox_after("db.put {id} & db.put {key}"), "a single update"},
+      {outbox_after("db.put {item} each"), "cannot have `each`"},
       {group("a", "proxy", 1, "to = ['b']") +
-           service_with("b", "on.x = ['db.put', 'events.publish t via outbox'] # here") + log,
-       "needs {id}"},
+           service_with("b", "on.x = ['c.put', 'events.publish t via outbox'] # here") +
+           group("c", "proxy", 1, "to = ['db']") + log,
+       "only stands in front of one"},
       {service_with("a", "to = ['b'] # here") + group("b", "synod", 3), "cannot be connected"},
-      {service_with("a", "") + log + "[[connection]] # here\nfrom = 'db'\nto = 'events'\n",
+      {service_with("a", "") + log + "[[connection]] # here\nfrom = 'events'\nto = 'db'\n",
        "cannot be connected"},
       {service_with("a", "") + log +
            "[[connection]]\nfrom = 'a'\nto = 'events'\nsettings = { hedge.on = true } # here\n",

@@ -20,7 +20,7 @@ class RandomSystem {
     RandomSystem drawn(seed);
     drawn.text.clear();
     const auto name = [](const std::string& quoted) { return quoted.substr(1, quoted.size() - 2); };
-    const std::string store = name(drawn.add_callee(0));
+    const std::string store = name(drawn.add_provider(core::Interface::store, "", true));
     const std::string topic = name(
         drawn.add_provider(core::Interface::topic, "to = [" + drawn.add("service", 2, "") + "]"));
     const std::string lock = seed % 2 == 0 ? "" : "locks.acquire {key}; ";
@@ -39,10 +39,12 @@ class RandomSystem {
     text += group(name, kind, count, more);
     return '"' + name + '"';
   }
-  std::string add_provider(core::Interface interface, const std::string& more = "") {
+  std::string add_provider(core::Interface interface, const std::string& more = "",
+                           bool needs_outbox = false) {
     std::vector<const world::Kind*> providers;
     for (const world::Kind* kind : catalog::kinds_and_forms())
       if (kind->descriptor.provides.contains(interface) && !kind->calls_interfaces() &&
+          (!needs_outbox || kind->descriptor.why_no_outbox.empty()) &&
           (interface != core::Interface::store ||
            kind->descriptor.operations.contains(core::Function::get)))
         providers.push_back(kind);

@@ -205,9 +205,9 @@ TEST(Regions, ACopyAbroadIsAViolationInEveryStore) {
 }
 
 TEST(Regions, ACacheOrABackupAbroadIsOneToo) {
-  for (const char* kind : {"cache", "backup"}) {
+  for (const auto& [kind, callee] : {std::pair("cache", "copy"), std::pair("backup", "db")}) {
     SystemRun run(
-        users_in("eu-west-1", "mix.reads = 0.5, keys.count = 2, regional_keys = true", "copy") +
+        users_in("eu-west-1", "mix.reads = 0.5, keys.count = 2, regional_keys = true", callee) +
         group("db", "database", 1) +
         group("copy", kind, 1, "to = [\"db\"]\nplace = [\"us-east-1\"]"));
     run.run_for(6s);

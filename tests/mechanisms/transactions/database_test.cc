@@ -266,7 +266,8 @@ TEST(Database, AScanUnderLocksKeepsNewKeysOut) {
   EXPECT_EQ(one.reply(70).seen[2].rows.size(), 2u);
   EXPECT_EQ(one.value("a11"), "7");
   Databases two(2, locking());
-  EXPECT_EQ(two.run(1, "scan a").why, "a scan needs all keys in one database");
+  EXPECT_EQ(two.run(1, "scan a").seen.at(0).rows,
+            Databases(1, locking()).run(1, "scan a").seen.at(0).rows);
 }
 
 TEST(Database, TransactionsRunningWhileTheRulesChangeAreRerun) {

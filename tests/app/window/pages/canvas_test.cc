@@ -283,11 +283,11 @@ TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
   b.tester.click("template:Empty");
   b.put("users", 0.12f, 0.2f);
   b.put("service", 0.4f, 0.2f);
-  b.put("dynamo", 0.75f, 0.1f);
+  b.put("raft", 0.75f, 0.1f);
   b.put("queue", 0.75f, 0.3f);
   b.put("service", 0.85f, 0.5f);
   b.pull("users", "service");
-  b.pull("service", "dynamo");
+  b.pull("service", "raft");
   b.pull("service", "queue");
   b.pull("queue", "service2");
   EXPECT_EQ(validation_error(b.canvas.draft), "") << "it works without handlers";
@@ -303,7 +303,7 @@ TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
     b.tester.click("menu:" + entry);
     b.tester.frame(2);
   };
-  choose("add step:order", "Write row:{id} to dynamo");
+  choose("add step:order", "Write row:{id} to raft");
   choose("add step:order", "Publish to queue: events");
   EXPECT_TRUE(b.tester.sees("text:A write's message can be lost")) << b.tester.all();
   choose("step:Publish to queue: events", "Through an outbox");
@@ -312,7 +312,7 @@ TEST(Canvas, HandlersAndSubscriptionsAreMadeWithTheMouse) {
   EXPECT_EQ(validation_error(b.canvas.draft), "");
   EXPECT_TRUE(
       program::has(lab_text(b.canvas.draft),
-                   R"(on.order = ["dynamo.put row:{id}", "queue.publish events via outbox"])"));
+                   R"(on.order = ["raft.put row:{id}", "queue.publish events via outbox"])"));
 }
 
 TEST(Canvas, AnInvalidConnectionSaysWhyAndOneClickFixesIt) {
