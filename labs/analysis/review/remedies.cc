@@ -192,7 +192,8 @@ std::string apply_change(const Change& change, Design& design) try {
     return "";
   if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";
   // A companion that is changed must be spelled out.
-  if (!group->owner.empty() && remedy.action == Action::spare && group->shard_size() < remedy.nodes)
+  const bool adds_spares = remedy.action == Action::spare || remedy.action == Action::replicate;
+  if (!group->owner.empty() && adds_spares && group->shard_size() < remedy.nodes)
     group->place = system.find(std::exchange(group->owner, ""))->place;
   change_settings(*group, remedy.settings);
   for (world::Group& caller : system.groups)

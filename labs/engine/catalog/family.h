@@ -43,7 +43,7 @@ void add_with_transport(KindList& kinds, const core::Descriptor& descriptor) {
 }
 
 // What a group of a kind that is already listed runs with `replicated = true`.
-template <class Node, class Library>
+template <class Node, class Library = void>
 void add_replicated(KindList& kinds, const core::Descriptor& plain) {
   add<Node, Library>(kinds, replicated_descriptor(plain));
   for (const ListedKind& listed : kinds) {

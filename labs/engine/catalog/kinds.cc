@@ -98,7 +98,10 @@ core::Descriptor replicated_descriptor(const core::Descriptor& plain) {
   form.title = texts.emplace_back(std::string(plain.title) + ", replicated");
   form.nodes = 3;
   form.guarantees[1] = plain.guarantees[plain.guarantees[2].empty() ? 1 : 2];
-  form.guarantees[2] = "A shard works while a majority of its copies can talk to each other";
+  form.guarantees[form.guarantees[1].empty() ? 1 : 2] =
+      plain.provides.contains(core::Interface::store) || plain.nodes > 1
+          ? "A shard works while a majority of its copies can talk to each other"
+          : "It works while a majority of its copies can talk to each other";
   form.usual_role = "follower";
   form.properties.insert(core::Property::available);
   return form;

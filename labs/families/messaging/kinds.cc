@@ -22,6 +22,8 @@
 #include "mechanisms/messaging/queue/queue.h"
 #include "mechanisms/messaging/queue/queue_library.h"
 
+void add_replicated_kinds(catalog::KindList& kinds);  // replicated.cc
+
 void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<messaging::Broker, messaging::LogLibrary>(kinds, descriptors::kBroker);
   catalog::add<messaging::Controller>(kinds, descriptors::kController);
@@ -32,4 +34,5 @@ void faultline_kinds(catalog::KindList& kinds) {
   catalog::add<fanout::ForkJoin>(kinds, descriptors::kForkJoin);
   catalog::add<actors::Host, actors::Library>(kinds, descriptors::kActorHost);
   catalog::add<pubsub::TopicBroker, pubsub::TopicLibrary>(kinds, descriptors::kTopicBroker);
+  add_replicated_kinds(kinds);
 }

@@ -8,7 +8,7 @@ core::Contract QueueSettings::contract(const core::GroupContext& group) const {
   core::Contract result{.offer = group.declared};
   result.offer.has_one_topic = true;
   if (group.nodes > 1)
-    result.error = "a work queue is not replicated, so it has one node. For several, use a log";
+    result.error = "a plain work queue has one node. For several, set `replicated = true`";
   return result;
 }
 
@@ -24,7 +24,7 @@ void Queue::Durable::apply(const SaveJobs& save) {
 }
 
 void Queue::Durable::write_snapshot(core::Step& step) const {
-  step.persist(SaveNextId{next});
+  step.persist(SaveCounts{.next = next, .finished = finished});
   SaveJobs record;
   for (const auto& [id, job] : jobs) record.jobs.push_back(job);
   step.persist(record);
@@ -147,10 +147,9 @@ void Queue::on_message(Step& step, core::NodeId, const FinishJob& m) {
   hidden_.erase(m.job);
   holders_.erase(m.job);
   step.cancel_timer(TimerKind::back, m.job);
-  durable_.jobs.erase(job);
+  durable_.apply(DeleteJob{m.job});
   step.persist(DeleteJob{m.job});
   step.count(kFinished);
-  ++finished_;
   report_metrics(step);
 }
 
@@ -192,7 +191,7 @@ Queue::Insides Queue::insides() const {
                 static_cast<std::uint32_t>(hidden_.size()),
                 static_cast<std::uint32_t>(idle_.size()),
                 settings_.capacity,
-                finished_,
+                durable_.finished,
                 {}};
   if (shown.waiting + shown.out < durable_.jobs.size())
     for (const auto& [id, job] : durable_.jobs)
@@ -234,13 +233,10 @@ std::optional<JobId> QueueInvariants::find_forgotten_job(const Queue& node, Last
 std::string QueueInvariants::after(std::span<const Queue* const> nodes, std::size_t stepped,
                                    const core::GroundTruth& truth) {
   last_states_.resize(nodes.size());
-  for (std::size_t i = 0; i < nodes.size(); ++i)
-    if (nodes[i] == nullptr) last_states_[i].seen = 0;
   if (nodes[stepped] == nullptr) return "";
   const Queue& node = *nodes[stepped];
   LastState& last = last_states_[stepped];
-  last.finished += node.finished_count() - last.seen;
-  last.seen = node.finished_count();
+  last.finished = std::max(last.finished, node.finished_count());
   const JobId accepted = std::max(last.accepted, node.accepted_count());
   last.accepted = accepted;
   if (accepted - last.finished != node.jobs().size())

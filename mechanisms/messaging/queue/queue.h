@@ -10,6 +10,7 @@
 //                         is finished.
 //   2. Redelivery         A silent worker keeps a job no longer than the visibility timeout.
 //   3. Bounded attempts   No job is tried more than `max_attempts` times.
+// With `replicated = true` it survives the loss of a node: consensus/replicated/server.h.
 // A job may run twice: on a worker that exceeds the timeout, and on the next one.
 #pragma once
 #include <array>
@@ -128,20 +129,25 @@ class Queue {
     JobId job{};
     FIELDS(DeleteJob, job)
   };
-  struct SaveNextId {
+  struct SaveCounts {
     JobId next{};
-    FIELDS(SaveNextId, next)
+    std::uint64_t finished{};
+    FIELDS(SaveCounts, next, finished)
   };
   struct Durable {
     static constexpr std::size_t kMaxProducers = 4096;
     std::map<JobId, StoredJob> jobs;
     std::map<std::uint64_t, ProducerState> producers;
     JobId next = 1;
+    std::uint64_t finished = 0;
 
-    using Writes = core::Types<SaveJobs, DeleteJob, SaveNextId>;
+    using Writes = core::Types<SaveJobs, DeleteJob, SaveCounts>;
     void apply(const SaveJobs& save);
-    void apply(const DeleteJob& remove) { jobs.erase(remove.job); }
-    void apply(const SaveNextId& save) { next = save.next; }
+    void apply(const DeleteJob& remove) { finished += jobs.erase(remove.job); }
+    void apply(const SaveCounts& save) {
+      next = save.next;
+      finished = save.finished;
+    }
     void write_snapshot(core::Step& step) const;
     friend bool operator==(const Durable&, const Durable&) = default;
   };
@@ -185,7 +191,7 @@ class Queue {
   const std::map<JobId, core::Time>& hidden_jobs() const { return hidden_; }
   std::uint32_t max_attempts() const { return settings_.max_attempts; }
   JobId accepted_count() const { return durable_.next - 1; }
-  std::uint64_t finished_count() const { return finished_; }  // Since it was started.
+  std::uint64_t finished_count() const { return durable_.finished; }
   core::NodeId id() const { return id_; }
   friend bool operator==(const Queue&, const Queue&) = default;
 
@@ -212,7 +218,6 @@ class Queue {
   // For hidden jobs that were delivered since the last restart.
   std::map<JobId, core::NodeId> holders_;
   std::deque<IdleWorker> idle_;  // Workers waiting for a job.
-  std::uint64_t finished_ = 0;
 };
 
 class QueueInvariants {
@@ -224,8 +229,7 @@ class QueueInvariants {
   struct LastState {
     JobId accepted = 0;
     std::uint64_t finished = 0;
-    std::uint64_t seen = 0;                     // Its finished_count() at the last check.
-    std::uint64_t times_set = 0;                // Of its clock, likewise.
+    std::uint64_t times_set = 0;                // Of its clock, at the last check.
     std::map<JobId, core::Time> old_deadlines;  // Its hidden jobs when the clock was last set.
     core::Time checked{};
     core::Time oldest_overdue{};   // The earliest deadline that has passed,

@@ -6,7 +6,8 @@ namespace messaging {
 
 QueueLibrary::QueueLibrary(const core::Roster& roster, const Settings& settings, Durable)
     : id_(roster.self),
-      queue_(roster.servers().front()),
+      servers_(roster.servers()),
+      queue_(servers_.front()),
       settings_(settings),
       publisher_(roster.self, roster.servers(), Acks::all, settings.linger),
       history_(roster.self) {
@@ -29,19 +30,23 @@ void QueueLibrary::take_jobs(Step& step) {
   if (!wants_more_ || is_taking_ || jobs_.size() >= settings_.concurrency) return;
   is_taking_ = true;
   const auto room = static_cast<std::uint32_t>(settings_.concurrency - jobs_.size());
-  step.send(queue_, TakeJob{.number = ++number_, .most = room});
+  // That node may be down. Any other passes the request on.
+  step.send(silences_ == 0 ? queue_ : servers_[silences_ % servers_.size()],
+            TakeJob{.number = ++number_, .most = room});
   step.set_timer(TimerKind::take, std::chrono::milliseconds(500));
 }
 
 void QueueLibrary::on_timer(Step& step, core::Timer<TimerKind>) {
-  is_taking_ = false;
+  silences_ += std::exchange(is_taking_, false);
   take_jobs(step);
 }
 
 // The answer to an earlier Take counts too, within a limit: each job that is ignored has used up an
 // attempt for nothing.
-void QueueLibrary::on_message(Step& step, core::NodeId, const Job& m) {
+void QueueLibrary::on_message(Step& step, core::NodeId from, const Job& m) {
   if (topic_.empty()) return;
+  queue_ = from;
+  silences_ = 0;
   if (const auto running = jobs_.find(m.job); running != jobs_.end()) {
     // It has outlasted its timeout.
     running->second.attempt = std::max(running->second.attempt, m.attempt);

@@ -79,7 +79,10 @@ class QueueLibrary {
   void take_jobs(Step& step);
   void start_job(Step& step, const Job& m);
 
-  core::NodeId id_, queue_;
+  core::NodeId id_;
+  std::vector<core::NodeId> servers_;
+  core::NodeId queue_;        // The one that it last had a job from.
+  std::size_t silences_ = 0;  // Takes without an answer since then.
   Settings settings_;
   CallPublisher publisher_;
   std::string topic_;  // What the subscriber calls the queue; empty: it has none.

@@ -1,6 +1,6 @@
 // A key service for envelope encryption (NIST SP 800-57, key-wrapping keys). Disks are encrypted
 // with data keys, which are stored only *wrapped*: encrypted with a master key that never leaves
-// this node. A new master key therefore means wrapping a few keys again, and touches no value.
+// this service. A new master key therefore means wrapping a few keys again, and touches no value.
 //
 // Guarantees
 //   1. A data key is unwrapped only for the node for which it was made.
@@ -47,7 +47,9 @@ class KeyService {
     FIELDS(Settings, flaws)
     static constexpr std::array<core::Setting, 0> kDeclared{};
     std::string check_node_count(std::size_t nodes) const {
-      return nodes == 1 ? "" : "a master key never leaves its node. Set count = 1";
+      return nodes == 1
+                 ? ""
+                 : "all its nodes need the same master keys. For several, set `replicated = true`";
     }
   };
   struct Insides {

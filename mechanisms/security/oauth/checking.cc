@@ -42,12 +42,14 @@ void Library::fetch_keys(Step& step) {
                               awaiting_next_fetch_.end());
   awaiting_next_fetch_.clear();
   fetch_ = step.rng->next();
+  fetches_from_ = server_;
   step.send(server_, FetchKeys{.id = *fetch_});
   step.set_timer(LibraryTimer::fetch_keys, settings_.attempt_timeout);
 }
 
-void Library::on_message(Step& step, core::NodeId, const KeySet& m) {
+void Library::on_message(Step& step, core::NodeId from, const KeySet& m) {
   if (fetch_ != m.id) return;  // An old reply would undo revocations.
+  server_ = from;
   verifier_.update(m.issuer);
   is_server_silent_ = false;
   finish_fetch(step);
@@ -57,6 +59,7 @@ void Library::on_message(Step& step, core::NodeId, const KeySet& m) {
 void Library::on_fetch_timer(Step& step) {
   if (!fetch_) return fetch_keys(step);
   is_server_silent_ = true;
+  try_next_server(fetches_from_);
   finish_fetch(step);
 }
 

@@ -6,6 +6,7 @@ namespace oauth {
 
 void Durable::apply(const Revocation& revocation) {
   revocations[revocation.name] = revocation;
+  apply(LastNumber{revocation.session});
   std::erase_if(sessions, [&](const auto& entry) {
     const std::string& subject = entry.second.subject;
     return entry.first <= revocation.session &&
@@ -14,6 +15,7 @@ void Durable::apply(const Revocation& revocation) {
 }
 
 void Durable::write_snapshot(core::Step& step) const {
+  step.persist(LastNumber{last_number});
   for (const auto& [number, key] : keys) step.persist(key);
   for (const auto& [name, revocation] : revocations) step.persist(revocation);
   for (const auto& [number, session] : sessions) step.persist(session);

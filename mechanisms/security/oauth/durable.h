@@ -1,5 +1,6 @@
 // What an authorization server keeps on its disk. Access tokens are not among it.
 #pragma once
+#include <algorithm>
 #include <map>
 
 #include "mechanisms/core/step.h"
@@ -47,19 +48,37 @@ struct ForgetRevocation {
   FIELDS(ForgetRevocation, name)
 };
 
+struct LastNumber {
+  std::uint64_t number{};
+  FIELDS(LastNumber, number)
+};
+
 struct Durable {
-  using Writes =
-      core::Types<SigningKey, WithdrawKey, Session, EndSession, Revocation, ForgetRevocation>;
+  using Writes = core::Types<SigningKey, WithdrawKey, Session, EndSession, Revocation,
+                             ForgetRevocation, LastNumber>;
   std::map<std::uint64_t, SigningKey> keys;  // The last one signs.
   std::map<std::uint64_t, Session> sessions;
   std::map<std::string, Revocation> revocations;
+  // Of any key, session or revocation, so that a replica that takes over goes on from there.
+  std::uint64_t last_number = 0;
 
-  void apply(const SigningKey& key) { keys[key.number] = key; }
+  void apply(const SigningKey& key) {
+    keys[key.number] = key;
+    apply(LastNumber{key.number});
+  }
   void apply(const WithdrawKey& key) { keys.erase(key.number); }
-  void apply(const Session& session) { sessions[session.number] = session; }
+  void apply(const Session& session) {
+    sessions[session.number] = session;
+    apply(LastNumber{session.number});
+  }
   void apply(const EndSession& session) { sessions.erase(session.number); }
   void apply(const Revocation& revocation);
   void apply(const ForgetRevocation& revocation) { revocations.erase(revocation.name); }
+  void apply(const LastNumber& last) { last_number = std::max(last_number, last.number); }
+  // The node's own counter outlasts the loss of its disk.
+  std::uint64_t new_number(core::Step& step) const {
+    return std::max(last_number + 1, step.numbers->take());
+  }
   void save(core::Step& step, const auto& write) {
     step.persist(write);
     apply(write);

@@ -76,7 +76,7 @@ Json Server::authorize(Step& step, const OAuthRequest& request) {
   if (user.empty() || request["password"] != password_of(user))
     return refusal("access_denied", "the user's name or password is wrong");
   make_room_for_session(step, user);
-  const Session session{.number = step.numbers->take(),
+  const Session session{.number = disk_.new_number(step),
                         .subject = user,
                         .client = request["client_id"],
                         .audience = audience_of(request),
@@ -158,7 +158,7 @@ Json Server::grant_to_client(Step& step, const OAuthRequest& request) {
   if (request["client_secret"] != password_of(client))
     return refusal("invalid_client", "the client's secret is wrong");
   return issue_access_token(
-      step, {.number = step.numbers->take(), .subject = client, .audience = audience_of(request)});
+      step, {.number = disk_.last_number + 1, .subject = client, .audience = audience_of(request)});
 }
 
 // RFC 7009. A token that is invalid anyway is no error.

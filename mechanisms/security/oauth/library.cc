@@ -1,5 +1,7 @@
 #include "mechanisms/security/oauth/library.h"
 
+#include <algorithm>
+
 #include "mechanisms/interfaces/native_request.h"
 
 namespace oauth {
@@ -13,12 +15,13 @@ constexpr core::Duration kRelayTimeout = std::chrono::seconds(10);
 
 Library::Library(const core::Roster& roster, const Settings& settings, Durable)
     : self_(roster.self),
-      server_(roster.servers().front()),
+      servers_(roster.servers()),
+      server_(servers_.front()),
       name_(roster.names.display_name(roster.self)),
       group_(roster.group),
       issuer_(roster.upstream.front().group),
       settings_(settings),
-      thief_(self_, server_) {
+      thief_(self_) {
   verifier_.configure(settings.verifier);
 }
 
@@ -37,7 +40,7 @@ void Library::on_timer(Step& step, core::Timer<LibraryTimer> timer) {
     case LibraryTimer::own_token:
       return renew_own_token(step);
     case LibraryTimer::thief:
-      thief_.attempt(step);
+      thief_.attempt(step, server_);
       if (thief_.is_active()) step.set_timer(LibraryTimer::thief, Thief::kPace);
   }
 }
@@ -95,11 +98,20 @@ void Library::ask_server(Step& step, std::uint64_t number) {
   if (std::exchange(user.is_asking, true)) return;
   const OAuthRequest request = user.login.next_request(step);
   asked_for_[request.id] = number;
+  user.asked = server_;
   step.send(server_, request);
   step.set_timer(LibraryTimer::oauth_timeout, request.id, settings_.attempt_timeout);
 }
 
-void Library::on_message(Step& step, core::NodeId, const OAuthReply& m) {
+// Unless it has moved on already, because of another request.
+void Library::try_next_server(core::NodeId silent) {
+  if (silent != server_) return;
+  const auto next = std::ranges::upper_bound(servers_, silent);
+  server_ = next == servers_.end() ? servers_.front() : *next;
+}
+
+void Library::on_message(Step& step, core::NodeId from, const OAuthReply& m) {
+  server_ = from;
   step.cancel_timer(LibraryTimer::oauth_timeout, m.id);
   if (const auto relayed = relayed_.extract(m.id))
     return step.complete({.id = relayed.mapped(), .outcome = core::Outcome::ok, .value = m.body});
@@ -115,13 +127,16 @@ void Library::on_message(Step& step, core::NodeId, const OAuthReply& m) {
 }
 
 void Library::on_timeout(Step& step, std::uint64_t request) {
-  if (const auto relayed = relayed_.extract(request))
+  if (const auto relayed = relayed_.extract(request)) {
+    try_next_server(server_);
     return step.complete(
         {.id = relayed.mapped(), .outcome = core::Outcome::unknown, .reason = silence()});
+  }
   const auto asked = asked_for_.extract(request);
   if (!asked) return;
   User& user = users_.at(asked.mapped());
   user.is_asking = false;
+  try_next_server(user.asked);
   answer_waiting(step, user, silence());
 }
 

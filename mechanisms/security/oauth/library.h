@@ -66,10 +66,10 @@ class Library {
   void start(Step&) {}
   void on_message(Step& step, core::NodeId, const interfaces::StartChecking& m);
   void on_message(Step& step, core::NodeId, const interfaces::CheckToken& m);
-  void on_message(Step& step, core::NodeId, const KeySet& m);
+  void on_message(Step& step, core::NodeId from, const KeySet& m);
   void on_message(Step& step, core::NodeId, const interfaces::GetToken& m);
   void on_message(Step& step, core::NodeId, const interfaces::DiscardToken& m);
-  void on_message(Step& step, core::NodeId, const OAuthReply& m);
+  void on_message(Step& step, core::NodeId from, const OAuthReply& m);
   void on_message(Step& step, core::NodeId, const interfaces::ThiefResult& m) {
     thief_.on_result(step, m);
   }
@@ -85,6 +85,7 @@ class Library {
   struct User {
     Login login;
     bool is_asking = false;
+    core::NodeId asked = core::kNobody;
     std::vector<std::uint64_t> waiting{};  // The IDs of GetToken.
   };
 
@@ -94,6 +95,7 @@ class Library {
   void answer_waiting(Step& step, User& user, const std::string& error);
   void on_timeout(Step& step, std::uint64_t request);
   void renew_own_token(Step& step);
+  void try_next_server(core::NodeId silent);
   std::string silence() const { return "`" + issuer_ + "` does not answer"; }
 
   // Checking them (checking.cc).
@@ -103,7 +105,9 @@ class Library {
   void on_fetch_timer(Step& step);
   void finish_fetch(Step& step);
 
-  core::NodeId self_, server_;
+  core::NodeId self_;
+  std::vector<core::NodeId> servers_;
+  core::NodeId server_;  // The one that has last answered, or the next to try.
   std::string name_, group_, issuer_;
   Settings settings_;
   std::map<std::uint64_t, User> users_;
@@ -114,7 +118,8 @@ class Library {
 
   security::Verifier verifier_;
   bool is_checking_ = false;
-  std::optional<std::uint64_t> fetch_;  // The open FetchKeys.
+  std::optional<std::uint64_t> fetch_;         // The open FetchKeys,
+  core::NodeId fetches_from_ = core::kNobody;  // and where it went.
   bool is_server_silent_ = false;
   // Tokens with unknown keys. A fetch that began before a token came may be too old to have its key.
   std::vector<interfaces::CheckToken> awaiting_this_fetch_, awaiting_next_fetch_;

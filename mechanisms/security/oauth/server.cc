@@ -22,6 +22,7 @@ void delete_entries(core::Step& step, Durable& disk, const auto& table, const au
 }  // namespace
 
 void Server::start(Step& step) {
+  if (!disk_.keys.empty()) leaked_below_ = disk_.keys.begin()->first;  // Perhaps by a predecessor.
   on_settings(step, settings_);
   on_timer(step, {});
 }
@@ -72,7 +73,7 @@ std::string Server::on_admin_command(Step& step, std::string_view line) {
 // --- Keys.
 
 void Server::add_key(Step& step) {
-  SigningKey key{.number = step.numbers->take(), .secret = security::random_secret(*step.rng)};
+  SigningKey key{.number = disk_.new_number(step), .secret = security::random_secret(*step.rng)};
   key.published = {.id = "k" + std::to_string(key.number),
                    .algorithm = settings_.algorithm,
                    .material = key.secret};
@@ -161,7 +162,7 @@ void Server::revoke(Step& step, const std::string& name) {
   for (const auto& [number, key] : disk_.keys)
     last_expiry = std::max(last_expiry, key.needed_until);
   disk_.save(step, Revocation{.name = name,
-                              .session = step.numbers->take(),
+                              .session = disk_.new_number(step),
                               .needed_until = last_expiry + security::kMaxLeeway});
   step.log("revokes the tokens of " + name);
 }

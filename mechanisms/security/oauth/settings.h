@@ -42,9 +42,9 @@ struct Settings {
     return "";
   }
   std::string check_node_count(std::size_t nodes) const {
-    return nodes == 1
-               ? ""
-               : "one authorization server must see every use of a refresh token. Set count = 1";
+    return nodes == 1 ? ""
+                      : "one authorization server must see every use of a refresh token. For "
+                        "several nodes, set `replicated = true`";
   }
 };
 

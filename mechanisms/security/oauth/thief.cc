@@ -55,11 +55,11 @@ bool Thief::needs_grant(core::Time now) const {
   return has_grant && login_->error().empty() && login_->should_renew(now);
 }
 
-void Thief::attempt(core::Step& step) {
+void Thief::attempt(core::Step& step, core::NodeId server) {
   if (!login_) return;
   if (keys_request_)
-    step.send(server_, OAuthRequest{.id = *keys_request_, .endpoint = Endpoint::jwks});
-  if (needs_grant(step.now)) step.send(server_, login_->next_request(step));
+    step.send(server, OAuthRequest{.id = *keys_request_, .endpoint = Endpoint::jwks});
+  if (needs_grant(step.now)) step.send(server, login_->next_request(step));
   if (!token_.empty())
     step.send(self_, interfaces::ThiefRequest{.theft = theft_,
                                               .authorization = std::string(kBearer) + token_});

@@ -12,13 +12,13 @@ class Thief {
  public:
   static constexpr core::Duration kPace = std::chrono::milliseconds(100);
 
-  Thief(core::NodeId self, core::NodeId server) : self_(self), server_(server) {}
+  explicit Thief(core::NodeId self) : self_(self) {}
 
   void plan(interfaces::Theft theft);
   bool is_active() const { return theft_ != interfaces::Theft::off; }
   // A user has just used its token. The first one after plan() is the victim.
   void watch(core::Step& step, const Login& user);
-  void attempt(core::Step& step);  // Once in each kPace.
+  void attempt(core::Step& step, core::NodeId server);  // Once in each kPace.
   void on_reply(core::Step& step, const OAuthReply& reply);
   void on_result(core::Step& step, const interfaces::ThiefResult& result);
   const std::string& violation() const { return violation_; }
@@ -27,7 +27,7 @@ class Thief {
   bool needs_grant(core::Time now) const;
   void forge(core::Step& step, const Json& public_keys);
 
-  core::NodeId self_, server_;
+  core::NodeId self_;
   interfaces::Theft theft_{};
   std::optional<Login> login_;  // Empty until there is a victim.
   std::optional<std::uint64_t> keys_request_;

@@ -39,19 +39,17 @@ check::Scenario queue_scenario(core::Rng& rng, const std::vector<std::string>& f
       {"to.queue.concurrency", pick_random(rng, {"1", "4"})},
       {"to.queue.retry_pause", "0s"},
       {"to.queue.history", "on"}};
+  if (rng.chance(0.25)) queue.kind = queue.kind->replicated;
+  queue.count = queue.kind->descriptor.nodes;
   draw.system.groups = {queue, producers, workers};
   draw.gap = timeout * 2;
   draw.undo = timeout;
   draw.safety = timeout * 40;
-  draw.faults = {{"crash queue", "restart all"},
-                 {"crash workers", "restart all"},
-                 {"pause workers", "resume all"},
-                 {"partition workers | queue", "heal"},
-                 {"partition producers | queue", "heal"},
-                 {"loss all 20%", "loss all off"},
-                 {"duplicate all 20%", "duplicate all off"},
-                 {"reorder all 20%", "reorder all off"},
-                 {"send queue revive", ""}};
+  draw.faults = {{"crash queue", "restart all"},         {"crash queue-1", "restart all"},
+                 {"crash workers", "restart all"},       {"pause workers", "resume all"},
+                 {"partition workers | queue", "heal"},  {"partition producers | queue", "heal"},
+                 {"loss all 20%", "loss all off"},       {"duplicate all 20%", "duplicate all off"},
+                 {"reorder all 20%", "reorder all off"}, {"send queue revive", ""}};
   return draw;
 }
 

@@ -7,7 +7,9 @@ namespace catalog {
 check::Scenario encryption_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   world::Group store{"store", require_kind(pick_random(rng, {"raft", "paxos"})), 3, {"keys"}, {}};
   store.settings = {{"storage.encrypt", "on"}};
-  const world::Group keys{"keys", require_kind("key-service"), 1, {}, {}};
+  world::Group keys{"keys", require_kind("key-service"), 1, {}, {}};
+  if (rng.chance(0.25)) keys.kind = keys.kind->replicated;
+  keys.count = keys.kind->descriptor.nodes;
   world::Group users{"users", require_kind("users"), 1, {"store"}, {}};
   users.settings = {{"rate", "0"},        {"sessions", "3"},
                     {"think", "30ms"},    {"keys.count", pick_random(rng, {"2", "12"})},

@@ -9,6 +9,8 @@ namespace catalog {
 check::Scenario tokens_scenario(core::Rng& rng, const std::vector<std::string>& flaws) {
   const bool uses_rsa = rng.chance(0.3);
   world::Group auth{"auth", require_kind("auth-server"), 1, {}, {}};
+  if (rng.chance(0.25)) auth.kind = auth.kind->replicated;
+  auth.count = auth.kind->descriptor.nodes;
   auth.settings = {{"algorithm", uses_rsa ? "RS256" : "HS256"},
                    {"token_lifetime", pick_random(rng, {"1s", "3s", "5m"})},
                    {"rotate_refresh", pick_random(rng, {"on", "on", "off"})}};

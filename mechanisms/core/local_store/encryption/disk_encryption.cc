@@ -1,5 +1,7 @@
 #include "mechanisms/core/local_store/encryption/disk_encryption.h"
 
+#include <algorithm>
+
 #include "mechanisms/core/containers/sized_value.h"
 
 namespace encryption {
@@ -28,6 +30,7 @@ void DiskEncryption::start(Step& step) {
 
 void DiskEncryption::ask_service(Step& step) {
   if (!request_) request_ = step.rng->next();
+  else std::rotate(service_.begin(), service_.begin() + 1, service_.end());  // That node is silent.
   step.send(service_.front(), WrapKeys{.id = *request_,
                                        .wrapped = saved_.wrapped,
                                        .unwrap = plain_.size() < saved_.wrapped.size(),

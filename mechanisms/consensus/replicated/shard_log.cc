@@ -1,4 +1,4 @@
-#include "mechanisms/transactions/replicated/shard_log.h"
+#include "mechanisms/consensus/replicated/shard_log.h"
 
 #include "mechanisms/consensus/store/ranges_orders.h"
 #include "mechanisms/core/local_store/orders.h"

@@ -1,5 +1,6 @@
-// Runs a sharded mechanism (a database, saga services, an indexed table) on the store's replicated
-// ranges, without changing it.
+// Runs a mechanism on the store's replicated ranges, without changing it. That is a sharded one (a
+// database, saga services, an indexed table), or a single node (a work queue, an authorization server,
+// a key service), which then is the only shard.
 //
 // Each shard has a range, whose log takes the place of the shard's disk. The range's leader runs
 // the shard. The shard's writes become log entries, and its messages leave only once those are
@@ -15,18 +16,17 @@
 //      led, until the next election.
 //
 // Leaders are balanced, and copies move and are replaced, as in any store of ranges. Shards do not
-// split or merge, because these mechanisms place keys by a fixed rule. There are as many shards as
-// nodes (addresses.h).
+// split or merge, because these mechanisms place keys by a fixed rule (addresses.h).
 #pragma once
 #include <set>
 #include <string>
 
+#include "mechanisms/consensus/replicated/addresses.h"
+#include "mechanisms/consensus/replicated/admin.h"
+#include "mechanisms/consensus/replicated/settings.h"
+#include "mechanisms/consensus/replicated/shard.h"
+#include "mechanisms/consensus/replicated/shard_log.h"
 #include "mechanisms/consensus/store/ranges.h"
-#include "mechanisms/transactions/replicated/addresses.h"
-#include "mechanisms/transactions/replicated/admin.h"
-#include "mechanisms/transactions/replicated/settings.h"
-#include "mechanisms/transactions/replicated/shard.h"
-#include "mechanisms/transactions/replicated/shard_log.h"
 
 namespace replicated {
 
@@ -40,9 +40,12 @@ template <class Node, class Request>
 class Invariants;  // invariants.h
 
 // `Request` is what clients send. `home_shard(request, addresses)`, declared next to it, says which
-// shard it is for.
-template <class Node, class Request>
+// shard it is for. It is void for a single node, which gets all messages.
+template <class Node, class Request = void>
 class Server {
+  static constexpr bool kIsSingle = std::is_void_v<Request>;
+  using FromClients = std::conditional_t<kIsSingle, typename Node::Messages, core::Types<Request>>;
+
  public:
   using Ranges = consensus::Ranges<ShardLog>;
   using Shards = core::Parts<Shard<Node>, "shard">;
@@ -59,7 +62,7 @@ class Server {
     static constexpr std::tuple kParts{&Durable::shards, &Durable::ranges};
   };
   using Messages = decltype(core::type_union(
-      core::Types<Request>{}, decltype(shard_envelope_types(typename Node::Messages{})){}));
+      FromClients{}, decltype(shard_envelope_types(typename Node::Messages{})){}));
   using Commands = core::Types<WriteBatch<typename Node::Durable>>;
   using Timers = core::Types<TimerKind>;
   using Settings = replicated::Settings<typename Node::Settings>;
@@ -77,27 +80,32 @@ class Server {
                                     kEpochWord = consensus::AnyServer::kEpochWord;
 
   Server(const core::Roster& roster, const Settings& settings, Durable durable)
-      : roster_(roster), settings_(settings) {
-    ranges_.add_recovered(0, Ranges(roster, settings.range_settings(roster.peers.size()),
+      : roster_(roster),
+        addresses_(kIsSingle ? std::vector{roster.self} : roster.peers),
+        settings_(settings) {
+    ranges_.add_recovered(0, Ranges(roster, settings.range_settings(addresses_.size()),
                                     settings.log_settings(), durable.ranges.take(0)));
   }
   void start(Step& step) {
     ranges_.start(step);
     // In a new group, each node campaigns for its own shard at once.
-    const RangeId own_shard = *shard_at(roster_.self, roster_.peers);
+    const RangeId own_shard = *shard_at(roster_.self, addresses_);
     if (const ShardLog* const log = ranges().find(own_shard);
-        log != nullptr && log->server().term() == 0)
+        log != nullptr && log->server().term() == 0 &&
+        roster_.peers[shard_index(own_shard)] == roster_.self)
       with_shard_log(step, own_shard,
                      [&](ShardLog& shard_log) { shard_log.on_admin_command(step, "campaign"); });
     process_changed_shards(step);
   }
   // Any node takes any request, and passes it on if need be. The client learns the leader from the
   // reply.
-  void on_message(Step& step, core::NodeId from, const Request& m) {
-    const RangeId shard = *shard_at(home_shard(m, roster_.peers), roster_.peers);
+  template <class M>
+  void on_message(Step& step, core::NodeId from, const M& m) {
+    RangeId shard = 0;
+    if constexpr (!kIsSingle) shard = *shard_at(home_shard(m, addresses_), addresses_);
     if (shards_.find(shard) != nullptr) return receive(step, shard, from, m);
     if (const core::NodeId leader = leader_of(shard); leader != roster_.self)
-      step.send(leader, ShardEnvelope<Request>{shard, from, m});
+      step.send(leader, ShardEnvelope<M>{shard, from, m});
   }
   // Never passed on. If the shard has moved, this is a lost message.
   template <class M>
@@ -117,8 +125,7 @@ class Server {
   void on_settings(Step& step, const Settings& settings) {
     settings_ = settings;
     ranges_.with_part(step, 0, [&](Ranges& host) {
-      host.on_settings(step, settings.range_settings(roster_.peers.size()),
-                       settings.log_settings());
+      host.on_settings(step, settings.range_settings(addresses_.size()), settings.log_settings());
     });
     process_changed_shards(step);
     for_each_shard(step, [&](Node& node) { node.on_settings(step, settings.shard); });
@@ -140,6 +147,10 @@ class Server {
       process_changed_shards(step);
     } else if constexpr (requires { Node::kAdminCommands; }) {
       refused = "this node leads no shard";
+      if (kIsSingle && leader_of(0) != roster_.self && leader_of(0) != core::kNobody) {
+        step.refuse("leaves that command to the leader, " + roster_.names.of(leader_of(0)));
+        refused.clear();
+      }
       for_each_shard(step,
                      [&](Node& node) { refused = node.on_admin_command(step, command_line); });
     }
@@ -161,7 +172,7 @@ class Server {
   }
   {
     for (const RangeId range : ranges().range_ids())
-      if (Step unused; shard_index(range) < roster_.peers.size())
+      if (Step unused; shard_index(range) < addresses_.size())
         recover_shard(unused, range).list_rows(rows);
   }
   const Shards& shards() const { return shards_; }  // For invariants.
@@ -199,7 +210,7 @@ class Server {
 
   Node recover_shard(Step& step, RangeId number) const {
     return Node(
-        shard_roster(number, roster_), settings_.shard,
+        shard_roster(number, roster_, addresses_), settings_.shard,
         recover_durable_state<typename Node::Durable>(step, ranges().find(number)->records()));
   }
   void commit_new_records(Step& step, RangeId range) {
@@ -228,7 +239,7 @@ class Server {
     if (!leads) return void(handing_over_.erase(number));
     if (shards_.find(number) == nullptr) {
       if (!log->is_caught_up_leader() || handing_over_.contains(number) ||
-          shard_index(number) >= roster_.peers.size())
+          shard_index(number) >= addresses_.size())
         return;
       step.log("runs " + core::part_name(Shards::kWord, number));
       shards_.add(step, number, {recover_shard(step, number), log->server().term()});
@@ -260,15 +271,16 @@ class Server {
   void send(Step& step, RangeId from, const DeferredMessage& deferred) const {
     if (deferred.to == core::kNobody)
       return step.refuse("drops a message to node 0, which only a forged log entry can name");
-    const auto shard = shard_at(deferred.to, roster_.peers);
+    const auto shard = shard_at(deferred.to, addresses_);
     if (!shard) return deferred.send(step);
     Node::Messages::find(deferred.type, [&]<class M>(std::type_identity<M>) {
-      step.send(leader_of(*shard), ShardEnvelope<M>{*shard, roster_.peers[shard_index(from)],
+      step.send(leader_of(*shard), ShardEnvelope<M>{*shard, addresses_[shard_index(from)],
                                                     core::decode<M>(deferred.bytes)});
     });
   }
 
   core::Roster roster_;
+  std::vector<core::NodeId> addresses_;  // Of the shards.
   Settings settings_;
   // Shards that are not started again before their `revive` timer.
   std::set<RangeId> handing_over_;

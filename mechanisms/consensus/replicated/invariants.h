@@ -6,14 +6,16 @@
 #include <utility>
 #include <vector>
 
-#include "mechanisms/transactions/replicated/server.h"
+#include "mechanisms/consensus/replicated/server.h"
+#include "mechanisms/core/ground_truth.h"
 
 namespace replicated {
 
 template <class Node, class Request>
 class Invariants {
  public:
-  std::string after(std::span<const Server<Node, Request>* const> nodes, std::size_t stepped) {
+  std::string after(std::span<const Server<Node, Request>* const> nodes, std::size_t stepped,
+                    const core::GroundTruth& truth) {
     last_states_.resize(nodes.size());
     if (nodes[stepped] == nullptr) return "";
     for (const RangeId number : nodes[stepped]->shards().numbers()) {
@@ -24,8 +26,8 @@ class Invariants {
       if (shard.node_if_synced() == nullptr || now.first < last.first ||
           std::exchange(last, now) == now)
         continue;
-      const std::vector<const Node*> shards = running_shards(nodes);
-      if (std::string broken = of_shards_.after(shards, shard_index(number)); !broken.empty())
+      if (std::string broken = check(running_shards(nodes), shard_index(number), truth);
+          !broken.empty())
         return broken;
     }
     return "";
@@ -35,6 +37,20 @@ class Invariants {
   // The term and the steps of a shard when it was last checked.
   using LastState = std::pair<std::uint64_t, std::uint64_t>;
 
+  struct None {};
+  template <class N>
+  static None invariants_of(...);
+  template <class N>
+  static typename N::Invariants invariants_of(int);
+
+  std::string check(const std::vector<const Node*>& shards, std::size_t stepped,
+                    const core::GroundTruth& truth) {
+    if constexpr (requires { of_shards_.after(shards, stepped, truth); })
+      return of_shards_.after(shards, stepped, truth);
+    else if constexpr (requires { of_shards_.after(shards, stepped); })
+      return of_shards_.after(shards, stepped);
+    else return "";
+  }
   // By shard; null if it is not running, or is waiting for its log.
   std::vector<const Node*> running_shards(
       std::span<const Server<Node, Request>* const> nodes) const {
@@ -49,7 +65,7 @@ class Invariants {
     return shards;
   }
 
-  typename Node::Invariants of_shards_;
+  decltype(invariants_of<Node>(0)) of_shards_;
   std::vector<LastState> last_states_;  // By shard.
 };
 

@@ -1,5 +1,6 @@
 // A group of n nodes has n shards, numbered like their ranges. To a shard and its clients, the
 // address of shard i is that of node i, where it starts out, whichever node runs it now.
+// A mechanism that is a single node is one shard, and has the address of the node that runs it.
 #pragma once
 #include <algorithm>
 #include <optional>
@@ -26,7 +27,9 @@ inline std::optional<RangeId> shard_at(core::NodeId address,
 }
 
 // What a shard knows of the world. In its notes, its peers are called `shard 2` instead of `D2`.
-inline core::Roster shard_roster(RangeId shard, core::Roster roster) {
+inline core::Roster shard_roster(RangeId shard, core::Roster roster,
+                                 const std::vector<core::NodeId>& addresses) {
+  roster.peers = addresses;
   std::vector<std::string> names;
   for (core::NodeId id = 1; roster.names.of(id) != std::to_string(id); ++id) {
     const auto other = shard_at(id, roster.peers);

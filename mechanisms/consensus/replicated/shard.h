@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "mechanisms/consensus/replicated/messages.h"
 #include "mechanisms/core/parts.h"
-#include "mechanisms/transactions/replicated/messages.h"
 
 namespace replicated {
 
@@ -140,9 +140,10 @@ class Shard {
 
   static void apply_input(Step& step, Node& node, const Input& input) {
     if (input.from == core::kNobody) {
-      Timers::find_timer_kind(input.timer_kind, [&]<class TimerKind>(TimerKind kind) {
-        node.on_timer(step, core::Timer<TimerKind>{kind, input.key});
-      });
+      if constexpr (!std::is_same_v<Timers, core::Types<>>)
+        Timers::find_timer_kind(input.timer_kind, [&]<class TimerKind>(TimerKind kind) {
+          node.on_timer(step, core::Timer<TimerKind>{kind, input.key});
+        });
       return;
     }
     try {

@@ -7,6 +7,7 @@
 
 #include "mechanisms/consensus/any_settings.h"
 #include "mechanisms/consensus/store/range_settings.h"
+#include "mechanisms/core/contract.h"
 
 namespace replicated {
 
@@ -63,6 +64,14 @@ struct Settings {
     if (replace_after != core::Duration{} && replace_after < 2 * range_settings(1).rebalance)
       return "nodes report to each other every 200 ms: set `replace_after` to at least 400ms";
     return "";
+  }
+  // To a single node, the group has no others.
+  core::Contract contract(core::GroupContext group) const requires requires {
+    shard.contract(group);
+  }
+  {
+    group.nodes = 1;
+    return shard.contract(group);
   }
   core::LoadModel load_model(std::size_t nodes) const { return log_settings().load_model(nodes); }
 };
