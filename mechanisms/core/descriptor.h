@@ -99,6 +99,7 @@ struct Descriptor {
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};
   bool has_routing_table = false;  // As in core::Offer.
+  bool takes_shards = false;  // Callers can hash keys over shards of it, though it is no store.
   // Settings of its own connections to stores that have a client library.
   std::string_view library_defaults{};
   std::string_view direct_defaults{};  // And for its other connections.

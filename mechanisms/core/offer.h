@@ -72,7 +72,9 @@ struct Offer {
   Operations operations{};
   std::vector<std::string> endpoints{};  // With Function::call.
   std::vector<std::string>
-      read_only_endpoints{};          // Those that change nothing, so they may be hedged.
+      read_only_endpoints{};  // Those that change nothing, so they may be hedged.
+  // Of a service: its nodes are this many equal shares, and each serves the keys that hash to it.
+  std::size_t shards = 1;
   std::vector<std::string> topics{};  // With Function::send: those that the system uses, sorted.
   bool has_one_topic = false;         // All its messages are in one queue.
   bool is_side_cache = false;         // It holds only what its callers put there.

@@ -52,6 +52,7 @@ struct Roster {
   std::vector<Connection> upstream;  // In the order of the lab file.
   NodeNames names{};                 // For all nodes in the world.
   std::string group{};               // The name of its group.
+  std::size_t shard = 0;             // Which of the group's shards it is in, counted from 0.
   // Where the nodes were when the run began. Copies are placed by this, so that all nodes agree.
   Locations locations{};
   // The client libraries that want its spans. Lines to collectors are not among `upstream`.

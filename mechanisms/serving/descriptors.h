@@ -51,6 +51,7 @@ inline constexpr core::Descriptor kService{
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::lock, core::Interface::membership, core::Interface::telemetry,
              core::Interface::identity},
+    .takes_shards = true,
 };
 
 }  // namespace descriptors

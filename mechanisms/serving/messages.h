@@ -52,9 +52,10 @@ struct Request {
   std::map<std::string, std::string> headers{};  // As in HTTP, with names in lower case.
   interfaces::SessionToken session{};            // What its user has seen.
   storage::Outbox outbox{};                      // For a store to commit with this update.
+  std::uint32_t shard{};  // Of a service, from 1, if the call is scattered. 0: that of its key.
   FIELDS(Request, id, operation, function, key, value, user, connection, criticality, patience,
          attempt, version, epoch, lease, within, expected, endpoint, trace, headers, session,
-         outbox)
+         outbox, shard)
   // Empty if it has none.
   std::string_view header(std::string_view name) const {
     for (const auto& [header_name, text] : headers)

@@ -34,6 +34,9 @@ void add_requests(core::Offer& offer, const core::Offer& callee, const std::stri
 
 std::string pool_error(std::span<const core::Connection> connections) {
   for (const core::Connection& connection : connections) {
+    if (connection.offer.shards > 1)
+      return "`one_pool` cannot include `" + connection.group +
+             "`, where the key chooses the shard";
     if (!connection.libraries.empty())
       return "`one_pool` cannot include `" + connection.group +
              "`, whose client library chooses the node";

@@ -168,10 +168,7 @@ std::string UpstreamClient::reason_for(const Reply& reply) const {
 void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<core::Time> until,
                           core::NodeId over) {
   if (!settings_.pass_token) request.headers.erase(interfaces::kAuthorization);
-  const auto is_elsewhere = [&](const std::string& key) {
-    return library_of(key) != library_of(request.key);
-  };
-  if (callee_.libraries.size() > 1 && std::ranges::any_of(keys_of(request), is_elsewhere)) {
+  if (spans_shards(request)) {
     Reply refusal = failure(Status::unsupported, "cannot run a transaction over several shards");
     refusal.value = clients::kSpansShards;
     return ended_.push_back({.tag = tag, .reply = std::move(refusal)});
@@ -296,6 +293,7 @@ core::NodeId UpstreamClient::open_connection(Step& step, const Request& first) {
 
 core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
                                               std::vector<core::NodeId> but) {
+  exclude_other_shards(r, but);
   // Skip targets whose breaker is open.
   if (settings_.breakers == BreakerScope::each)
     for (auto& [target, breaker] : breakers_) {

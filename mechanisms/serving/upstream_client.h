@@ -13,7 +13,8 @@
 // (partitioning/scatter.h); the reply names any missing shards. Reads may also go to a shard's
 // replicas, though only the owner has the newest data (shards/read_replicas.h), and hot keys may be
 // salted (partitioning/salt.h). A callee with a client library (interfaces/call.h) is reached through
-// that, which then is the only target, or one for each shard.
+// that, which then is the only target, or one for each shard. Of a service with shards, only the nodes of one
+// are balanced over.
 //
 // Guarantees
 //   1. Every call ends in exactly one Result.
@@ -211,6 +212,7 @@ class UpstreamClient {
   core::NodeId choose_read_replica(const Step& step, const partitioning::Shard& shard,
                                    const Call& call);
   core::NodeId choose_from_pool(Step& step, const Request& request, std::vector<core::NodeId> but);
+  void exclude_other_shards(const Request& request, std::vector<core::NodeId>& but) const;
   void exclude_distant_regions(const Step& step, std::vector<core::NodeId>& but) const;
   void exclude_all_but(const std::vector<core::NodeId>& allowed,
                        std::vector<core::NodeId>& but) const;
@@ -235,6 +237,7 @@ class UpstreamClient {
   bool only_reads(const Request& request) const;
   bool uses_library() const { return !callee_.libraries.empty(); }
   core::NodeId library_of(std::string_view key) const;
+  bool spans_shards(const Request& request) const;
   core::NodeId shown_node(core::NodeId target) const;
   // "`payment` is overloaded", for `clause` "is overloaded".
   Reply failure(Status status, std::string_view clause) const;

@@ -20,6 +20,9 @@ std::vector<core::IgnoredSettings> ConnectionSettings::ignored_on(
          "only reads are safe to send twice, and every call to " + callee + " may write"});
   if (!offer.is_store() && !offer.is_topic())
     ignored.push_back({{"audit"}, callee + " is not a store or a topic"});
+  if (offer.shards > 1)
+    ignored.push_back({{"shuffle_shard", "pool.spare", "pool.backups"},
+                       "each shard of " + callee + " needs its own nodes"});
   if (!offer.is_registry) ignored.push_back({{"min_ttl"}, callee + " is not a registry"});
   if (!offer.has_routing_table)
     ignored.push_back(

@@ -64,6 +64,7 @@ struct Callee {
   std::vector<core::NodeId> libraries{};  // As in core::Connection. If any, they get the calls.
   storage::InitialData initial_data{};    // As in core::Offer.
   std::vector<std::string> read_only_endpoints{};  // Likewise.
+  std::size_t shards = 1;                          // Likewise.
   core::NodeId caller = core::kNobody;  // kNobody: it is several groups, and cannot be audited.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
   friend bool operator==(const Callee&, const Callee&) = default;

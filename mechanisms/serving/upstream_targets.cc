@@ -3,6 +3,7 @@
 
 #include "mechanisms/core/fingerprint.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/upstream_client.h"
 #include "mechanisms/traffic/clients/clients.h"
 
@@ -135,6 +136,17 @@ void UpstreamClient::exclude_all_but(const std::vector<core::NodeId>& allowed,
     if (!contains_node(allowed, target)) but.push_back(target);
 }
 
+// Behind a sidecar, that is the only target, and it chooses the shard.
+void UpstreamClient::exclude_other_shards(const Request& request,
+                                          std::vector<core::NodeId>& but) const {
+  if (callee_.shards == 1 || targets_.size() < callee_.shards) return;
+  const std::size_t shard = request.shard != 0 ? (request.shard - 1) % callee_.shards
+                                               : storage::shard_of_key(request.key, callee_.shards);
+  const std::vector<core::NodeId> nodes = core::equal_share(targets_, shard, callee_.shards);
+  if (nodes.size() == 1) but.clear();  // A retry or a hedge has nowhere else to go.
+  exclude_all_but(nodes, but);
+}
+
 // Calls stay in the nearest region that has a healthy target, as with Envoy's priority levels.
 void UpstreamClient::exclude_distant_regions(const Step& step,
                                              std::vector<core::NodeId>& but) const {
@@ -151,6 +163,13 @@ bool UpstreamClient::only_reads(const Request& request) const {
 
 core::NodeId UpstreamClient::library_of(std::string_view key) const {
   return callee_.libraries[storage::shard_of_key(key, callee_.libraries.size())];
+}
+
+bool UpstreamClient::spans_shards(const Request& request) const {
+  const std::size_t shards = std::max(callee_.shards, callee_.libraries.size());
+  return shards > 1 && std::ranges::any_of(keys_of(request), [&](const std::string& key) {
+           return storage::shard_of_key(key, shards) != storage::shard_of_key(request.key, shards);
+         });
 }
 
 // --- Connections.

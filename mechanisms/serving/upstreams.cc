@@ -48,6 +48,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                                  .libraries = connection.libraries,
                                  .initial_data = connection.offer.initial_data,
                                  .read_only_endpoints = connection.offer.read_only_endpoints,
+                                 .shards = connection.offer.shards,
                                  .caller = roster.self,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},
                           settings_of(connection, options.flaws));

@@ -166,6 +166,7 @@ void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Acti
   if (!callee) return;
   const std::string request = request_of(action, groups_[*callee], visit.request);
   Call call{.is_awaited = action.via != handlers::kOutbox, .step = step, .action = action};
+  if (action.scatters) call.share = static_cast<double>(groups_[*callee].shards);
   const CacheWrite on_write = graph_.loads[visit.group].cache_write;
   if (const auto cache = group_index(action.via); cache && graph_.loads[*cache].cache) {
     call.cache = cache_index({.group = *cache, .model = *graph_.loads[*cache].cache});

@@ -188,6 +188,7 @@ std::string apply_change(const Change& change, Design& design) try {
   world::System system = design.system;
   const auto group = std::ranges::find(system.groups, change.group, &world::Group::name);
   if (group == system.groups.end() ||
+      (remedy.action == Action::add_shards && group->kind->descriptor.takes_shards) ||
       (!remedy.kinds.empty() && std::ranges::count(remedy.kinds, group->kind->name) == 0))
     return "";
   if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";

@@ -110,7 +110,8 @@ std::string sharding_error(const System& system, const Group& group) {
   };
   if (!can_be_sharded(*group.kind) && std::ranges::none_of(system.groups, is_accompanied))
     return describe_group(group) +
-           " cannot have `shards`: it is not a store, or it spreads its keys itself";
+           " cannot have `shards`: it is neither a store nor a service, or it spreads its keys "
+           "itself";
   return group.count % group.shards == 0
              ? ""
              : "the nodes of " + describe_group(group) + " cannot be divided into equal shards";

@@ -33,6 +33,7 @@ core::Offer declared_offer(const Group& group) {
                     .why_no_scans = std::string(descriptor.why_no_scans),
                     .why_no_outbox = std::string(descriptor.why_no_outbox),
                     .connection_defaults = std::string(descriptor.connection_defaults)};
+  if (descriptor.takes_shards) offer.shards = group.shards;
   if (offer.operations.empty()) return offer;
   if (group.shards > 1) offer.operations = offer.operations - core::kQueryOperations;
   if (offer.is_store())
@@ -252,7 +253,8 @@ bool is_subscription(const Group& from, const Group& to) {
 }
 
 bool can_be_sharded(const Kind& kind) {
-  return kind.library != nullptr && kind.descriptor.operations.contains(core::Function::get);
+  return kind.descriptor.takes_shards ||
+         (kind.library != nullptr && kind.descriptor.operations.contains(core::Function::get));
 }
 
 void add_implied_parts(System& system, const KindFinder& find_kind) {

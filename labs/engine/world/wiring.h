@@ -14,7 +14,7 @@ bool has_line(const Group& from, const Group& to);
 // Whether a line between these groups makes `to` a subscriber of `from`, rather than its callee.
 bool is_subscription(const Group& from, const Group& to);
 
-// Whether it is a store whose callers can hash keys over several groups of it.
+// Whether it is a store or a service whose callers can hash keys over several groups of it.
 bool can_be_sharded(const Kind& kind);
 
 // Adds a line for each group that a handler names, and the companion of each group that needs one,

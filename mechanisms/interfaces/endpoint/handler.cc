@@ -12,8 +12,9 @@ namespace {
 using Tokens = std::span<const std::string>;
 
 constexpr std::size_t kMaxActions = 64;
-constexpr std::array<std::string_view, 11> kOptions{
-    "via", "fenced", "each", "above", "up-to", "when", "unless", "limit", "merge", "or", "undo"};
+constexpr std::array<std::string_view, 12> kOptions{"via",   "fenced", "each", "scatter",
+                                                    "above", "up-to",  "when", "unless",
+                                                    "limit", "merge",  "or",   "undo"};
 constexpr std::array<std::string_view, 4> kConditions{"above", "up-to", "when", "unless"};
 
 bool is_option(std::string_view token) { return std::ranges::count(kOptions, token) > 0; }
@@ -117,10 +118,11 @@ std::string parse_option(Tokens& tokens, Action& action) {
   tokens = tokens.subspan(1);
   if (!is_option(option))
     return "`" + option +
-           "` is not one of: via, fenced, each, above, up-to, when, unless, limit, merge, or, undo";
+           "` is not one of: via, fenced, each, scatter, above, up-to, when, unless, limit, merge, "
+           "or, undo";
   if (option == "undo") return parse_invocation(tokens, action.undo.emplace());
-  if (option == "fenced" || option == "each") {
-    (option == "fenced" ? action.fenced : action.each) = true;
+  if (option == "fenced" || option == "each" || option == "scatter") {
+    (option == "fenced" ? action.fenced : option == "each" ? action.each : action.scatters) = true;
     return "";
   }
   if (option == "merge") return parse_merge(tokens, action.merge.emplace());
@@ -251,6 +253,7 @@ std::string format_action(const Action& action) {
   if (!action.via.empty()) text += " via " + action.via;
   if (action.fenced) text += " fenced";
   if (action.each) text += " each";
+  if (action.scatters) text += " scatter";
   if (action.above) text += " above " + std::to_string(*action.above);
   if (action.up_to) text += " up-to " + std::to_string(*action.up_to);
   if (!action.when.empty()) text += " when " + quote_if_needed(action.when);

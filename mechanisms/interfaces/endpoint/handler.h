@@ -23,7 +23,8 @@
 //   via outbox    is committed with the update in the step before, and published from the store
 //   fenced        a put is refused once a later holder of the handler's lock has written the key
 //   each          runs once for each word of the last result, in parallel: a fan-out
-//   above N       runs only if the last result is a number above N; `up-to N`: only if it is not
+//   scatter       calls every shard of a service, in parallel, and gathers the results in their order
+//   above N        runs only if the last result is a number above N; `up-to N`: only if it is not
 //   when A=B      runs only if both are the same, as in `when {value}=paid`; `unless A=B`: only if
 //                 they are not. A `*` at the end of B stands for any rest
 //   limit N       rejects the request if this `add` has counted beyond N
@@ -57,10 +58,11 @@ enum class Placeholder : std::uint8_t {
   tick,    // For a timer: how many periods have passed on the node's clock.
   tenant,  // The load generator that the user belongs to.
   second,  // On the node's clock, when the handler began.
+  shard,   // Of the service that this node belongs to, from 1.
 };
-inline constexpr std::array<std::string_view, 10> kPlaceholders{
-    "{id}",   "{key}",   "{value}", "{user}",   "{result}",
-    "{item}", "{token}", "{tick}",  "{tenant}", "{second}"};
+inline constexpr std::array<std::string_view, 11> kPlaceholders{
+    "{id}",    "{key}",  "{value}",  "{user}",   "{result}", "{item}",
+    "{token}", "{tick}", "{tenant}", "{second}", "{shard}"};
 using Bindings = std::array<std::string, kPlaceholders.size()>;
 std::string substitute(std::string_view text, const Bindings& bindings);
 // The size of that, without building it.
@@ -86,6 +88,7 @@ struct Action : Invocation {
   std::string via{};  // A cache, or kOutbox.
   bool fenced = false;
   bool each = false;
+  bool scatters = false;
   std::optional<std::uint64_t> above{}, up_to{}, limit{};
   std::string when{}, unless{};  // `A=B`, or empty.
   std::optional<std::string> fallback{};
@@ -95,6 +98,7 @@ struct Action : Invocation {
   bool is_work() const { return group.empty(); }  // Of a worker, with or without a core.
   bool needs_core() const { return is_work() && operation == kWork; }
   core::Distribution work_time() const;
+  bool fans_out() const { return each || scatters; }
   bool compares_result() const { return above || up_to; }
   bool is_conditional() const { return compares_result() || !when.empty() || !unless.empty(); }
   bool runs_with(const Bindings& bindings) const;

@@ -19,11 +19,12 @@ core::Contract ProxySettings::contract(const core::GroupContext& group) const {
           .reason = "with layer = connections a proxy cannot repeat a request"}});
   const bool inspects = routes.has_given_routes() || !group.identity_providers.empty() ||
                         (connections.size() > 1 && !routing.one_pool) ||
-                        (!connections.empty() && !connections[0].libraries.empty());
+                        (!connections.empty() &&
+                         (!connections[0].libraries.empty() || connections[0].offer.shards > 1));
   if (result.error.empty() && layer == BalancingLayer::connections && inspects)
     result.error =
         "with layer = connections it cannot read requests, so it needs one pool of services or "
-        "caches, and no routes or tokens";
+        "caches, and no routes, shards or tokens";
   return result;
 }
 

@@ -230,6 +230,20 @@ storage::InitialData initial_data_of(const Plan& read, const core::GroupContext&
   return data;
 }
 
+void declare_shards(const core::GroupContext& group, core::Contract& contract) {
+  core::Offer& offer = contract.offer;
+  offer.shards = group.declared.shards;
+  if (offer.shards == 1) return;
+  offer.operations.erase(Function::scan);
+  // One turn for all shards would send each scattered call to the same nodes.
+  offer.connection_defaults += " balance.policy=two_choices";
+  for (const core::Connection& connection : group.connections)
+    if (connection.subscribes && contract.error.empty())
+      contract.error = "`" + connection.source_name() +
+                       "` does not know which shard a message belongs to. Let a service without "
+                       "shards take the messages, and call this one";
+}
+
 }  // namespace
 
 core::Contract ServiceSettings::handlers_contract(const core::GroupContext& group) const {
@@ -268,6 +282,7 @@ core::Contract ServiceSettings::handlers_contract(const core::GroupContext& grou
     result.error = "the handlers `read` and `write` serve get and put, so it needs both or neither";
   }
   declare_reads(plans, group, result);
+  declare_shards(group, result);
   offer_interchangeable_nodes(result.offer, group);
   if (scaling.minimum(group.nodes) == 1)
     revoke_guarantee(result.offer, Property::available,

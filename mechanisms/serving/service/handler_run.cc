@@ -34,7 +34,7 @@ bool is_over_limit(const handlers::Action& action, const Reply& reply) {
 }  // namespace
 
 HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now,
-                       std::string holder)
+                       std::string holder, std::size_t shard)
     : plan_(std::move(plan)), request_(std::move(request)), holder_(std::move(holder)) {
   binding(Placeholder::id) = format_trace_id(request_.trace_id());
   binding(Placeholder::key) = request_.key;
@@ -42,6 +42,7 @@ HandlerRun::HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::
   binding(Placeholder::user) = std::to_string(request_.user & 0xffffffff);
   binding(Placeholder::tenant) = std::to_string(request_.tenant());
   binding(Placeholder::second) = std::to_string(now.time_since_epoch() / std::chrono::seconds(1));
+  binding(Placeholder::shard) = std::to_string(shard + 1);
   if (plan_->trigger.type == handlers::Trigger::Type::timer)
     binding(Placeholder::tick) = std::to_string(now.time_since_epoch() / plan_->trigger.period);
 }
@@ -54,7 +55,9 @@ const std::vector<HandlerRun::Task>& HandlerRun::begin_next_step() {
   tasks_.clear();
   for (const PlannedAction& action : plan_->steps[next_step_]) {
     if (!action.source.each) {
-      if (action.source.runs_with(bindings_)) tasks_.push_back({.action = &action});
+      if (!action.source.runs_with(bindings_)) continue;
+      for (std::uint32_t shard = action.source.scatters; shard <= action.shards; ++shard)
+        tasks_.push_back({.action = &action, .shard = shard});
       continue;
     }
     for (std::string& item : core::split_words(binding(Placeholder::result))) {
@@ -213,7 +216,9 @@ void HandlerRun::end_step() {
         reply.value += (reply.value.empty() ? "" : " ") + key;
     has_read_ = has_read_ || action.call.function == Function::get;
     if (action.call.function == Function::acquire) binding(Placeholder::token) = reply.value;
-    else if (action.source.each && result) *result += reply.value.empty() ? "" : " " + reply.value;
+    else if (action.source.scatters && task.shard == 1) result = reply.value;
+    else if (action.source.fans_out() && result)
+      *result += reply.value.empty() || result->empty() ? reply.value : " " + reply.value;
     else if (core::is_lookup(action.call.function) || !reply.value.empty()) result = reply.value;
   }
   if (result) binding(Placeholder::result) = std::move(*result);

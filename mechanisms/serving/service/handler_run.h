@@ -19,6 +19,7 @@ class HandlerRun {
   struct Task {
     const PlannedAction* action = nullptr;
     std::string item{};
+    std::uint32_t shard = 0;  // As in Request.
     std::optional<Reply> reply{};
     friend bool operator==(const Task&, const Task&) = default;
   };
@@ -34,8 +35,9 @@ class HandlerRun {
   // For all that one step sends, and again for all that it receives.
   static constexpr std::size_t kMaxStepBytes = 16 << 20;
 
-  // `holder`: a name for this run in the locks that it takes.
-  HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now, std::string holder);
+  // `holder`: a name for this run in the locks that it takes. `shard`: the node's, counted from 0.
+  HandlerRun(std::shared_ptr<const Plan> plan, Request request, core::Time now, std::string holder,
+             std::size_t shard);
 
   bool is_waiting() const { return waiting_ > 0; }
   bool has_next_step() const { return !stopped_ && next_step_ < plan_->steps.size(); }

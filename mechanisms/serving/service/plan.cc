@@ -62,6 +62,7 @@ class Planner {
       if (error.empty() && source.undo) error = plan_undo(*source.undo, action.undo.emplace());
       if (error.empty()) error = action.uses_outbox() ? check_outbox(action) : plan_cache(action);
       if (error.empty() && source.fenced) error = check_fence(action);
+      if (error.empty() && source.scatters) error = plan_scatter(action);
       if (error.empty()) error = check_options(action);
       if (!error.empty()) return error;
     }
@@ -203,6 +204,15 @@ class Planner {
     return action.call.connection && has_key
                ? ""
                : "only the reads and writes of a store can go through a cache";
+  }
+
+  std::string plan_scatter(PlannedAction& action) const {
+    if (action.call.function != Function::call || action.call.forwards)
+      return "only a call of an endpoint can scatter. To ask all shards of a store, `scan` it";
+    if (action.source.each || action.cache || action.undo)
+      return "a call that scatters cannot have `each`, `via` or `undo`";
+    action.shards = static_cast<std::uint32_t>(offer_of(action.call).shards);
+    return "";
   }
 
   std::string check_outbox(const PlannedAction& action) const {

@@ -31,6 +31,7 @@ struct PlannedAction {
   PlannedCall call{};         // and if it is not.
   std::optional<std::size_t> cache{};
   std::optional<PlannedCall> undo{};
+  std::uint32_t shards = 0;  // If it scatters: over how many.
   handlers::Merge
       merge{};  // For a get. Unless the handler says, it follows from how the result is used.
   bool uses_outbox() const { return source.via == handlers::kOutbox; }

@@ -30,6 +30,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (action.uses_outbox())
     return finish_task(step, ticket, index, {});  // The step before has put it there.
   Request request = open.run.request_for(action.call, task.item);
+  request.shard = task.shard;
   // A store would answer that a condition does not hold, which counts as served.
   if (action.call.function == Function::add && !clients::add_counters("0", request.value))
     return finish_task(

@@ -24,6 +24,7 @@ Service::Service(const core::Roster& roster, const Settings& settings, Durable d
     : swim_(roster, std::move(durable.swim)),
       id_(roster.self),
       group_(roster.group),
+      shard_(roster.shard),
       release_agent_(durable.installed),
       release_controller_(roster, std::move(durable.release)),
       given_settings_(settings),
@@ -182,7 +183,7 @@ void Service::begin_handler(Step& step, Ticket ticket) {
   if (request.function == Function::get) invalidations_.add_reader(step, request.key, open.from);
   const std::string holder = std::to_string(id_) + "." + std::to_string(step.numbers->next()) +
                              "." + std::to_string(ticket);
-  runs_.emplace(ticket, OpenRun{HandlerRun(plan->second, request, step.now, holder)});
+  runs_.emplace(ticket, OpenRun{HandlerRun(plan->second, request, step.now, holder, shard_)});
   advance(step, ticket);
 }
 

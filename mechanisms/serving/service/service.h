@@ -231,6 +231,7 @@ class Service {
 
   core::NodeId id_;
   std::string group_;  // Its nodes share the messages of a topic.
+  std::size_t shard_;
   releases::Agent release_agent_;
   releases::Controller release_controller_;
   Settings given_settings_;

@@ -191,7 +191,7 @@ TEST(Connections, WhatWouldBeIgnoredOrCouldNotWorkIsRefused) {
   EXPECT_TRUE(is_refused(users_of("a") + two + group("log", "queue", 1, R"(to = ["users"])"),
                          {"only a service"}));
   EXPECT_TRUE(is_refused(group("g", "gossip", 3) + users_of("g"), {"none of what it uses"}));
-  EXPECT_TRUE(is_refused(service_with("app", "shards = 2"), {"shards"}));
+  EXPECT_TRUE(is_refused(group("hot", "cache", 1, "shards = 2"), {"shards"}));
   EXPECT_TRUE(is_refused(
       db + users_of("db") +
           "[[connection]]\nfrom = \"users\"\nto = \"db\"\nsettings = { route = \"table\" }",
@@ -316,7 +316,7 @@ TEST(WiringErrors, NameTheCauseAndItsLine) {
            "[[connection]]\nfrom = 'a'\nto = 'events'\nsettings = { hedge.on = true } # here\n",
        "would do nothing"},
       {"[[group]] # here\nname = 'a'\nkind = 'proxy'\n", "connected to nothing"},
-      {"[[group]] # here\nname = 'a'\nkind = 'service'\nshards = 2\n", "`shards`"}};
+      {"[[group]] # here\nname = 'a'\nkind = 'cache'\nshards = 2\n", "`shards`"}};
   for (const auto& [groups, cause] : mistakes) {
     const std::string text = users_of("a") + groups;
     const auto line = std::ranges::count(text.substr(0, text.find("# here")), '\n') + 1;

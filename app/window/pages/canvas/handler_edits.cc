@@ -222,6 +222,11 @@ std::vector<ActionVariant> variants_of(const world::Group& group, const Action& 
         is_store_action(action))
       variant("Through " + connection.group).via = connection.group;
     if (connection.group != action.group || action.undo) continue;
+    if (action.scatters) variant("Only on the key's shard").scatters = false;
+    else if (connection.offer.shards > 1 && connection.offer.has_endpoint(action.operation) &&
+             action.via.empty())
+      variant("On every shard").scatters = true;
+    if (action.scatters) continue;
     for (const std::string& endpoint : connection.offer.endpoints)
       if (endpoint != action.operation)
         variant("On failure, undo with " + endpoint).undo =
@@ -253,6 +258,7 @@ std::string describe_action(const Action& action) {
 std::string describe_options(const Action& action) {
   std::vector<std::string> options;
   if (action.each) options.emplace_back("for each item");
+  if (action.scatters) options.emplace_back("on every shard");
   if (!action.via.empty())
     options.push_back("through " + (action.via == handlers::kOutbox ? "an outbox" : action.via));
   if (action.fenced) options.emplace_back("fenced");
