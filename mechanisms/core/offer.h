@@ -73,6 +73,8 @@ struct Offer {
   std::vector<std::string> endpoints{};  // With Function::call.
   std::vector<std::string>
       read_only_endpoints{};  // Those that change nothing, so they may be hedged.
+  // Those among them whose answer depends only on the request's key, so a cache may keep it.
+  std::vector<std::string> cacheable_endpoints{};
   // Of a service: its nodes are this many equal shares, and each serves the keys that hash to it.
   std::size_t shards = 1;
   std::vector<std::string> topics{};  // With Function::send: those that the system uses, sorted.
@@ -98,6 +100,9 @@ struct Offer {
   }
   bool is_read_only(std::string_view endpoint) const {
     return std::ranges::count(read_only_endpoints, endpoint) > 0;
+  }
+  bool is_cacheable(std::string_view endpoint) const {
+    return std::ranges::count(cacheable_endpoints, endpoint) > 0;
   }
   friend bool operator==(const Offer&, const Offer&) = default;
 };

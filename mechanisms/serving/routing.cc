@@ -104,6 +104,10 @@ std::vector<std::string> read_only_endpoints(std::span<const core::Connection> c
   return {names.begin(), names.end()};
 }
 
+std::string answer_key(std::string_view endpoint, std::string_view key) {
+  return "/" + std::string(endpoint) + "/" + std::string(key);
+}
+
 std::optional<std::size_t> RoutingSettings::connection_for(
     std::string_view name, std::span<const core::Connection> connections) const {
   const auto chosen = route.empty() ? route.end() : route.find(std::string(name));
@@ -125,6 +129,11 @@ core::Contract RoutingSettings::forwarding_contract(
       if (const auto chosen = connection_for(name, group.connections))
         add_requests(contract.offer, group.connections[*chosen].offer, name);
   contract.offer.read_only_endpoints = read_only_endpoints(group.connections);
+  for (const std::string& name : contract.offer.read_only_endpoints)
+    if (std::ranges::all_of(group.connections, [&](const core::Connection& connection) {
+          return !connection.offer.has_endpoint(name) || connection.offer.is_cacheable(name);
+        }))
+      contract.offer.cacheable_endpoints.push_back(name);
   for (std::size_t i = 1; one_pool && i < group.connections.size(); ++i)
     contract.ignored_settings.insert(
         {group.connections[i].group,

@@ -58,5 +58,7 @@ void offer_interchangeable_nodes(core::Offer& offer, const core::GroupContext& g
 
 // The endpoints that change nothing, in whichever of these groups they are called.
 std::vector<std::string> read_only_endpoints(std::span<const core::Connection> connections);
+// Where a cache keeps an endpoint's answer for a key: `/view/k7`, like the path of a URL.
+std::string answer_key(std::string_view endpoint, std::string_view key);
 
 }  // namespace serving

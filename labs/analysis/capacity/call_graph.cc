@@ -33,6 +33,10 @@ bool serves(const world::Group& group, const std::string& request) {
   return request == handlers::kPublish ? offer.is_topic() : offer.has_endpoint(request);
 }
 
+bool is_cacheable(const world::Group& group, const std::string& request) {
+  return request == handlers::kRead || group.contract.offer.is_cacheable(request);
+}
+
 std::string request_of(const handlers::Action& action, const world::Group& callee,
                        const std::string& received) {
   if (callee.contract.offer.has_endpoint(action.operation)) return action.operation;
@@ -170,9 +174,11 @@ void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Acti
   const CacheWrite on_write = graph_.loads[visit.group].cache_write;
   if (const auto cache = group_index(action.via); cache && graph_.loads[*cache].cache) {
     call.cache = cache_index({.group = *cache, .model = *graph_.loads[*cache].cache});
-    if (request == handlers::kRead || on_write != CacheWrite::keep)
-      add_call(visit, *cache, request, {.step = step});
-    if (request == handlers::kRead) {
+    const bool reads = is_cacheable(groups_[*callee], request);
+    if (reads || on_write != CacheWrite::keep)
+      add_call(visit, *cache, std::string(reads ? handlers::kRead : handlers::kWrite),
+               {.step = step});
+    if (reads) {
       call.cache_use = CacheUse::fetch;
       add_call(visit, *cache, std::string(handlers::kWrite),
                {.is_awaited = false, .cache_use = CacheUse::fill, .cache = call.cache});
@@ -209,7 +215,8 @@ void CallTracer::pass_on(Visit& visit) {
   if (load.forwarding == Forwarding::misses && load.cache && !group.to.empty()) {
     call.cache =
         cache_index({.group = visit.group, .model = *load.cache, .is_partitioned = !load.source});
-    if (visit.request == handlers::kRead) call.cache_use = CacheUse::fetch;
+    if (is_cacheable(group, visit.request) && (visit.request == handlers::kRead || !load.source))
+      call.cache_use = CacheUse::fetch;
     if (visit.request == handlers::kWrite && load.cache_write == CacheWrite::invalidate)
       call.cache_use = CacheUse::drop;
   } else if (route.cache > core::Duration{} && visit.request != handlers::kWrite) {

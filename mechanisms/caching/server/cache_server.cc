@@ -40,9 +40,11 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
   if (group.connections.size() > 1)
     result.error = "a cache stands in front of one group; let a service use the others";
   else if (result.error.empty() && !group.connections.empty() &&
-           !group.connections[0].offer.is_store())
+           !group.connections[0].offer.is_store() &&
+           (offer.is_side_cache || offer.cacheable_endpoints.empty()))
     result.error = "`" + group.connections[0].group +
-                   "` has no get and put to cache; let a service read `via " + group.name + "`";
+                   "` has nothing to cache: no get, and no endpoint that only reads and whose "
+                   "answer depends on the key alone";
   return result;
 }
 
@@ -144,6 +146,8 @@ void CacheServer::send_upstream(Step& step, UpstreamCall errand, Request request
 }
 
 void CacheServer::on_upstream_reply(Step& step, const UpstreamCall& errand, const Reply& reply) {
+  if (errand.ticket != kNobody && !origin().cacheable_endpoints.empty())
+    drop_answers(step, queue_.find(errand.ticket)->request);
   switch (errand.why) {
     case UpstreamCall::Purpose::fetch:
     case UpstreamCall::Purpose::warm:

@@ -16,6 +16,10 @@
 // refuses transactions, because it flushes keys one by one. Sent to a cache in aside mode, all of
 // them work on the cached values, as in memcached.
 //
+// In front of a service, a call of a cacheable endpoint (core/offer.h) is a get of `/ENDPOINT/KEY`. Any
+// request that may write drops these answers for its key, as an unsafe method does in HTTP (RFC 9111,
+// section 4.4).
+//
 // Caches can be chained, each with its own TTL; a value's age accumulates. With `track`, readers of
 // a key are notified when it changes, and they notify their own readers.
 //
@@ -159,9 +163,7 @@ class CacheServer {
 
   CacheServer(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);
-  void on_message(Step& step, core::NodeId from, const Request& m) {
-    queue_.on_request(step, from, m);
-  }
+  void on_message(Step& step, core::NodeId from, const Request& m);
   void on_message(Step& step, core::NodeId from, const Probe& m);
   void on_message(Step& step, core::NodeId from, const Invalidate& m);
   void on_message(Step& step, core::NodeId from, const UpstreamMessage auto& m) {
@@ -221,6 +223,11 @@ class CacheServer {
   void note_recent_key(const std::string& key);
   std::vector<core::KeyState> recent_key_states(core::Time now) const;
   void report_counters(Step& step);
+
+  // Endpoints.
+  const core::Offer& origin() const;
+  Request as_call_if_answer(Request get) const;
+  void drop_answers(Step& step, const Request& request);
 
   // Reading.
   void serve_get(Step& step, Ticket ticket, bool again = false);

@@ -84,7 +84,7 @@ void CacheServer::fetch(Step& step, UpstreamCall::Purpose why, Ticket ticket,
   get.value.clear();
   get.lease = 0;
   get.version = 0;
-  send_upstream(step, {why, ticket, key, lease}, std::move(get));
+  send_upstream(step, {why, ticket, key, lease}, as_call_if_answer(std::move(get)));
 }
 
 void CacheServer::on_fetched(Step& step, const UpstreamCall& errand, const Reply& reply) {

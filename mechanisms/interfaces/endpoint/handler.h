@@ -19,7 +19,7 @@
 //
 // The store `memory` is the node's own. After its arguments, an action may have:
 //
-//   via CACHE     a read looks there first and fills it; a write invalidates it
+//   via CACHE     a read looks there first and fills it; a write invalidates it. Also for endpoints
 //   via outbox    is committed with the update in the step before, and published from the store
 //   fenced        a put is refused once a later holder of the handler's lock has written the key
 //   each          runs once for each word of the last result, in parallel: a fan-out

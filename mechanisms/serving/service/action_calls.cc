@@ -1,6 +1,7 @@
 #include "mechanisms/serving/service/action_calls.h"
 
 #include "mechanisms/serving/operations.h"
+#include "mechanisms/serving/routing.h"
 #include "mechanisms/serving/unused_lease.h"
 
 namespace serving {
@@ -18,6 +19,36 @@ Request derive_request(const Request& original, Function function) {
 
 }  // namespace
 
+const core::Offer& ActionCalls::callee_of(const Context& context, const Job& job) {
+  return context.upstreams.connections()[job.connection].offer;
+}
+
+std::optional<Request> ActionCalls::cache_lookup(const Context& context, const Job& job) {
+  const Request& request = job.request;
+  if (request.function == Function::get) return request;
+  if (request.function != Function::call || !callee_of(context, job).is_cacheable(request.endpoint))
+    return std::nullopt;
+  Request get = derive_request(request, Function::get);
+  get.key = context.upstreams.connections()[job.connection].group +
+            answer_key(request.endpoint, request.key);
+  return get;
+}
+
+// A write whose condition did not hold drops its keys too: the caller probably took the condition
+// from the cache, and would do so again.
+std::vector<std::string> ActionCalls::outdated_keys(const Context& context, const Job& job,
+                                                    const Reply& reply) {
+  const Request& request = job.request;
+  if (request.function != Function::call)
+    return had_no_effect(request, reply) ? keys_of(request) : written_keys(request);
+  std::vector<std::string> keys;
+  if (callee_of(context, job).is_read_only(request.endpoint)) return keys;
+  for (const std::string& endpoint : callee_of(context, job).cacheable_endpoints)
+    keys.push_back(context.upstreams.connections()[job.connection].group +
+                   answer_key(endpoint, request.key));
+  return keys;
+}
+
 void ActionCalls::begin(const Context& context, Job&& job) {
   Request request = job.request;
   if (job.fencing_token) {
@@ -26,8 +57,9 @@ void ActionCalls::begin(const Context& context, Job&& job) {
     read.session = request.session;
     return call(context, {std::move(job)}, Phase::stored_token, std::move(read));
   }
-  const bool is_cached_read = job.cache && request.function == Function::get;
-  call(context, {std::move(job)}, is_cached_read ? Phase::cache : Phase::store, std::move(request));
+  if (auto lookup = job.cache ? cache_lookup(context, job) : std::nullopt)
+    return call(context, {std::move(job)}, Phase::cache, std::move(*lookup));
+  call(context, {std::move(job)}, Phase::store, std::move(request));
 }
 
 void ActionCalls::call(const Context& context, OpenJob&& job, Phase phase, Request request) {
@@ -96,29 +128,30 @@ std::optional<Reply> ActionCalls::on_store_reply(const Context& context, OpenJob
   const Request& request = job.request;
   // A cache holds one value, so siblings are not kept.
   if (job.fills && reply.status == Status::ok && reply.siblings.empty()) {
-    Request fill = derive_request(request, Function::put);
+    Request fill = derive_request(*cache_lookup(context, job), Function::put);
     fill.value = reply.value;
     fill.version = reply.version;
     tell_cache(context, job, std::move(fill));
   } else if (job.lease != 0) {
-    tell_cache(context, job, derive_request(request, Function::del));  // Returns the lease.
+    tell_cache(context, job,
+               derive_request(*cache_lookup(context, job), Function::del));  // Returns the lease.
   }
   const bool perhaps_done = is_answered(reply.status) || reply.status == Status::timed_out;
   if (!job.cache || !is_write(request.function) || context.on_write == CacheWritePolicy::keep ||
       !perhaps_done)
     return reply;
-  // A write whose condition did not hold drops its keys too: the caller probably took the condition
-  // from the cache, and would do so again.
-  job.untold = had_no_effect(request, reply) ? keys_of(request) : written_keys(request);
+  job.untold = outdated_keys(context, job, reply);
   job.reply = reply;
   return invalidate_next_key(context, std::move(job));
 }
 
 std::optional<Reply> ActionCalls::invalidate_next_key(const Context& context, OpenJob&& job) {
   if (job.untold.empty()) return job.reply;
-  const auto value = context.on_write == CacheWritePolicy::update
-                         ? value_after(job.request, job.reply)
-                         : std::nullopt;
+  const auto value =
+      context.on_write == CacheWritePolicy::update && job.request.function != Function::call
+
+          ? value_after(job.request, job.reply)
+          : std::nullopt;
   Request tell = derive_request(job.request, value ? Function::put : Function::del);
   tell.key = job.untold.back();
   tell.value = value.value_or("");

@@ -3,7 +3,9 @@
 //   a read through a cache    asks the cache, then on a miss the store, and fills the cache
 //                             (cache-aside; Nishtala et al., Scaling Memcache at Facebook, 2013)
 //   a write through a cache   writes the store, then tells the cache, key by key
-//   a fenced put              reads the token stored with the value, and writes by compare-and-swap
+//   a call through a cache    is such a read if the endpoint is cacheable. Otherwise it is such a
+//                             write, of the answers of all cacheable endpoints for its key
+//   a fenced put               reads the token stored with the value, and writes by compare-and-swap
 //                             unless that is newer (Kleppmann, How to do distributed locking, 2016)
 //
 // Guarantees
@@ -76,6 +78,11 @@ class ActionCalls {
     friend bool operator==(const OpenJob&, const OpenJob&) = default;
   };
 
+  static const core::Offer& callee_of(const Context& context, const Job& job);
+  // The get that asks the cache in place of the job's request. None if that may write.
+  static std::optional<Request> cache_lookup(const Context& context, const Job& job);
+  static std::vector<std::string> outdated_keys(const Context& context, const Job& job,
+                                                const Reply& reply);
   void call(const Context& context, OpenJob&& job, Phase phase, Request request);
   void tell_cache(const Context& context, const OpenJob& job, Request request);
   // Each returns the job's reply if it has ended.

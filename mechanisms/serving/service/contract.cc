@@ -172,18 +172,31 @@ bool only_reads(const Plan& plan, const PlannedCall& call, const core::GroupCont
   return group.connections[*call.connection].offer.is_read_only(call.endpoint);
 }
 
+// A cache that kept the answer of a handler that knows its user would give it to the next one.
+bool depends_only_on_key(const PlannedAction& action, const core::GroupContext& group) {
+  const std::string text = handlers::format_action(action.source);
+  for (const char* placeholder : {"{id}", "{value}", "{user}", "{tenant}"})
+    if (text.find(placeholder) != std::string::npos) return false;
+  const PlannedCall& call = action.call;
+  if (call.function == Function::call)
+    return group.connections[*call.connection].offer.is_cacheable(call.endpoint);
+  return call.function != Function::find || !action.source.arguments.empty();
+}
+
 // Only reads are hedged: by its callers, and by its own connections.
 void declare_reads(const Plans& plans, const core::GroupContext& group, core::Contract& contract) {
   std::set<std::optional<std::size_t>> read_connections;
   for (const auto& [name, plan] : plans) {
-    bool may_write = false;
+    bool may_write = false, is_shared = true;
     for (const PlannedAction* action : calls_of({plan.get()})) {
       const bool reads = only_reads(*plan, action->call, group);
       if (reads) read_connections.insert({action->call.connection, action->cache});
       may_write = may_write || !reads || action->undo;
+      is_shared = is_shared && depends_only_on_key(*action, group);
     }
-    if (!may_write && plan->trigger.type == handlers::Trigger::Type::call)
-      contract.offer.read_only_endpoints.push_back(name);
+    if (may_write || plan->trigger.type != handlers::Trigger::Type::call) continue;
+    contract.offer.read_only_endpoints.push_back(name);
+    if (is_shared) contract.offer.cacheable_endpoints.push_back(name);
   }
   for (std::size_t i = 0; i < group.connections.size(); ++i)
     if (!read_connections.contains(i))

@@ -200,10 +200,19 @@ class Planner {
       return in_ticks(name) +
              " is not a connected cache that its callers fill; one with a store behind it is "
              "called like that store";
+    if (action.call.function == Function::call) {
+      const core::Offer& service = offer_of(action.call);
+      if (service.is_read_only(action.call.endpoint) && !service.is_cacheable(action.call.endpoint))
+        return "its answer depends on more than the key, so a cache would give it to the wrong "
+               "caller";
+      return service.cacheable_endpoints.empty()
+                 ? in_ticks(action.source.group) + " has no endpoint whose answers a cache may keep"
+                 : "";
+    }
     const bool has_key = action.call.forwards || core::is_store_function(action.call.function);
     return action.call.connection && has_key
                ? ""
-               : "only the reads and writes of a store can go through a cache";
+               : "only the reads and writes of a store or a service can go through a cache";
   }
 
   std::string plan_scatter(PlannedAction& action) const {

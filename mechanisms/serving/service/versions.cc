@@ -55,6 +55,8 @@ void merge_version_contract(core::Contract& all, const core::Contract& other, Ve
   all.offer.operations = all.offer.operations & other.offer.operations;
   std::erase_if(all.offer.read_only_endpoints,
                 [&](const std::string& name) { return !other.offer.is_read_only(name); });
+  std::erase_if(all.offer.cacheable_endpoints,
+                [&](const std::string& name) { return !other.offer.is_cacheable(name); });
   std::erase_if(all.ignored_settings,
                 [&](const auto& entry) { return !other.ignored_settings.contains(entry.first); });
   for (core::Guarantee& guarantee : all.offer.guarantees) {

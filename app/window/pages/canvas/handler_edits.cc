@@ -217,9 +217,16 @@ std::vector<ActionVariant> variants_of(const world::Group& group, const Action& 
   else if (action.operation == handlers::kPublish)
     variant("Through an outbox").via = handlers::kOutbox;
   if (action.undo) variant("Do not undo it").undo.reset();
+  const bool has_cacheable_endpoints =
+      !action.scatters &&
+      std::ranges::any_of(group.connections, [&](const core::Connection& callee) {
+        const core::Offer& offer = callee.offer;
+        return callee.group == action.group && !offer.cacheable_endpoints.empty() &&
+               offer.is_read_only(action.operation) == offer.is_cacheable(action.operation);
+      });
   for (const core::Connection& connection : group.connections) {
     if (connection.offer.is_side_cache && connection.group != action.group && action.via.empty() &&
-        is_store_action(action))
+        (is_store_action(action) || has_cacheable_endpoints))
       variant("Through " + connection.group).via = connection.group;
     if (connection.group != action.group || action.undo) continue;
     if (action.scatters) variant("Only on the key's shard").scatters = false;
