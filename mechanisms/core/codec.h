@@ -20,6 +20,8 @@
 
 namespace core {
 
+class Distribution;  // timing/distribution.h
+
 // Bytes that do not decode to the expected type. They are external input, so they are dropped and
 // recorded, never a crash.
 struct Malformed : std::runtime_error {
@@ -49,6 +51,7 @@ class Writer {
     put(v.low);
     put(v.high);
   }
+  void put(const std::same_as<Distribution> auto& v) { put(v.text()); }
   void put(const std::string& v);
   void put(const Bytes& v);
   void put(const SharedBytes& v);
@@ -142,6 +145,11 @@ class Reader {
   void get(Span& v) {
     get(v.low);
     get(v.high);
+  }
+  void get(std::same_as<Distribution> auto& v) {
+    std::string text;
+    get(text);
+    if (!parse(text, v)) throw_malformed("it is not a distribution");
   }
   void get(std::string& v);
   void get(Bytes& v);

@@ -38,7 +38,7 @@ void Transport::on_message(Step& step, core::NodeId from, const ClientHello& m) 
   if (peers_.contains(from)) peers_.at(from).last_hello = {m.handshake, step.now};
   const bool resumes = m.ticket && can_resume(*m.ticket, step.now);
   step.count(resumes ? kResumptions : kHandshakes);
-  step.compute(policy_.handshake_cpu / (resumes ? kResumptionSaving : 1));
+  step.compute(policy_.handshake_cpu.draw(*step.rng) / (resumes ? kResumptionSaving : 1));
   const ServerHello hello{.handshake = m.handshake,
                           .is_resumed = resumes,
                           .certificate = resumes ? m.ticket->server : *certificate_,
@@ -63,7 +63,8 @@ void Transport::on_message(Step& step, core::NodeId from, const ServerHello& m) 
   peers_.at(from).ticket = {.key = m.ticket_key, .server = m.certificate, .client = own};
   Finished finished{.handshake = m.handshake, .is_resumed = m.is_resumed};
   if (policy_.tls == Mode::mutual) finished.certificate = own;
-  if (policy_.tls == Mode::mutual && !m.is_resumed) step.compute(policy_.handshake_cpu);
+  if (policy_.tls == Mode::mutual && !m.is_resumed)
+    step.compute(policy_.handshake_cpu.draw(*step.rng));
   const FlightSizes sizes = flight_sizes(policy_, m.is_resumed);
   send(step, from, padded(finished, sizes.finished));
   if (sizes.server_finished == 0) open_connection(step, m.handshake);

@@ -4,6 +4,7 @@
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
+#include "mechanisms/core/timing/distribution.h"
 
 namespace tls {
 
@@ -34,7 +35,7 @@ struct Policy {
   bool resumption = true;
   Version version = Version::tls13;
   std::uint32_t connections = 1;
-  core::Duration handshake_cpu = std::chrono::milliseconds(1);
+  core::Distribution handshake_cpu = std::chrono::milliseconds(1);
   Flaws flaws;
   FIELDS(Policy, tls, lifetime, rotate, keep_alive, resumption, version, connections, handshake_cpu,
          flaws)
