@@ -69,7 +69,7 @@ core::Contract UsersSettings::contract(const core::GroupContext& group) const {
   for (const core::Connection& connection : group.connections)
     if (connection.offer.is_topic() && !connection.offer.has_one_topic)
       result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
-  depend_on_identity_provider(result, group);
+  allow_one_identity_provider(result, group);
   if (own.on)
     revoke_guarantee(result.offer, core::Property::linearizable,
                      "`" + group.name + "` cache what they read");

@@ -145,6 +145,18 @@ bool ignores_tokens(const System& system, const Group& group) {
   });
 }
 
+// A router checks no tokens, and needs its own only to move users.
+void depend_on_identity_provider(const System& system, const Group& group, core::Offer& offer) {
+  for (const core::Connection& connection : group.connections) {
+    if (!connection.authenticates || group.kind->descriptor.routes_to_cells ||
+        declared_guarantee(*system.find(connection.group), Property::available).holds)
+      continue;
+    for (core::Guarantee& guarantee : offer.guarantees)
+      if (guarantee.property == Property::available && std::exchange(guarantee.holds, false))
+        guarantee.reason = "nobody can sign in while `" + connection.group + "` is down";
+  }
+}
+
 // Returns whether anything has changed.
 bool update_contract(const System& system, Group& group) {
   bool changed = false;
@@ -156,6 +168,7 @@ bool update_contract(const System& system, Group& group) {
   core::Contract contract = contract_of(group);
   add_store_offer(system, group, contract.offer);
   if (ignores_tokens(system, group)) contract.offer.connection_defaults += " pass_token=false";
+  depend_on_identity_provider(system, group, contract.offer);
   depend_on_controller(system, group, contract.offer);
   if (contract.offer.is_topic()) contract.offer.topics = topics_in_use(system, group);
   if (contract.offer.has_one_topic && contract.error.empty())

@@ -47,7 +47,7 @@ std::string parse_access_policy(std::string_view text, AccessPolicy& policy) {
 
 void AccessSettings::add_to_contract(core::Contract& contract,
                                      const core::GroupContext& group) const {
-  depend_on_identity_provider(contract, group);
+  allow_one_identity_provider(contract, group);
   const bool is_guarded = !group.identity_providers.empty();
   const std::vector<std::string> served = guarded_requests(contract.offer);
   if (is_guarded)
@@ -63,12 +63,9 @@ void AccessSettings::add_to_contract(core::Contract& contract,
   }
 }
 
-void depend_on_identity_provider(core::Contract& contract, const core::GroupContext& group) {
+void allow_one_identity_provider(core::Contract& contract, const core::GroupContext& group) {
   if (group.identity_providers.size() > 1)
     contract.error = "it can use only one authorization server. Remove the other connections";
-  for (const std::string& provider : group.identity_providers)
-    revoke_guarantee(contract.offer, core::Property::available,
-                     "nobody can sign in while `" + provider + "` is down");
 }
 
 }  // namespace serving

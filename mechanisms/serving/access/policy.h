@@ -30,6 +30,6 @@ struct AccessSettings {
 };
 
 // For any group that may be connected to an identity provider.
-void depend_on_identity_provider(core::Contract& contract, const core::GroupContext& group);
+void allow_one_identity_provider(core::Contract& contract, const core::GroupContext& group);
 
 }  // namespace serving

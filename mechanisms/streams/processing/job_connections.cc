@@ -48,7 +48,7 @@ core::Contract JobSettings::contract(const core::GroupContext& group) const {
   if (!has_topic) result.error = "nothing publishes `" + topic + "` to a group that it reads";
   if (!has_input)
     result.error = "it has no input. Draw a line from a log, a queue or a topic to it";
-  serving::depend_on_identity_provider(result, group);
+  serving::allow_one_identity_provider(result, group);
   return result;
 }
 

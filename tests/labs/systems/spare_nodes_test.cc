@@ -88,6 +88,17 @@ TEST(ReplicatedQueue, CountsItsJobsOnceAfterANewLeaderHasTakenOver) {
   EXPECT_EQ(run.metric("jobs", "queue_waiting"), 0);
 }
 
+TEST(AServiceThatChecksTokens, IsAvailableOnlyIfItsAuthorizationServerIs) {
+  const std::string path = users("'shop', 'auth'") + group("shop", "service", 2, "to = ['auth']");
+  for (const auto& [auth, is_available] : {std::pair(group("auth", "auth-server", 1), false),
+                                           std::pair(replicated("auth", "auth-server"), true)}) {
+    const auto promised = parse(path + auth).find("shop")->contract.offer.guarantees;
+    EXPECT_EQ(
+        std::ranges::find(promised, core::Property::available, &core::Guarantee::property)->holds,
+        is_available);
+  }
+}
+
 TEST(SeveralNodesWithoutReplication, AreRefusedWithTheRemedy) {
   for (const char* kind : {"queue", "auth-server", "key-service"})
     EXPECT_NE(refusal(group("box", kind, 3)).find("`replicated = true`"), std::string::npos)
