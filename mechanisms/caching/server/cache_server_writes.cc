@@ -234,6 +234,10 @@ void CacheServer::flush_dirty_entries(Step& step) {
 }
 
 void CacheServer::on_flushed(Step& step, const UpstreamCall& errand, const Reply& reply) {
+  Request write;
+  write.function = Function::put;
+  write.key = errand.key;
+  drop_answers(step, write);
   if (!is_answered(reply.status)) {
     reply.status == Status::timed_out ? back_.on_flush_unknown(errand.key)
                                       : back_.on_flush_failed(errand.key);

@@ -53,6 +53,11 @@ void AccessSettings::add_to_contract(core::Contract& contract,
   if (is_guarded)
     for (const std::string& name : served)
       contract.default_entries.emplace_back("allow." + name, "token");
+  // A cache would answer those who are not allowed to ask.
+  if (is_guarded)
+    std::erase_if(contract.offer.cacheable_endpoints, [&](const std::string& name) {
+      return !allow.contains(name) || allow.at(name) != "public";
+    });
   for (const auto& [name, text] : allow) {
     AccessPolicy policy;
     std::string error = parse_access_policy(text, policy);

@@ -166,7 +166,7 @@ core::Contract RouteTable::contract(const core::GroupContext& group) const {
         return route.has_conditions() || name == route.name;
       });
     // And its answer can depend on the request's headers.
-    if (route.has_conditions()) result.offer.cacheable_endpoints.clear();
+    if (route.has_conditions() || route.access) result.offer.cacheable_endpoints.clear();
     else if (!route.endpoint.empty() && !route.offer.is_cacheable(route.endpoint))
       std::erase(result.offer.cacheable_endpoints, route.name);
     if (store == nullptr || std::ranges::count(forwarded_names(route), store->name) == 0) continue;

@@ -39,10 +39,10 @@ std::optional<Request> ActionCalls::cache_lookup(const Context& context, const J
 std::vector<std::string> ActionCalls::outdated_keys(const Context& context, const Job& job,
                                                     const Reply& reply) {
   const Request& request = job.request;
-  if (request.function != Function::call)
-    return had_no_effect(request, reply) ? keys_of(request) : written_keys(request);
   std::vector<std::string> keys;
-  if (callee_of(context, job).is_read_only(request.endpoint)) return keys;
+  if (request.function != Function::call)
+    keys = had_no_effect(request, reply) ? keys_of(request) : written_keys(request);
+  else if (callee_of(context, job).is_read_only(request.endpoint)) return keys;
   for (const std::string& endpoint : callee_of(context, job).cacheable_endpoints)
     keys.push_back(context.upstreams.connections()[job.connection].group +
                    answer_key(endpoint, request.key));
@@ -148,7 +148,7 @@ std::optional<Reply> ActionCalls::on_store_reply(const Context& context, OpenJob
 std::optional<Reply> ActionCalls::invalidate_next_key(const Context& context, OpenJob&& job) {
   if (job.untold.empty()) return job.reply;
   const auto value =
-      context.on_write == CacheWritePolicy::update && job.request.function != Function::call
+      context.on_write == CacheWritePolicy::update && job.untold.back() == job.request.key
 
           ? value_after(job.request, job.reply)
           : std::nullopt;

@@ -203,8 +203,8 @@ class Planner {
     if (action.call.function == Function::call) {
       const core::Offer& service = offer_of(action.call);
       if (service.is_read_only(action.call.endpoint) && !service.is_cacheable(action.call.endpoint))
-        return "its answer depends on more than the key, so a cache would give it to the wrong "
-               "caller";
+        return "its answer depends on more than the key, or on a token, so a cache would give it "
+               "to the wrong caller";
       return service.cacheable_endpoints.empty()
                  ? in_ticks(action.source.group) + " has no endpoint whose answers a cache may keep"
                  : "";

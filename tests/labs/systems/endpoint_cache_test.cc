@@ -63,6 +63,10 @@ TEST(EndpointCache, SaysWhyAnAnswerCannotBeKept) {
       {group("front", "service", 1, "on.cart = 'catalog.cart via hot'") + group("hot", "cache", 1) +
            kCatalog,
        "depends on more than the key"},
+      {group("front", "service", 1, "on.view = 'catalog.view via hot'") + group("hot", "cache", 1) +
+           group("catalog", "service", 1, "to = ['auth']\non.view = 'memory.get'") +
+           group("auth", "auth-server", 1),
+       "or on a token"},
       {kInFront + group("catalog", "service", 1, "on.me = 'memory.get {user}'"),
        "nothing to cache"}};
   for (const auto& [system, reason] : mistakes)
