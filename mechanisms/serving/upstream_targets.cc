@@ -143,7 +143,10 @@ void UpstreamClient::exclude_other_shards(const Request& request,
   const std::size_t shard = request.shard != 0 ? (request.shard - 1) % callee_.shards
                                                : storage::shard_of_key(request.key, callee_.shards);
   const std::vector<core::NodeId> nodes = core::equal_share(targets_, shard, callee_.shards);
-  if (nodes.size() == 1) but.clear();  // A retry or a hedge has nowhere else to go.
+  const auto is_open = [&](core::NodeId node) {
+    return pool_.is_available(node) && !contains_node(but, node);
+  };
+  if (std::ranges::none_of(nodes, is_open)) but.clear();  // A retry has nowhere else to go.
   exclude_all_but(nodes, but);
 }
 

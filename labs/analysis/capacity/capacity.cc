@@ -129,7 +129,8 @@ std::vector<double> CapacityModel::worker_times(const HitRates& hits) const {
     const core::LoadModel& load = graph_.loads[visit.group];
     std::vector<double> steps(std::max<std::size_t>(visit.handler.size(), 1));
     for (const CallGraph::Call& call : visit.calls) {
-      const double wait = call.is_awaited ? share_of(call, hits) * response[call.visit] : 0;
+      const double in_turn = call.action.scatters ? 1 : share_of(call, hits);
+      const double wait = call.is_awaited ? in_turn * response[call.visit] : 0;
       const bool is_parallel = !visit.handler.empty() && visit.handler[call.step].size() > 1;
       steps[call.step] = is_parallel ? std::max(steps[call.step], wait) : steps[call.step] + wait;
     }
@@ -154,7 +155,8 @@ double CapacityModel::cpu_time(const CallGraph::Visit& visit) const {
   const world::Group& group = system_.groups[visit.group];
   const world::MachineSpec machine = system_.machine_of(group);
   const core::Costs& costs = group.kind->descriptor.costs;
-  const auto messages = static_cast<double>(2 + 2 * visit.calls.size());
+  double messages = 2;
+  for (const CallGraph::Call& call : visit.calls) messages += 2 * std::max(call.share, 1.0);
   double time = service_time(visit.group) +
                 machine.overhead * (messages * seconds(costs.message) + seconds(costs.request));
   for (const handlers::ParallelActions& step : visit.handler)

@@ -221,7 +221,10 @@ class Planner {
     if (action.source.each || action.cache || action.undo)
       return "a call that scatters cannot have `each`, `via` or `undo`";
     action.shards = static_cast<std::uint32_t>(offer_of(action.call).shards);
-    return "";
+    return action.shards > 1
+               ? ""
+               : in_ticks(action.source.group) +
+                     " has no shards to scatter over. Call the service that has them directly";
   }
 
   std::string check_outbox(const PlannedAction& action) const {

@@ -91,7 +91,11 @@ TEST(ShardedService, RefusesWhatWouldBringAKeyToAnotherShard) {
       {users("jobs") + group("jobs", "queue", 1, "to = ['memo']"),
        "which shard a message belongs to"},
       {users("front") + group("front", "service", 1, "on.all = 'memo.get scatter'"),
-       "only a call of an endpoint"}};
+       "only a call of an endpoint"},
+      {users("front") + group("front", "service", 1, "on.all = 'lb.query scatter'") +
+           group("lb", "proxy", 1, "to = ['index']") +
+           group("index", "service", 1, "shards = 2\non.query = 'memo.get'"),
+       "has no shards"}};
   for (const auto& [callers, reason] : mistakes)
     EXPECT_NE(refusal(callers + memo).find(reason), std::string::npos) << refusal(callers + memo);
 }
