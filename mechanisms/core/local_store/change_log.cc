@@ -85,11 +85,12 @@ void ChangeLog::on_read(core::Step& step, core::NodeId from, const ReadChanges& 
   reader.saved = m.saved.log == state_.log ? m.saved.number : 0;
   const bool has_missed_entries = !is_in_log(m.after) && state_.trimmed > 0;
   if (!std::exchange(reader.has_copy, has_missed_entries) && has_missed_entries)
-    for (auto& [key, entry] : std::map(state_.latest))
-      append(step, {.key = key,
-                    .value = entry.change.value,
-                    .version = entry.change.version,
-                    .origin = Origin::copied});
+    for (auto [key, copy] : std::map(state_.latest)) {
+      copy.number = state_.last + 1;  // It keeps its time, which a backup needs.
+      copy.change.origin = Origin::copied;
+      copy.change.outbox.clear();
+      state_.append(unsaved_.emplace_back(std::move(copy)));
+    }
   if (readers_.size() == reader_count_) {
     std::uint64_t saved_by_all = state_.last;
     for (const auto& [node, other] : readers_) saved_by_all = std::min(saved_by_all, other.saved);

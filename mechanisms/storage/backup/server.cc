@@ -44,7 +44,8 @@ void Server::on_message(Step& step, core::NodeId from, const storage::ChangeBatc
   ArchiveChanges write;
   for (storage::FeedEntry& entry : news->entries) {
     step.report_stored(entry.change.key, entry.change.value.value_or(""));
-    write.entries.push_back({.at = entry.at,
+    // A store whose clock is ahead must not move all later marks into the future.
+    write.entries.push_back({.at = std::min(entry.at, archive_.timestamp(step.now)),
                              .key = std::move(entry.change.key),
                              .value = std::move(entry.change.value)});
   }
