@@ -16,9 +16,15 @@ core::Contract Relay::Settings::contract(const core::GroupContext& group) const 
   result.ignored_settings.insert(
       {store,
        {.names = {}, .reason = "a relay only reads the store's feed, and makes no calls there"}});
-  for (const core::Connection& connection : group.connections)
-    if (connection.group != store && !connection.offer.is_topic())
+  for (const core::Connection& connection : group.connections) {
+    if (connection.group == store) continue;
+    if (!connection.offer.is_topic())
       result.error = "it publishes to brokers, and `" + connection.group + "` is none";
+    result.ignored_settings.insert(
+        {connection.group,
+         {.names = {"retry", "budget"},
+          .reason = "a relay tries again by itself, in the order of each key"}});
+  }
   if (group.connections.size() == 1)
     result.error = "it has nowhere to publish. Connect it to a log, a queue or a topic broker";
   return result;
@@ -116,10 +122,17 @@ void Relay::publish(Step& step) {
   reader_.read_until(step, unpublished < kMaxUnpublished ? std::nullopt : std::optional(Cursors{}));
 }
 
-// Of two active nodes, the later one gives way. It first publishes all that it has read, or one of its
-// old messages could be the last of a key.
+// Of two active nodes, the later one gives way. It first catches up and publishes all that it has
+// read, or one of its old messages could be the last of a key.
 void Relay::on_message(Step& step, core::NodeId from, const RelayHeartbeat& m) {
-  if (is_active_ && (self_ < from || !unsaved_.empty())) return;
+  const auto is_ahead = [&](const auto& theirs) {
+    const auto own = reader_.saved_cursors().find(theirs.first);
+    return own != reader_.saved_cursors().end() && own->second.log == theirs.second.log &&
+           own->second.number < theirs.second.number;
+  };
+  if (is_active_ &&
+      (self_ < from || !unsaved_.empty() || std::ranges::any_of(m.published, is_ahead)))
+    return;
   if (std::exchange(is_active_, false)) step.log("stands by, because another node is active");
   wait_for_takeover(step);
   reader_.read_until(step, m.published);
