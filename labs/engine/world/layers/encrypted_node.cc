@@ -18,6 +18,15 @@ bool is_encrypted(const core::Bytes& write) {
   return decode_disk_write(write).type == core::type_id<EncryptedRecord>;
 }
 
+// A crash would lose whatever was encrypted with a key before that key is on the disk.
+bool has_saved_key(std::span<const core::Bytes> disk, std::uint64_t number) {
+  return std::ranges::any_of(disk, [&](const core::Bytes& bytes) {
+    const auto write = decode_disk_write(bytes);
+    return write.type == core::type_id<encryption::SavedKeys> &&
+           core::decode<encryption::SavedKeys>(write.bytes).wrapped.contains(number);
+  });
+}
+
 class EncryptedNode final : public LayeredNode {
  public:
   // What the inner node is made from, once the disk can be read.
@@ -51,6 +60,11 @@ class EncryptedNode final : public LayeredNode {
     if (locked_) locked_->settings.emplace_back(setting, value);
     return locked_ && !kind_->is_layer_setting(setting) ? ""
                                                         : LayeredNode::set(step, setting, value);
+  }
+  void set_connection(core::Step& step, std::size_t connection, std::string_view setting,
+                      std::string_view value) override {
+    if (locked_) locked_->roster.upstream.at(connection).settings.emplace_back(setting, value);
+    else LayeredNode::set_connection(step, connection, setting, value);
   }
   core::RoleInfo role_info() const override { return locked_ ? kLocked : inner_->role_info(); }
   std::optional<core::RoleInfo> insides(std::string_view part, core::Bytes& out) const override {
@@ -125,6 +139,8 @@ std::optional<std::vector<core::Bytes>> EncryptedNode::compact_disk(
   const auto plain = decrypt(disk);
   if (!plain) return std::vector(disk.begin(), disk.end());
   std::vector<core::Bytes> fewest = kind_->compact_disk(*plain);
+  if (encrypts() && !has_saved_key(fewest, keys().insides().keys.back()))
+    return std::vector(disk.begin(), disk.end());
   for (core::Bytes& write : fewest)
     if (encrypts() && decode_disk_write(write).part != DiskEncryption::kPart)
       write = encrypt(write);
