@@ -39,9 +39,9 @@ std::size_t shard_of_key(std::string_view key, std::size_t shards) {
 
 bool InitialData::is_own_key(std::string_view key) const {
   std::uint64_t number = 0;
-  return key.starts_with('k') && (key == "k0" || !key.starts_with("k0")) &&
-         key.find_first_not_of("0123456789", 1) == key.npos && core::parse(key.substr(1), number) &&
-         number < std::min(keys, kMaxInitialKeys) &&
+  // Users pad their keys with zeros to one length, which the store cannot know.
+  return key.starts_with('k') && key.find_first_not_of("0123456789", 1) == key.npos &&
+         core::parse(key.substr(1), number) && number < std::min(keys, kMaxInitialKeys) &&
          (shards <= 1 || shard_of_key(key, shards) == shard);
 }
 

@@ -185,6 +185,7 @@ TEST_P(EveryStore, StartsWithAnyNumberOfKeysThatHaveTheGivenValue) {
   StoreRun run(users("users", "db") + store("preload = 1_000_000_000\npreload_value = '7'\n"
                                             "machine.disk = '100TB'"));
   EXPECT_EQ(run.get("k999999999"), "7");
+  EXPECT_EQ(run.get("k007"), "7") << "as users spell it";
   EXPECT_EQ(run.get("k1000000000"), "none");
   const std::tuple<Function, const char*, const char*> updates[] = {
       {Function::put, "put k0 new", "new"},     {Function::del, "delete k1", "none"},
