@@ -103,6 +103,7 @@ core::Descriptor replicated_descriptor(const core::Descriptor& plain) {
           ? "A shard works while a majority of its copies can talk to each other"
           : "It works while a majority of its copies can talk to each other";
   form.usual_role = "follower";
+  if (form.main_settings[0].empty()) form.main_settings[0] = "copies";
   form.properties.insert(core::Property::available);
   return form;
 }

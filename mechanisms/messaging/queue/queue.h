@@ -44,6 +44,7 @@ struct QueueFlaws {
                     "A job that keeps failing never becomes a dead letter."}};
 };
 struct QueueSettings {
+  static constexpr bool kFlattenSettings = true;  // Also as a replicated shard.
   core::Duration visibility_timeout = std::chrono::seconds(1);
   std::uint32_t max_attempts = 5;
   core::Duration retry_delay{};

@@ -20,6 +20,7 @@ struct Flaws {
 };
 
 struct Settings {
+  static constexpr bool kFlattenSettings = true;  // Also as a replicated shard.
   core::Duration token_lifetime = std::chrono::minutes(5);
   bool rotate_refresh = true;
   security::Algorithm algorithm = security::Algorithm::rs256;

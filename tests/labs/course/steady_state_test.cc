@@ -62,8 +62,9 @@ std::size_t size_of(const world::World& world, core::NodeId id) {
   const std::size_t before = bytes_allocated();
   const auto copy = world.node(id)->clone();
   std::size_t bytes = bytes_allocated() - std::min(before, bytes_allocated());
-  for (const core::Bytes& write : world.kind(id).compact_disk(world.disk(id).writes()))
-    bytes += write.size();
+  auto fewest = world.node(id)->compact_disk(world.disk(id).writes());  // If it is encrypted.
+  if (!fewest) fewest = world.kind(id).compact_disk(world.disk(id).writes());
+  for (const core::Bytes& write : *fewest) bytes += write.size();
   return bytes;
 }
 
@@ -173,6 +174,9 @@ const std::vector<Trial> kTrials{
      .settings = {{"storage.engine", "lsm"}, {"storage.log_size", "500"}}},
     {"rotate-the-key"},
     {"stolen-token"},
+    {.lab = "rotate-the-key", .instead_of = "key-service", .kind = "replicated-key-service"},
+    {.lab = "stolen-token", .instead_of = "auth-server", .kind = "replicated-auth-server"},
+    {.lab = "poison-message", .instead_of = "queue", .kind = "replicated-queue"},
     {"rumors-spread"},
     {"saga-half-done", kFillsSessions},
     {"saga-half-done", 2 * kFillsSessions, "saga", "replicated-saga"},

@@ -20,18 +20,18 @@ void play(SystemRun& run, std::initializer_list<std::string> commands) {
   }
 }
 
-// The number of the node that is lost.
+// The index of the node that is lost.
 struct WithoutOneNode : testing::TestWithParam<int> {
-  std::string crash(const std::string& group_name) const {
-    return "crash " + group_name + "-" + std::to_string(GetParam());
+  std::string crash(const SystemRun& run, const std::string& group_name) const {
+    return "crash " + run.nodes_of(group_name).at(GetParam());
   }
 };
-INSTANTIATE_TEST_SUITE_P(, WithoutOneNode, testing::Values(1, 2, 3));
+INSTANTIATE_TEST_SUITE_P(, WithoutOneNode, testing::Values(0, 1, 2));
 
 TEST_P(WithoutOneNode, AWorkQueueTakesNewJobsAndHasLostNone) {
   SystemRun run(users("'jobs'") + replicated("jobs", "queue", "to = ['workers']") +
                 group("workers", "service", 2));
-  play(run, {"crash workers", crash("jobs"), "restart workers"});
+  play(run, {"crash workers", crash(run, "jobs"), "restart workers"});
   EXPECT_TRUE(run.is_healthy());
   play(run, {"set users.active=off"});
   EXPECT_GE(run.metric("workers", "service_messages_total"),
@@ -46,12 +46,12 @@ TEST_P(WithoutOneNode, AnAuthorizationServerRenewsTokensAndStillKnowsWhomToRevok
                      replicated("auth", "auth-server",
                                 "settings = { algorithm = 'HS256', token_lifetime = '2s' }"));
   renewing.run_for(2s);
-  play(renewing, {crash("auth"), "set users.users=6"});
+  play(renewing, {crash(renewing, "auth"), "set users.users=6"});
   EXPECT_TRUE(renewing.is_healthy(5s));
 
   SystemRun revoking(path + replicated("auth", "auth-server", "settings.algorithm = 'HS256'"));
   revoking.run_for(2s);
-  play(revoking, {"steal users token", crash("auth")});
+  play(revoking, {"steal users token", crash(revoking, "auth")});
   revoking.run_for(2s);
   play(revoking, {"send leader revoke users"});
   revoking.run_for(2s);
@@ -66,7 +66,7 @@ TEST_P(WithoutOneNode, AKeyServiceUnlocksAStoreWithTheKeyThatItLastRotatedTo) {
                 group("db", "database", 1, "to = ['keys']\nsettings.storage.encrypt = true") +
                 replicated("keys", "key-service"));
   run.run_for(2s);
-  play(run, {"send keys rotate", "crash db", crash("keys"), "restart db"});
+  play(run, {"send keys rotate", "crash db", crash(run, "keys"), "restart db"});
   EXPECT_TRUE(run.is_healthy());
   EXPECT_TRUE(run.is_linearizable());
 }
@@ -75,14 +75,14 @@ TEST_P(WithoutOneNode, ACertificateAuthorityRenewsCertificatesAndServesNewNodes)
   SystemRun run(users("'web'") + group("web", "service", 1) +
                 group("authority", "ca", 3, "settings.lifetime = '4s'"));
   run.run_for(1s);
-  play(run, {crash("authority"), "crash web", "restart web"});
+  play(run, {crash(run, "authority"), "crash web", "restart web"});
   EXPECT_TRUE(run.is_healthy(10s));
 }
 
 TEST(ReplicatedQueue, CountsItsJobsOnceAfterANewLeaderHasTakenOver) {
   SystemRun run(users("'jobs'") + replicated("jobs", "queue", "to = ['workers']") +
                 group("workers", "service", 1));
-  play(run, {"crash workers", "set users.active=off", "isolate jobs-1", "heal", "restart workers"});
+  play(run, {"crash workers", "set users.active=off", "isolate leader", "heal", "restart workers"});
   run.run_for(2s);
   EXPECT_GT(run.metric("workers", "service_messages_total"), 30);
   EXPECT_EQ(run.metric("jobs", "queue_waiting"), 0);

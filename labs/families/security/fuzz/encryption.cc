@@ -20,9 +20,9 @@ check::Scenario encryption_scenario(core::Rng& rng, const std::vector<std::strin
   draw.promises = {check::Promise::linearizable};
   for (int i = 0; i < 4; ++i)
     draw.faults.insert(draw.faults.end(), {{"send keys rotate", ""},
-                                           {"send store-1 rotate", ""},
+                                           {"send S1 rotate", ""},
                                            {"partition keys -> store", "heal"},
-                                           {"crash store-1", "restart all"},
+                                           {"crash S1", "restart all"},
                                            {"steal store disk", ""}});
   return draw;
 }
