@@ -15,6 +15,7 @@ inline constexpr core::Descriptor kChangeRelay{
     .guarantees = {"Every change is published at least once",
                    "A key's last message has its latest value"},
     .usual_role = "standby",
+    .main_settings = {"takeover"},
     .key_metrics = {{{.name = "relay_unpublished",
                       .title = "Messages to publish",
                       .caption = "to publish",

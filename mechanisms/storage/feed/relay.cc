@@ -20,6 +20,8 @@ core::Contract Relay::Settings::contract(const core::GroupContext& group) const 
     if (connection.group == store) continue;
     if (!connection.offer.is_topic())
       result.error = "it publishes to brokers, and `" + connection.group + "` is none";
+    else if (connection.subscribes)
+      result.error = "it takes no messages. Reverse the line from `" + connection.group + "`";
     result.ignored_settings.insert(
         {connection.group,
          {.names = {"retry", "budget"},

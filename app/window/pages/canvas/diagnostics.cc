@@ -86,22 +86,26 @@ Diagnostic unconnected_diagnostic(const world::System& system, std::size_t which
     for (const world::Kind* const offered : catalog::kinds())
       if (trouble.helps.size() < kMaxHelps && can_connect(*group.kind, *offered) &&
           offered != &group.kind->unconnected() &&
+          (offered->has_local_store || !group.kind->descriptor.reads_change_feed) &&
           self_contained == (!offered->needs_upstream && offered->awaits.empty()))
         trouble.helps.push_back({offered, false, "Add " + std::string(offered->descriptor.title)});
   return trouble;
 }
 
-// The topics that a group could subscribe to, if that is all it lacks.
-std::vector<Diagnostic::Fix> missing_inputs(const world::System& system, std::size_t which) {
+// The topics that a group could subscribe or else publish to, if that is all it lacks.
+std::vector<Diagnostic::Fix> missing_topics(const world::System& system, std::size_t which,
+                                            bool subscribes) {
   std::vector<Diagnostic::Fix> helps;
   for (const world::Kind* const offered : catalog::kinds()) {
-    const world::Group input{"(input)", offered, 1, {system.groups[which].name}, {}};
-    if (helps.size() == kMaxHelps || !world::is_subscription(input, system.groups[which])) continue;
+    const world::Group topic{"(topic)", offered, 1, {}, {}};
+    if (helps.size() == kMaxHelps || !world::is_subscription(topic, system.groups[which])) continue;
     world::System trial = system;
-    trial.groups.push_back(input);
+    trial.groups.push_back(topic);
+    if (subscribes) trial.groups.back().to.push_back(trial.groups[which].name);
+    else trial.groups[which].to.push_back(topic.name);
     world::connect_groups(trial);
     if (trial.groups[which].contract.error.empty())
-      helps.push_back({offered, true, "Add " + std::string(offered->descriptor.title)});
+      helps.push_back({offered, subscribes, "Add " + std::string(offered->descriptor.title)});
   }
   return helps;
 }
@@ -181,7 +185,8 @@ std::vector<Diagnostic::Fix> contract_fixes(const world::System& system, std::si
     }
   };
   try_each(steps_to_try(system.groups[which]));
-  if (helps.empty()) helps = missing_inputs(system, which);
+  for (const bool subscribes : {true, false})
+    if (helps.empty()) helps = missing_topics(system, which, subscribes);
   try_each(settings_to_try(system, which));
   return helps;
 }

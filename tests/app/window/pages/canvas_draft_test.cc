@@ -185,10 +185,13 @@ TEST(CanvasDraft, EveryInvalidConnectionHasAWorkingFix) {
       ASSERT_FALSE(troubles.empty());
       EXPECT_EQ(troubles[0].from, 0u);
       EXPECT_EQ(troubles[0].to, 1u);
-      EXPECT_NE(troubles[0].words.find(only_attaches(*to)         ? "Nobody calls"
-                                       : from->calls_interfaces() ? "none of what it uses"
-                                                                  : "does not handle"),
-                std::string::npos)
+      EXPECT_NE(
+          troubles[0].words.find(only_attaches(*to)                 ? "Nobody calls"
+                                 : to->descriptor.reads_change_feed ? "stands beside its store"
+
+                                 : from->calls_interfaces() ? "none of what it uses"
+                                                            : "does not handle"),
+          std::string::npos)
           << troubles[0].words;
       ++refused;
       for (const auto& help : troubles[0].helps) {
