@@ -71,12 +71,15 @@ interfaces::Audit needed_audit(Promise promise, bool is_asked, const world::Syst
                                const world::Group& caller, const core::Connection& to) {
   using interfaces::Audit;
   if (!to.calls || !caller.kind->calls_interfaces() || to.offer.is_side_cache) return Audit::off;
+  if (caller.kind->descriptor.reads_change_feed && to.offer.is_store()) return Audit::off;
   if (promise == Promise::durable) {
     // Only at the last hop does each key have one name.
     const bool is_last = to.offer.is_store() && !system.find(to.group)->kind->calls_interfaces();
     const bool is_claimed = claims(to.offer, core::Property::durable);
     return is_last && (is_asked || is_claimed) ? Audit::on : Audit::off;
   }
+  // An outbox's messages leave from there.
+  if (caller.kind->descriptor.reads_change_feed) return Audit::on;
   const bool publishes = std::ranges::any_of(caller.connections, [](const core::Connection& other) {
     return other.calls && other.offer.is_topic();
   });

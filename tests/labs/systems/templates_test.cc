@@ -166,8 +166,9 @@ struct TracedCheckout {
 
 TEST_IN_BOTH_WORLDS(Shop, ACheckoutsTraceHasEveryHop) {
   const TracedCheckout checkout("mark nothing");
-  for (const char* edge : {"users>gateway", "gateway>orders", "orders>inventory", "inventory>stock",
-                           "orders>payment", "orders>order-store", "orders>events", "events>mail"})
+  for (const char* edge :
+       {"users>gateway", "gateway>orders", "orders>inventory", "inventory>stock", "orders>payment",
+        "orders>order-store", "order-store-relay>events", "events>mail"})
     EXPECT_TRUE(checkout.edges.contains(edge)) << edge;
   EXPECT_EQ(checkout.trace.reason, "");
 }
