@@ -86,7 +86,8 @@ void scale_group(world::Group& group, const world::MachineSpec& real,
     divide_setting(group, setting, scale);
   for (const core::Connection& to : group.connections)
     for (const std::string& setting : handbook().scaling.connections)
-      divide_setting(group, world::connection_prefix(to.group) + setting, scale);
+      if (!group.kind->descriptor.reads_change_feed || !to.offer.is_store())
+        divide_setting(group, world::connection_prefix(to.group) + setting, scale);
 }
 
 // A real store has data. In front of an empty one, a cache has nothing to keep.
