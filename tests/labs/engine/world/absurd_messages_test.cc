@@ -376,6 +376,18 @@ std::vector<guide::Lab> scenarios() {
       all.push_back(lab_without_guide("{name = 'shards', kind = '" + kind +
                                       "', replicated = true, count = 3, settings = {agreement = '" +
                                       agreement + "'}}, {kind = 'users', to = ['shards']}"));
+  for (const auto& [kind, callers] :
+       {std::pair(
+            "queue",
+            "{kind = 'users', to = ['box']}, {kind = 'service', on.'box.events' = 'work 1ms'}"),
+        std::pair("auth-server",
+                  "{kind = 'users', to = ['service', 'box']}, {kind = 'service', to = ['box']}"),
+        std::pair("key-service",
+                  "{kind = 'raft', to = ['box'], settings = {storage.encrypt = true}}")})
+    for (const std::string agreement : {"raft", "paxos"})
+      all.push_back(lab_without_guide("{name = 'box', kind = '" + std::string(kind) +
+                                      "', replicated = true, count = 3, settings = {agreement = '" +
+                                      agreement + "'}}, " + callers));
   for (const auto& file : catalog::lab_files())
     all.push_back(catalog::load_lab(std::string(file.name)));
   return all;
@@ -404,6 +416,11 @@ TEST_P(AbsurdMessages, BringNoNodeDown) {
     if (!first) first = lab;
   }
   ASSERT_TRUE(first) << "add a system with this mechanism to scenarios()";
+  // One run is too little for a mechanism with a single small message.
+  for (int runs = 0; runs < 10 && campaign.forged < 100; ++runs) {
+    ++first->seed;
+    attack_lab(*first, campaign);
+  }
   for (std::uint64_t seed = 1;
        long_run() && (seed <= trials(0, 2) || campaign.forged < trials(100, 100'000)) &&
        seed <= 1000;
