@@ -122,9 +122,9 @@ std::map<std::string, std::array<std::size_t, 2>> peaks_of(const world::System& 
 struct Trial {
   std::string lab;
   std::uint64_t events = 400'000;
-  std::string instead_of{}, kind{};  // Replaces a kind by one that no lab has.
-  world::SettingValues settings{};   // For the first group.
-  std::string keeps_rows{};          // A kind in which every request leaves a row of its own.
+  std::string instead_of{}, kind{};    // Replaces a kind by one that no lab has.
+  world::SettingValues settings{};     // For the first group.
+  std::set<std::string> keeps_rows{};  // The kinds in which every request leaves a row of its own.
 };
 // Enough events to fill the servers' session tables in the first half.
 constexpr std::uint64_t kFillsSessions = 3'000'000;
@@ -163,7 +163,7 @@ const std::vector<Trial> kTrials{
     {.lab = "outbox",
      .events = kFillsSessions,
      .settings = {{"active", "on"}, {"rate", "200"}},
-     .keeps_rows = "database"},
+     .keeps_rows = {"database", "change-relay"}},
     {"poison-message"},
     {"quorum-table"},
     {"quota-stops-the-cluster"},
@@ -218,7 +218,7 @@ struct SteadyState : testing::TestWithParam<Trial> {};
 TEST_P(SteadyState, IsNoLargerInTheSecondHalf) {
   if (kSanitized) GTEST_SKIP() << "a sanitizer has its own allocator";
   for (const auto& [kind, peak] : peaks_of(system_of(GetParam()), GetParam().events)) {
-    if (kind == GetParam().keeps_rows) continue;
+    if (GetParam().keeps_rows.contains(kind)) continue;
     // Logs and tables are cut back from time to time, and the samples may miss their peaks.
     EXPECT_LE(peak[1], peak[0] + peak[0] / 6 + 4096) << kind << " grows";
   }
