@@ -2,8 +2,8 @@
 # the files that `faultline new-family` copies, all beside the engine's library; and the headers.
 get_target_property(engine_folder engine LIBRARY_OUTPUT_DIRECTORY)
 
-set(archives mechanisms.core mechanisms.core.containers mechanisms.core.local_store mechanisms.core.timing
-             mechanisms.interfaces mechanisms.interfaces.store)
+set(archives mechanisms.core mechanisms.core.containers mechanisms.core.local_store mechanisms.core.local_store.engine
+             mechanisms.core.local_store.filters mechanisms.core.timing mechanisms.interfaces mechanisms.interfaces.store)
 set_target_properties(${archives} PROPERTIES ARCHIVE_OUTPUT_DIRECTORY ${engine_folder})
 install(TARGETS ${archives} DESTINATION lib/faultline)
 foreach(folder mechanisms/core mechanisms/interfaces labs/engine/catalog labs/engine/record labs/engine/world labs/analysis/check
