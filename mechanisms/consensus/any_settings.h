@@ -17,7 +17,6 @@ struct AnySettings {
                     "The protocol of the replicated log; fixed once the log exists. Multi-Paxos "
                     "shares Raft's settings for "
                     "timeouts, pre-vote, voters, batches and snapshots, and ignores the rest."}};
-  core::LoadModel load_model(std::size_t nodes) const { return raft.load_model(nodes); }
 };
 
 }  // namespace consensus

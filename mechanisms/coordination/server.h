@@ -54,7 +54,6 @@ class Server {
     ServiceSettings service;
     FIELDS(Settings, agreement, service)
     static constexpr std::array<core::Setting, 0> kDeclared{};
-    core::LoadModel load_model(std::size_t nodes) const { return agreement.load_model(nodes); }
   };
   using Insides = coordination::Insides;
   using Invariants = coordination::Invariants;

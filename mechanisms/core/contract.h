@@ -52,6 +52,10 @@ struct Contract {
   // Those of them that a file sets by leaving them out of a table, with the value that this means.
   SettingValues omitted_entries{};
   std::multimap<std::string, IgnoredSettings> ignored_settings{};  // By the group that it calls.
+  bool has_cache = false;  // Its nodes answer reads from copies of their own.
+  // Each node admits this many requests a second, once its burst is used up. 0: any number.
+  double max_rate = 0;
+  double read_share = 0;  // For users: of the requests that they send to a store.
   friend bool operator==(const Contract&, const Contract&) = default;
 };
 

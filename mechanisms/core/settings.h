@@ -51,7 +51,14 @@ struct Setting {
   std::string_view unit;  // "entries", "bytes", "/s"; empty for durations, switches and choices.
   std::string_view help;  // One line.
   std::string_view wide_area{};  // The default in a system that spans regions, if it differs.
+  bool is_period = false;
 };
+
+// Marks a time after which something expires or recurs. A shorter run cannot show its effect.
+constexpr Setting as_period(Setting setting) {
+  setting.is_period = true;
+  return setting;
+}
 
 template <class T>
 using SettingTable = std::map<std::string, T>;
@@ -67,6 +74,7 @@ struct SettingInfo {
   bool flaw = false;                 // A known bug to switch on, not a tuning knob.
   bool table = false;                // It stands for any setting `name.ENTRY`.
   std::string wide_area{};
+  bool is_period = false;
 };
 
 // The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level

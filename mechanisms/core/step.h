@@ -13,7 +13,7 @@
 //     using Writes = core::Types<..>;     FIELDS structs, one for each durable change
 //     void apply(const W&);               one overload for each
 //     void write_snapshot(Step&) const;   the fewest writes that recreate it, to compact the disk
-//   struct Settings                     see settings.h, and load_model.h for capacity estimates
+//   struct Settings                     see settings.h
 //   struct Insides                      FIELDS; a small summary of its state for the inspector
 //
 //   Node(const core::Roster&, const Settings&, Durable);   also on restart after a crash

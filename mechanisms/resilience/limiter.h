@@ -115,7 +115,7 @@ class Limiter {
         core::Setting{"by", "", "", "",
                       "Rate limiting algorithm: how calls are counted and bursts are handled."},
         core::Setting{"limit", "1", "1000000", "calls", "Calls allowed per period."},
-        core::Setting{"period", "1ms", "1h", "", "Length of a period."},
+        core::as_period(core::Setting{"period", "1ms", "1h", "", "Length of a period."}),
         core::Setting{"burst", "1", "1000000", "calls",
                       "Maximum burst (buckets, gcra) or queue length (leaky_queue)."},
         core::Setting{"count_rejected", "", "", "",

@@ -125,11 +125,10 @@ class RequestQueue {
                       "Apply an adaptive limit to requests in flight."},
         core::Setting{"health", "", "", "",
                       "What a health check tests: nothing, the node's queue, or its upstreams."}};
-    core::LoadModel::Service service_model() const {
-      core::LoadModel::Service model = work.service_model();
-      if (rate_limit && limits.per == resilience::LimitScope::all)
-        model.rate_limit = 1000.0 * limit.limit / core::to_ms(limit.period);
-      return model;
+    // As in core::Contract.
+    double max_rate() const {
+      if (!rate_limit || limits.per != resilience::LimitScope::all) return 0;
+      return 1000.0 * limit.limit / core::to_ms(limit.period);
     }
   };
 

@@ -111,8 +111,9 @@ struct ConnectionSettings {
                     "Propagate the remaining deadline so that upstreams can skip expired work."},
       core::Setting{"pass_token", "", "", "",
                     "Send a request's access token along. Off for stores, which do not check it."},
-      core::Setting{"min_ttl", "0", "24h", "",
-                    "Addresses from a registry are cached at least this long, whatever their TTL."},
+      core::as_period(core::Setting{
+          "min_ttl", "0", "24h", "",
+          "Addresses from a registry are cached at least this long, whatever their TTL."}),
       core::Setting{"route", "", "", "",
                     "Balance requests over all targets, or route each to its key's owner using "
                     "the routing table."},

@@ -70,6 +70,8 @@ core::Contract UsersSettings::contract(const core::GroupContext& group) const {
     if (connection.offer.is_topic() && !connection.offer.has_one_topic)
       result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
   allow_one_identity_provider(result, group);
+  result.has_cache = own.on;
+  result.read_share = mix.read_share();
   if (own.on)
     revoke_guarantee(result.offer, core::Property::linearizable,
                      "`" + group.name + "` cache what they read");

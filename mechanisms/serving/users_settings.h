@@ -102,20 +102,6 @@ struct UsersSettings {
     return request.contains(name) ? request.at(name) : 1;
   }
   core::Contract contract(const core::GroupContext& group) const;
-  core::LoadModel load_model(std::size_t) const {
-    core::LoadModel model;
-    model.source = {.active = active,
-                    .peak_rate = arrive.peak_rate(rate),
-                    .sessions = sessions,
-                    .think = rate > 0 ? core::Duration{} : think,
-                    .read_share = mix.read_share(),
-                    .keys = keys.distribution()};
-    if (own.on) {
-      model.cache = own.keep.to_cache_model(own.read.ttl);
-      model.forwarding = core::LoadModel::Forwarding::misses;
-    }
-    return model;
-  }
 };
 
 }  // namespace serving

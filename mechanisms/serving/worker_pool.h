@@ -14,7 +14,6 @@
 #include <optional>
 #include <vector>
 
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/resilience/shedding_queue.h"
@@ -36,9 +35,6 @@ class WorkerPool {
         core::Setting{"workers", "1", "10000", "workers", "How many requests it works on at once."},
         core::Setting{"time", "0", "1h", "", "The CPU time of a request."},
         core::Setting{"drop_late", "", "", "", "Drop queued requests whose deadline has passed."}};
-    core::LoadModel::Service service_model() const {
-      return {.workers = workers, .time = time.mean()};
-    }
   };
 
   struct SubmitResult {

@@ -20,7 +20,7 @@ bool history_must_be(core::Property property, const world::System& system) {
     if (!group.kind->descriptor.generates_load()) continue;
     // Users that do not share a store do not share their keys either, but a history has one set.
     if (users != nullptr && users->to != group.to) return false;
-    if (group.kind->load_model(group.settings, group.count).cache) return false;
+    if (group.contract.has_cache) return false;
     users = &group;
   }
   const std::vector<core::Guarantee> guarantees = user_guarantees(system);

@@ -14,7 +14,6 @@
 #include "mechanisms/core/descriptor.h"
 #include "mechanisms/core/ground_truth.h"
 #include "mechanisms/core/ids.h"
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/metric.h"
 #include "mechanisms/core/operation.h"
 #include "mechanisms/core/rng.h"
@@ -209,8 +208,6 @@ class Kind {
   // A value of a connection's setting in its one spelling: `on` and `true` give the same text.
   virtual std::string normalize_connection_setting(std::string_view setting,
                                                    std::string_view value) const = 0;
-  // The load that each node of such a group generates, serves and passes on.
-  virtual core::LoadModel load_model(const SettingValues&, std::size_t nodes) const = 0;
   // Null when the kind has no invariants.
   virtual std::unique_ptr<InvariantChecker> make_checker() const = 0;
 

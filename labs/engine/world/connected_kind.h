@@ -54,9 +54,6 @@ class ConnectedKind final : public Kind {
                                            std::string_view value) const override {
     return unconnected().normalize_connection_setting(setting, value);
   }
-  core::LoadModel load_model(const SettingValues& values, std::size_t nodes) const override {
-    return unconnected().load_model(values, nodes);
-  }
   std::unique_ptr<InvariantChecker> make_checker() const override;
   std::optional<core::CallIds> decode_call_ids(std::string_view type,
                                                core::BytesView bytes) const override {

@@ -172,11 +172,6 @@ class KindOf final : public Kind {
       return normalize<typename Node::ConnectionSettings>(setting, value);
     else return normalize<Settings>(setting, value);
   }
-  core::LoadModel load_model([[maybe_unused]] const SettingValues& values,
-                             [[maybe_unused]] std::size_t nodes) const override {
-    if constexpr (requires { &Settings::load_model; }) return settings_of(values).load_model(nodes);
-    else return {};
-  }
   std::unique_ptr<InvariantChecker> make_checker() const override {
     if constexpr (MayHaveInvariants<Node>)
       return std::unique_ptr<InvariantChecker>(new InvariantCheckerOf<Node>());

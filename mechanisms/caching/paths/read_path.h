@@ -68,7 +68,7 @@ struct ReadSettings {
   FIELDS(ReadSettings, ttl, jitter_percent, lock, lock_timeout, early_beta, stale_while_revalidate,
          stale_if_error, refresh_ahead_percent, tombstone, tombstones, flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"ttl", "1ms", "720h", "", "How long a value stays fresh."},
+      core::as_period(core::Setting{"ttl", "1ms", "720h", "", "How long a value stays fresh."}),
       core::Setting{"jitter_percent", "0", "100", "percent",
                     "Shortens each TTL by a random amount, up to this percentage."},
       core::Setting{"lock", "", "", "",
@@ -78,10 +78,11 @@ struct ReadSettings {
       core::Setting{"early_beta", "0", "100", "",
                     "XFetch: how eagerly a value is refreshed before it expires; the paper uses 1, "
                     "0: never."},
-      core::Setting{"stale_while_revalidate", "0s", "720h", "",
-                    "How long after expiry a value is served while it is refetched."},
-      core::Setting{"stale_if_error", "0s", "720h", "",
-                    "How long after expiry a value is served if the fetch fails."},
+      core::as_period(
+          core::Setting{"stale_while_revalidate", "0s", "720h", "",
+                        "How long after expiry a value is served while it is refetched."}),
+      core::as_period(core::Setting{"stale_if_error", "0s", "720h", "",
+                                    "How long after expiry a value is served if the fetch fails."}),
       core::Setting{"refresh_ahead_percent", "0", "99", "percent",
                     "A hit triggers a refresh after this fraction of the TTL; 0: never."},
       core::Setting{"tombstone", "1ms", "1h", "",

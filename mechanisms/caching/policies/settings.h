@@ -6,7 +6,6 @@
 #include <string>
 
 #include "mechanisms/caching/policies/slab.h"
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 
 namespace caching {
@@ -52,9 +51,6 @@ struct CacheSettings {
     return bytes > 0 ? CapacityUnit::bytes : CapacityUnit::entries;
   }
   std::uint64_t capacity() const { return bytes > 0 ? bytes : entries; }
-  core::LoadModel::Cache to_cache_model(core::Duration ttl) const {
-    return {.entries = entries, .ttl = ttl, .policy = core::name_of(policy)};
-  }
 };
 
 // A share of a capacity, at least 1: a queue with 1 % of ten entries still holds one.

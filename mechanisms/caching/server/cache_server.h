@@ -80,15 +80,6 @@ struct CacheServerSettings {
       core::Setting{"hit_rate_window", "100ms", "1h", "", "Time window for the reported hit rate."},
       core::Setting{"idempotent", "", "", "",
                     "write_back: a retried write with the same ID is applied only once."}};
-  core::LoadModel load_model(std::size_t) const {
-    using Forwarding = core::LoadModel::Forwarding;
-    using CacheWrite = core::LoadModel::CacheWrite;
-    return {.service = requests.service_model(),
-            .cache = keep.to_cache_model(read.ttl),
-            .forwarding = mode == CacheMode::aside ? Forwarding::none : Forwarding::misses,
-            .cache_write =
-                mode == CacheMode::read_through ? CacheWrite::invalidate : CacheWrite::update};
-  }
   core::Contract contract(const core::GroupContext& group) const;
 
  private:

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "mechanisms/consensus/leader_region.h"
-#include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -66,9 +65,6 @@ struct Settings {
                     "Compact the log after it has grown by this many entries."},
       core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",
                     "Size of the snapshot chunk sent in each message."}};
-  core::LoadModel load_model(std::size_t nodes) const {
-    return consensus::majority_load_model(nodes, /*lease_reads=*/false);
-  }
 };
 
 }  // namespace paxos

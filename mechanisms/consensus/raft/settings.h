@@ -3,7 +3,6 @@
 #include <array>
 
 #include "mechanisms/consensus/leader_region.h"
-#include "mechanisms/consensus/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -99,9 +98,6 @@ struct Settings {
       core::Setting{"lease_drift_bound", "0", "0.9", "",
                     "Lease reads assume that clock rates differ by at most this much, and that "
                     "clocks never jump."}};
-  core::LoadModel load_model(std::size_t nodes) const {
-    return consensus::majority_load_model(nodes, read_mode == ReadMode::lease);
-  }
 };
 
 }  // namespace raft

@@ -73,7 +73,6 @@ struct Settings {
     group.nodes = 1;
     return shard.contract(group);
   }
-  core::LoadModel load_model(std::size_t nodes) const { return log_settings().load_model(nodes); }
 };
 
 }  // namespace replicated

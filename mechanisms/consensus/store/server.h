@@ -64,7 +64,6 @@ class StoreServer {
     StoreSettings store;
     FIELDS(Settings, agreement, store)
     static constexpr std::array<core::Setting, 0> kDeclared{};
-    core::LoadModel load_model(std::size_t nodes) const { return agreement.load_model(nodes); }
   };
   using Insides = typename Server::Insides;
   using Invariants = StoreInvariants<Server>;

@@ -94,8 +94,9 @@ struct LeaseSettings {
   LeaseFlaws flaws;
   FIELDS(LeaseSettings, lease, answer_timeout, max_drift, renew, retry, flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"lease", "10ms", "1h", "",
-                    "How long a majority promises not to grant a lease to any other node.", "4s"},
+      core::as_period(core::Setting{
+          "lease", "10ms", "1h", "",
+          "How long a majority promises not to grant a lease to any other node.", "4s"}),
       core::Setting{"answer_timeout", "1ms", "1h", "", "How long a candidate waits for a majority.",
                     "500ms"},
       core::Setting{"max_drift", "0", "0.4", "",

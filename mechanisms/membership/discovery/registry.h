@@ -47,9 +47,11 @@ struct Settings {
   static constexpr std::array kDeclared{
       core::Setting{"check_every", "1ms", "1h", "",
                     "How often it checks the health of each instance.", "500ms"},
-      core::Setting{"lease", "1ms", "1h", "",
-                    "An instance that has not answered for this long is removed.", "1500ms"},
-      core::Setting{"ttl", "1ms", "1h", "", "How long callers may cache the list of instances."},
+      core::as_period(core::Setting{"lease", "1ms", "1h", "",
+                                    "An instance that has not answered for this long is removed.",
+                                    "1500ms"}),
+      core::as_period(core::Setting{"ttl", "1ms", "1h", "",
+                                    "How long callers may cache the list of instances."}),
       core::Setting{"steering", "", "", "", "How it chooses a region for each caller."},
       core::Setting{"push", "", "", "",
                     "Tell callers of every change at once, as a service mesh tells its sidecars."}};

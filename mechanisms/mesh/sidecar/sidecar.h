@@ -24,9 +24,6 @@ struct SidecarSettings {
   serving::ConnectionFlaws flaws;
   FIELDS(SidecarSettings, requests, flaws)
   static constexpr std::array<core::Setting, 0> kDeclared{};
-  core::LoadModel load_model(std::size_t) const {
-    return {.service = requests.service_model(), .forwarding = core::LoadModel::Forwarding::none};
-  }
 
  private:
   static serving::RequestQueue::Settings default_queue() {

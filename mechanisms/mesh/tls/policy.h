@@ -43,7 +43,8 @@ struct Policy {
   static constexpr std::array kDeclared{
       core::Setting{"tls", "", "", "",
                     "No TLS, a certificate from the server only, or from both ends."},
-      core::Setting{"lifetime", "1s", "24h", "", "How long a new certificate is valid."},
+      core::as_period(
+          core::Setting{"lifetime", "1s", "24h", "", "How long a new certificate is valid."}),
       core::Setting{"rotate", "", "", "", "Nodes renew their certificates halfway through."},
       core::Setting{"keep_alive", "0", "24h", "",
                     "How long a connection is used before a new one replaces it."},

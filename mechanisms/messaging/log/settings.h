@@ -73,8 +73,9 @@ struct LogSettings {
                     "A segment is closed at this size, and a new one is started."},
       core::Setting{"retention_bytes", "0", "1TiB", "bytes",
                     "The oldest segments are deleted while the log is larger; 0: no limit."},
-      core::Setting{"retention_age", "0", "10000h", "",
-                    "A segment is deleted when its newest record is older; 0: never."},
+      core::as_period(
+          core::Setting{"retention_age", "0", "10000h", "",
+                        "A segment is deleted when its newest record is older; 0: never."}),
       core::Setting{"cleanup", "", "", "",
                     "Drop old segments, or compact them to the newest record of each key."},
       core::Setting{

@@ -44,7 +44,6 @@ struct RouterSettings {
   FIELDS(RouterSettings, requests, move_timeout, flaws)
   static constexpr std::array kDeclared{
       core::Setting{"move_timeout", "1ms", "1h", "", "A move that takes longer is given up."}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
   core::Contract contract(const core::GroupContext& group) const;
 
  private:

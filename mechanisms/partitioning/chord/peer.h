@@ -53,7 +53,6 @@ struct Settings {
                     "How often it checks its successor, and one finger."},
       core::Setting{"timeout", "10ms", "1m", "", "A peer that is silent this long is passed over.",
                     "1s"}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
 };
 
 struct Insides {

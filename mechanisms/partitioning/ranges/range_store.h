@@ -12,11 +12,6 @@ struct RangeStoreSettings {
   StoreFrontendSettings front;
   FIELDS(RangeStoreSettings, ranges, front)
   static constexpr std::array<core::Setting, 0> kDeclared{};
-  core::LoadModel load_model(std::size_t nodes) const {
-    core::LoadModel model = front.load_model(nodes);
-    model.service->leaders = ranges.ranges;
-    return model;
-  }
 };
 
 class RangeStore : public StoreFrontend {

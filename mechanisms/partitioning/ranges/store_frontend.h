@@ -43,11 +43,6 @@ struct StoreFrontendSettings {
   static constexpr bool kFlattenSettings = true;
   static constexpr auto kDeclared = consensus::AnySettings::kDeclared;
   StoreCopy::Settings copy_settings() const { return {{agreement, raft.protocol}, raft.store}; }
-  core::LoadModel load_model(std::size_t) const {
-    core::LoadModel model{.service = requests.service_model()};
-    model.service->leaders = 1;
-    return model;
-  }
 };
 
 class StoreFrontend {

@@ -80,7 +80,6 @@ struct ServerSettings {
       core::Setting{"memory", "1KiB", "1024GiB", "bytes",
                     "Once its shards are this large, it refuses every write but a delete."},
       core::Setting{"load_window", "10ms", "24h", "", "Time window for measuring a shard's load."}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
 };
 
 class Server {

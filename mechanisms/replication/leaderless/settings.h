@@ -2,7 +2,6 @@
 #pragma once
 #include <array>
 
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -128,8 +127,9 @@ struct Settings {
                     "How often hints are offered to their target nodes again."},
       core::Setting{"read_repair", "0", "1", "",
                     "Probability that a read updates the replicas that returned stale data."},
-      core::Setting{"anti_entropy_every", "0", "24h", "",
-                    "How often a node compares hash trees with a random peer; 0: never."},
+      core::as_period(
+          core::Setting{"anti_entropy_every", "0", "24h", "",
+                        "How often a node compares hash trees with a random peer; 0: never."}),
       core::Setting{"gossip_every", "1ms", "24h", "",
                     "How often a node tells a random peer which nodes have joined and left."},
       core::Setting{"tombstone_grace", "0", "8760h", "",
@@ -165,14 +165,6 @@ struct Settings {
       return "R = " + core::text(r) + " answers can never come from N = " + core::text(n) +
              " nodes";
     return "";
-  }
-  core::LoadModel load_model(std::size_t nodes) const {
-    // A node that does not store the key forwards the request to one that does.
-    const double forwarded = nodes > n ? 1 - n / static_cast<double>(nodes) : 0;
-    core::LoadModel::Replication replication;
-    replication.read_delays += forwarded + (r > 1 ? 2 : 0);
-    replication.write_delays += forwarded + (w > 1 ? 2 : 0);
-    return {.replication = replication};
   }
 };
 

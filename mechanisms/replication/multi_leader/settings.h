@@ -1,6 +1,5 @@
 // The settings of a multi-leader store. All of them can be changed while it runs.
 #pragma once
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/replication/multi_leader/merge_rule.h"
 
@@ -64,9 +63,6 @@ struct Settings {
       core::Setting{
           "log_bytes", "0", "8388608", "bytes",
           "Updates kept for nodes that lack them. One that is further behind gets the state."}};
-  core::LoadModel load_model(std::size_t) const {
-    return {.replication = core::LoadModel::Replication{}};
-  }
 };
 
 }  // namespace multi_leader

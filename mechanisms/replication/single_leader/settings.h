@@ -2,7 +2,6 @@
 #pragma once
 #include <array>
 
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -89,10 +88,11 @@ struct Settings {
                                "asynchronous replication and lose the guarantee."},
                  core::Setting{"heartbeat", "1ms", "10s", "",
                                "How often the primary sends a heartbeat with its log position."},
-                 core::Setting{"lease", "0", "1h", "",
-                               "A primary stops serving if its lease is not renewed for this long; "
-                               "0: it serves until it learns of a "
-                               "successor. Must match the monitor's lease."},
+                 core::as_period(core::Setting{
+                     "lease", "0", "1h", "",
+                     "A primary stops serving if its lease is not renewed for this long; "
+                     "0: it serves until it learns of a "
+                     "successor. Must match the monitor's lease."}),
                  core::Setting{"lease_replicas", "0", "100", "replicas",
                                "This many replicas can renew the primary's lease in place of the "
                                "monitor; 0: only the monitor can."},
@@ -119,9 +119,10 @@ struct Settings {
                                "Approximate maximum size of a message."},
                  core::Setting{"max_in_flight", "1", "1000", "messages",
                                "Maximum number of unacknowledged messages with entries.", "256"},
-                 core::Setting{"verify_every", "0", "1h", "",
-                               "How often the primary logs checksums of its data for replicas to "
-                               "compare; 0: only on command."},
+                 core::as_period(core::Setting{
+                     "verify_every", "0", "1h", "",
+                     "How often the primary logs checksums of its data for replicas to "
+                     "compare; 0: only on command."}),
                  core::Setting{"repair", "", "", "",
                                "When a replica reports divergence, the primary rewrites the "
                                "affected ranges to the log."}};
@@ -131,15 +132,6 @@ struct Settings {
       return "a lease of " + core::text(lease) + " would expire between heartbeats of " +
              core::text(heartbeat) + ": make it longer than two heartbeats";
     return "";
-  }
-  core::LoadModel load_model(std::size_t nodes) const {
-    core::LoadModel::Replication replication;
-    if (nodes > 1 && mode != ReplicationMode::async) replication.write_delays += 2;
-    // Every replica applies each write.
-    if (nodes > 1 && apply_cost.mean() > core::Duration{})
-      replication.max_write_rate =
-          workers / std::chrono::duration<double>(apply_cost.mean()).count();
-    return {.replication = replication};
   }
 };
 

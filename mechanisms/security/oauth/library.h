@@ -16,8 +16,9 @@ struct LibrarySettings {
   core::Duration attempt_timeout = std::chrono::milliseconds(500);
   FIELDS(LibrarySettings, verifier, fetch_every, attempt_timeout)
   static constexpr std::array kDeclared{
-      core::Setting{"fetch_every", "100ms", "24h", "",
-                    "How often a node that checks tokens fetches the keys and the revocations."},
+      core::as_period(core::Setting{
+          "fetch_every", "100ms", "24h", "",
+          "How often a node that checks tokens fetches the keys and the revocations."}),
       core::Setting{"attempt_timeout", "1ms", "1h", "",
                     "How long it waits for the authorization server.", "1500ms"}};
 };

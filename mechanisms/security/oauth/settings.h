@@ -28,7 +28,8 @@ struct Settings {
   Flaws flaws;
   FIELDS(Settings, token_lifetime, rotate_refresh, algorithm, roles, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"token_lifetime", "1s", "12h", "", "How long a new access token is valid."},
+      core::as_period(core::Setting{"token_lifetime", "1s", "12h", "",
+                                    "How long a new access token is valid."}),
       core::Setting{"rotate_refresh", "", "", "",
                     "A refresh token works once. Using it again signs its user out."},
       core::Setting{

@@ -60,10 +60,9 @@ struct ProxySettings {
   static constexpr auto kDeclared = std::array{
       core::Setting{"layer", "", "", "",
                     "Balance each request (layer 7) or each connection (layer 4)."},
-      core::Setting{
+      core::as_period(core::Setting{
           "connection_lifetime", "0", "24h", "",
-          "Maximum connection lifetime; the next request opens a new one. 0: unlimited."}};
-  core::LoadModel load_model(std::size_t) const { return {.service = requests.service_model()}; }
+          "Maximum connection lifetime; the next request opens a new one. 0: unlimited."})};
   core::Contract contract(const core::GroupContext& group) const;
 
  private:

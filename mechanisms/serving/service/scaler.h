@@ -30,7 +30,7 @@ struct AutoscaleSettings {
       core::Setting{"target", "1", "100", "percent",
                     "The worker utilization to aim for. A message counts as a worker until its "
                     "handler ends."},
-      core::Setting{"every", "10ms", "1h", "", "How often the load is measured."},
+      core::as_period(core::Setting{"every", "10ms", "1h", "", "How often the load is measured."}),
       core::Setting{"cooldown", "0", "24h", "",
                     "A node is taken out of service when it has not been needed for this long."}};
 };

@@ -76,18 +76,6 @@ struct ServiceSettings {
   core::Contract contract(const core::GroupContext& group) const;
   // The same, if it had no other versions.
   core::Contract handlers_contract(const core::GroupContext& group) const;
-  core::LoadModel load_model(std::size_t nodes) const {
-    using CacheWrite = core::LoadModel::CacheWrite;
-    core::LoadModel model{.service = requests.service_model(),
-                          .forwarding = core::LoadModel::Forwarding::cache_aside};
-    model.service->blocks = hold_workers;
-    if (!scaling.autoscale.on && nodes > 0)  // Fewer nodes do the work of all.
-      model.service->slowdown *=
-          static_cast<double>(nodes) / static_cast<double>(scaling.minimum(nodes));
-    if (on_write == CacheWritePolicy::update) model.cache_write = CacheWrite::update;
-    if (on_write == CacheWritePolicy::keep) model.cache_write = CacheWrite::keep;
-    return model;
-  }
 };
 
 }  // namespace serving

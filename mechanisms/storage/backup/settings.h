@@ -23,8 +23,8 @@ struct Settings {
   Flaws flaws;
   FIELDS(Settings, snapshot_every, full_every, keep, flaws)
   static constexpr std::array kDeclared{
-      core::Setting{"snapshot_every", "100ms", "24h", "",
-                    "How often it takes a snapshot, if anything has changed."},
+      core::as_period(core::Setting{"snapshot_every", "100ms", "24h", "",
+                                    "How often it takes a snapshot, if anything has changed."}),
       core::Setting{"full_every", "1", "100", "snapshots",
                     "One snapshot in this many is full. The others are incremental."},
       core::Setting{"keep", "1", "100", "snapshots",

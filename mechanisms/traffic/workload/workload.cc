@@ -103,14 +103,6 @@ std::string KeySettings::conflict() const {
   return {};
 }
 
-core::LoadModel::KeyDistribution KeySettings::distribution() const {
-  if (hot.empty()) return {.count = count, .skew = skew};
-  std::uint64_t first = 0;
-  std::uint64_t last = 0;
-  const std::uint64_t hot_keys = parse_key_range(hot, first, last) ? last - first + 1 : 1;
-  return {.count = count, .skew = skew, .hot = hot_keys, .hot_share = hot_share};
-}
-
 KeyGenerator::KeyGenerator(const KeySettings& settings, bool padded)
     : settings_(settings),
       count_(settings.count),

@@ -14,7 +14,6 @@
 #include <string_view>
 #include <vector>
 
-#include "mechanisms/core/load_model.h"
 #include "mechanisms/core/rng.h"
 #include "mechanisms/core/settings.h"
 
@@ -104,7 +103,6 @@ struct KeySettings {
       core::Setting{"trace", "", "", "",
                     "Request these keys in order, repeatedly, instead of random ones."}};
   std::string conflict() const;
-  core::LoadModel::KeyDistribution distribution() const;
 };
 
 class KeyGenerator {

@@ -153,10 +153,6 @@ struct Settings {
                ? "the coordinator's shard is already replicated: leave decisions at coordinator"
                : "";
   }
-  core::LoadModel load_model(std::size_t nodes) const {
-    if (time.mean() == core::Duration{}) return log.load_model(nodes);
-    return {.service = core::LoadModel::Service{.workers = kMaxQueries, .time = time.mean()}};
-  }
 };
 
 }  // namespace transactions

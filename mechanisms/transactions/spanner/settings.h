@@ -90,8 +90,9 @@ struct Settings {
       core::Setting{
           "retention", "10ms", "24h", "",
           "How long overwritten versions are kept. Reads from before that may be refused."},
-      core::Setting{"lease", "10ms", "1m", "",
-                    "How long a leader may serve before a majority has to confirm it again.", "2s"},
+      core::as_period(core::Setting{
+          "lease", "10ms", "1m", "",
+          "How long a leader may serve before a majority has to confirm it again.", "2s"}),
       core::Setting{
           "close_interval", "1ms", "1m", "",
           "How often leaders tell the other copies up to which timestamp they are complete."},
@@ -116,7 +117,6 @@ struct Settings {
                ? "reads would ask for versions that are gone: set `retention` above `staleness`"
                : range_settings().conflict();
   }
-  core::LoadModel load_model(std::size_t nodes) const { return log.load_model(nodes); }
 };
 
 namespace metrics {

@@ -27,9 +27,6 @@ class LayeredKind : public Kind {
                                            std::string_view value) const override {
     return inner_.normalize_connection_setting(setting, value);
   }
-  core::LoadModel load_model(const SettingValues& values, std::size_t nodes) const override {
-    return inner_.load_model(values, nodes);
-  }
   std::unique_ptr<InvariantChecker> make_checker() const override { return inner_.make_checker(); }
   std::optional<core::CallIds> decode_call_ids(std::string_view type,
                                                core::BytesView bytes) const override {
