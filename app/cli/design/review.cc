@@ -81,7 +81,7 @@ std::vector<Reviewed> read_designs(const ReviewArguments& a) {
       text = with_design_options(library::with_default_requirements(text), a);
       review::parse_requirements(review::read_entries(text, review::kRequirementsBlock));
       if (!a.out.empty() && a.fix.empty()) exports::write_file(a.out, text, review_output(a));
-      designs.push_back(reports::read_for_review(name, text));
+      designs.push_back(reports::prepare_review(review::read_design(name, text)));
     } catch (const guide::BadLab& bad) {
       const advice::Exercise* const exercise = advice::exercise_of(text);
       if (exercise == nullptr || exercise->step > 0 ||

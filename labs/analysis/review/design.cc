@@ -95,16 +95,25 @@ Assumptions parse_assumptions(const Entries& entries) {
 }
 
 Design read_design(std::string name, std::string_view text) {
+  Design design = read_draft(std::move(name), text);
+  if (!design.unread.empty()) throw design.unread.front();
+  return design;
+}
+
+Design read_draft(std::string name, std::string_view text) {
   guide::Lab lab = guide::read_lab(std::move(name), text, catalog::kind_resolver());
   check_blocks(text);
-  Requirements requirements = parse_requirements(read_entries(text, kRequirementsBlock));
+  std::vector<BadRequirement> unread;
+  Requirements requirements =
+      parse_readable_requirements(read_entries(text, kRequirementsBlock), unread);
   const Assumptions assumptions = parse_assumptions(read_entries(text, kAssumptionsBlock));
   return {.name = std::move(lab.name),
           .title = std::move(lab.title),
           .text = std::move(lab.text),
           .system = std::move(lab.system),
           .requirements = std::move(requirements),
-          .assumptions = assumptions};
+          .assumptions = assumptions,
+          .unread = std::move(unread)};
 }
 
 Design with_system(const Design& design, const world::System& system) {

@@ -14,10 +14,13 @@ struct Design {
   world::System system;
   Requirements requirements;
   Assumptions assumptions;
+  std::vector<BadRequirement> unread{};  // They are not among `requirements`.
 };
 
 // Throws guide::BadLab, which may be a BadRequirement. So do the others.
 Design read_design(std::string name, std::string_view text);
+// The same while a person is still writing: a requirement that cannot be read is only listed.
+Design read_draft(std::string name, std::string_view text);
 Assumptions parse_assumptions(const Entries& entries);
 
 // Of the first block of that name; empty if there is none.

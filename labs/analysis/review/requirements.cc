@@ -20,6 +20,7 @@ class Phrase {
 
   Phrase(const RequirementField& field, std::string_view text)
       : field_(field), rest_(strings::to_lower(text)) {
+    if (rest_.ends_with('.')) rest_.pop_back();
     skip(0);
   }
 
@@ -48,6 +49,18 @@ class Phrase {
     return false;
   }
 
+  // Skips any of these, in any order.
+  void skip_words(std::string_view spellings) {
+    while (take(spellings)) {}
+  }
+  // Empty unless a letter comes next.
+  std::string name() {
+    if (rest_[0] < 'a' || rest_[0] > 'z') return "";
+    std::string word = rest_.substr(0, rest_.find_first_of(" <:`"));
+    skip(word.size());
+    return word;
+  }
+
   // `2,000`, `99.9`, `50k`
   double number() {
     const auto digits_at = [&](std::size_t at) {
@@ -60,28 +73,45 @@ class Phrase {
     const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
     if (digits_at(0) == 0 || error != std::errc() || value > 1e15) expected("a number");
     skip(static_cast<std::size_t>(end - rest_.data()));
-    return value * (take("k|thousand") ? 1e3 : take("m|million") ? 1e6 : take("billion") ? 1e9 : 1);
+    return value * (take("k|thousand")   ? 1e3
+                    : take("m|million")  ? 1e6
+                    : take("billion|bn") ? 1e9
+                                         : 1);
   }
   double unit(std::initializer_list<Unit> units, const std::string& what) {
     for (const Unit& known : units)
       if (take(known.spellings)) return known.factor;
     expected(what);
   }
+  // With the spellings of each enumerator, in their order.
+  template <class Enum>
+  Enum choice(const std::array<std::string_view, names(Enum{}).size()>& spellings,
+              const std::string& what) {
+    for (std::size_t i = 0; i < spellings.size(); ++i)
+      if (take(spellings[i])) return static_cast<Enum>(i);
+    expected(what);
+  }
   double per_second() {
-    take("requests|req|ops");
-    if (take("rps|qps")) return 1;
+    take(
+        "requests|request|reqs|req|ops|operations|queries|transactions|calls|orders|messages|"
+        "events");
+    if (take("rps|qps|tps")) return 1;
+    if (take("rpm")) return 1 / 60.0;
+    if (take("daily")) return 1 / 86400.0;
     if (!take("/|per|an|a")) expected("a unit such as /s");
     return unit({{"s|sec|second", 1},
                  {"min|minute", 1 / 60.0},
-                 {"h|hour", 1 / 3600.0},
-                 {"day", 1 / 86400.0}},
+                 {"h|hr|hour", 1 / 3600.0},
+                 {"day|d", 1 / 86400.0},
+                 {"week", 1 / (7 * 86400.0)},
+                 {"month", 1 / (730 * 3600.0)}},
                 "a unit such as /s");
   }
   core::Duration duration() {
     double seconds = number();
     seconds *= unit({{"us|\u00b5s", 1e-6},
                      {"ms|milliseconds", 1e-3},
-                     {"s|second|seconds", 1},
+                     {"s|sec|secs|second|seconds", 1},
                      {"min|minute|minutes", 60}},
                     "a time in ms or s");
     if (seconds > 600) refuse("the time can be at most 10 minutes");
@@ -89,26 +119,32 @@ class Phrase {
   }
   double percentage() {
     const double value = number();
-    if (!take("%|percent")) expected("a share in %");
+    if (!take("%|percent|th percentile")) expected("a share in %");
     return value / 100;
   }
 
  private:
-  void skip(std::size_t bytes) { rest_.erase(0, rest_.find_first_not_of(" \t,;", bytes)); }
+  void skip(std::size_t bytes) { rest_.erase(0, rest_.find_first_not_of(" \t,;:()`", bytes)); }
 
   const RequirementField& field_;
   std::string rest_;
 };
 
+constexpr std::string_view kAbout = "about|around|roughly|~";
+constexpr std::string_view kAtMost =
+    "under|below|within|in|less than|no more than|at most|up to|max|<=|<|\u2264";
+
 void parse_load(Phrase& phrase, Requirements& into) {
+  phrase.take(kAbout);
   into.load = phrase.number();
   into.load *= phrase.per_second();
   into.peak = into.load;
   while (!phrase.at_end()) {
-    phrase.take("with|and");
-    if (phrase.take("peaks of|peak of|peaks|peak|up to")) {
+    phrase.skip_words("with|and|on average|average");
+    if (phrase.at_end()) break;
+    if (phrase.take("peaks of|peak of|peaks at|peaking at|peaks|peak|up to")) {
       into.peak = phrase.number();
-      into.peak *= phrase.per_second();
+      into.peak *= phrase.take("x|times") ? into.load : phrase.per_second();
       continue;
     }
     const double share = phrase.percentage();
@@ -118,19 +154,27 @@ void parse_load(Phrase& phrase, Requirements& into) {
     else phrase.expected("reads or writes");
   }
   if (into.peak < into.load) phrase.refuse("the peak cannot be below the usual load");
-  if (into.load < 1 || into.peak > 1e7) phrase.refuse("it must be from 1/s to 10,000,000/s");
+  if (into.load * 86400 < 99.5 || into.peak > 1e7)
+    phrase.refuse("it must be from 100 a day to 10,000,000/s");
 }
 
 void parse_latency(Phrase& phrase, Requirements& into) {
   using Of = Requirements::Latency::Of;
   Requirements::Latency& latency = into.latency.emplace(Requirements::Latency{});
-  latency.share = phrase.take("p") ? phrase.number() / 100 : phrase.percentage();
+  if (phrase.take("median")) latency.share = 0.5;
+  else if (phrase.take("p999")) latency.share = 0.999;
+  else latency.share = phrase.take("p") ? phrase.number() / 100 : phrase.percentage();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
-  phrase.take("of");
-  latency.of = phrase.take("reads") ? Of::reads : phrase.take("writes") ? Of::writes : Of::requests;
+  phrase.take("latency");
+  const bool names_requests = phrase.take("of|for");
+  phrase.skip_words("all|the");
+  if (phrase.take("reads")) latency.of = Of::reads;
+  else if (phrase.take("writes")) latency.of = Of::writes;
+  else if (names_requests && !phrase.take("requests") && !phrase.take(kAtMost))
+    latency.endpoint = phrase.name();
   phrase.take("requests");
-  phrase.take("under|below|within|in|<=|<");
+  phrase.skip_words(kAtMost);
   latency.limit = phrase.duration();
   if (latency.limit <= core::Duration{}) phrase.refuse("every request takes some time");
   if (latency.of != Of::requests && into.write_share == (latency.of == Of::reads ? 1.0 : 0.0))
@@ -138,44 +182,64 @@ void parse_latency(Phrase& phrase, Requirements& into) {
 }
 
 void parse_availability(Phrase& phrase, Requirements& into) {
-  into.availability = phrase.percentage();
+  phrase.take("at least|>=|>");
+  for (const auto& [words, percent] : {std::pair{"two nines|2 nines", 99.0},
+                                       {"three nines|3 nines", 99.9},
+                                       {"four nines|4 nines", 99.99},
+                                       {"five nines|5 nines", 99.999}})
+    if (phrase.take(words)) into.availability = percent / 100;
+  if (!into.availability) into.availability = phrase.percentage();
+  phrase.take("uptime|availability|available");
   if (into.availability >= 1.0) phrase.refuse("no system of parts that fail reaches 100 %");
   if (into.availability < 0.5) phrase.refuse("it is the share of requests that succeed, from 50 %");
 }
 
 void parse_consistency(Phrase& phrase, Requirements& into) {
-  for (std::size_t i = 0; i < names(Consistency{}).size() && !into.consistency; ++i)
-    if (phrase.take(names(Consistency{})[i])) into.consistency = static_cast<Consistency>(i);
-  if (into.consistency) return;
-  if (phrase.take("strong|linearisable")) into.consistency = Consistency::linearizable;
-  else if (phrase.take("read your writes|read-your-writes"))
-    into.consistency = Consistency::read_your_writes;
-  else phrase.expected("a consistency model");
+  into.consistency = phrase.choice<Consistency>(
+      {"eventual|eventually", "monotonic reads|monotonic",
+       "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
+       "write|read-after-write",
+       "causal|causally", "linearizable|linearisable|linearizability|strong|strongly",
+       "serializable|serialisable|serializability"},
+      "a consistency model");
+  phrase.take("consistency|consistent|transactions");
 }
 
 void parse_survival(Phrase& phrase, Requirements& into) {
-  phrase.take("the loss of|loss of|losing");
-  phrase.take("any one|one|any|every|a|1");
-  for (std::size_t i = 0; i < names(Disaster{}).size() && !into.survival; ++i)
-    if (phrase.take(names(Disaster{})[i]))
-      into.survival = Requirements::Survival{.disaster = static_cast<Disaster>(i)};
-  if (!into.survival && phrase.take("availability zone|az"))
-    into.survival = Requirements::Survival{.disaster = Disaster::zone};
-  if (!into.survival) phrase.expected("a restart, one node, zone or region, or any partition");
-  phrase.take("loss|failure|outage");
-  if (phrase.take("within")) into.survival->within = phrase.duration();
-  else if (phrase.take("without errors")) into.survival->within = {};
-  into.survival->may_lose_writes = phrase.take("may lose writes");
+  constexpr std::string_view kFailure =
+      "loss|losing|failure|failures|failing|outage|crash|crashes|going|down";
+  Requirements::Survival& survival = into.survival.emplace(Requirements::Survival{});
+  phrase.skip_words(std::string(kFailure) +
+                    "|the|of|any|every|a|an|one|1|single|whole|entire|full");
+  survival.is_of_two_nodes = phrase.take("two|2");
+  survival.disaster = phrase.choice<Disaster>(
+      {"restart|restarts|reboot|node restart",
+       "node|nodes|server|servers|machine|machines|host|hosts|instance|instances",
+       "zone|availability zone|az|data center|datacenter", "region|regional",
+       "partition|partitions|network partition|network partitions"},
+      "a restart, one or two nodes, one zone or region, or any partition");
+  if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
+    phrase.refuse("only nodes can be lost two at a time");
+  phrase.skip_words(std::string(kFailure) + "|at once");
+  if (phrase.take("within")) survival.within = phrase.duration();
+  else if (phrase.take("without errors|with no errors|without downtime")) survival.within = {};
+  survival.may_lose_writes = phrase.take("may lose writes|may lose data");
+  if (!survival.may_lose_writes) phrase.take("without data loss|with no data loss|no data loss");
 }
 
 void parse_budget(Phrase& phrase, Requirements& into) {
-  const bool has_sign = phrase.take("$");
+  phrase.take(kAbout);
+  phrase.take(kAtMost);
+  const bool has_sign = phrase.take("$|usd");
   into.budget = phrase.number();
   if (!has_sign && !phrase.take("$|dollars|usd")) phrase.expected("an amount in dollars");
-  phrase.take("/|per|an|a");
-  *into.budget *=
-      phrase.unit({{"month|mo|monthly", 1}, {"year", 1 / 12.0}, {"day", 730 / 24.0}, {"hour", 730}},
-                  "the period that it is for");
+  // Cloud bills are monthly.
+  if (phrase.take("/|per|an|a") || !phrase.at_end())
+    *into.budget *= phrase.unit({{"month|mo|monthly", 1},
+                                 {"year|yr|yearly|annually", 1 / 12.0},
+                                 {"day", 730 / 24.0},
+                                 {"hour", 730}},
+                                "the period that it is for");
   if (into.budget <= 0.0) phrase.refuse("no system is free");
 }
 
@@ -197,9 +261,17 @@ void parse_users(Phrase& phrase, Requirements& into) {
 }
 
 void parse_data(Phrase& phrase, Requirements& into) {
+  phrase.take(kAbout);
   into.data_bytes = phrase.number();
-  into.data_bytes *=
-      phrase.unit({{"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"pb", 1e15}}, "a size in GB or TB");
+  into.data_bytes *= phrase.unit({{"mb", 1e6},
+                                  {"gb|gigabytes", 1e9},
+                                  {"tb|terabytes", 1e12},
+                                  {"pb|petabytes", 1e15},
+                                  {"gib", 0x1p30},
+                                  {"tib", 0x1p40}},
+                                 "a size in GB or TB");
+  if (into.data_bytes > static_cast<double>(world::kMaxData))
+    phrase.refuse("it can be at most 1,000 PB");
 }
 
 // In the order of the fields.
@@ -233,7 +305,7 @@ std::span<const RequirementField> requirement_fields() {
        "Must survive",
        {"the loss of one zone", "a restart", "the loss of one node, within 5 s",
         "the loss of one node, without errors", "the loss of one region, may lose writes",
-        "any partition"}},
+        "two nodes", "any partition"}},
       {"budget", "Budget", {"$6,000 a month"}},
       {"users", "Users are in", {"Virginia and Ireland", "us-east-1"}},
       {"data", "Data", {"500 GB"}},
@@ -253,6 +325,16 @@ Requirements parse_requirements(const Entries& entries) {
     if (requirements.load == 0) phrase.refuse("the requirements must say how many requests come");
   }
   return requirements;
+}
+
+Requirements parse_readable_requirements(Entries entries, std::vector<BadRequirement>& unread) {
+  for (;;) try {
+      return parse_requirements(entries);
+    } catch (const BadRequirement& bad) {
+      unread.push_back(bad);
+      entries.erase(bad.key);
+      entries.emplace("load", "10/s");
+    }
 }
 
 }  // namespace review

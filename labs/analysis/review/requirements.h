@@ -56,12 +56,14 @@ struct Requirements {
     enum class Of : std::uint8_t { requests, reads, writes };
     double share = 0.99;
     core::Duration limit{};
-    Of of{};  // `99 % of writes under 5 ms`
+    Of of{};                 // `99 % of writes under 5 ms`
+    std::string endpoint{};  // `99 % of checkout under 1 s`, in lower case.
   };
   struct Survival {
     Disaster disaster{};
     core::Duration within = std::chrono::seconds(10);  // 0: `without errors`.
     bool may_lose_writes = false;                      // `, may lose writes`
+    bool is_of_two_nodes = false;                      // With Disaster::node.
   };
 
   double load = 0, peak = 0;            // Requests per second, of all users together.
@@ -86,5 +88,7 @@ std::span<const RequirementField> requirement_fields();
 
 // Only the load must be given. Throws BadRequirement.
 Requirements parse_requirements(const Entries& entries);
+// Leaves out those that it cannot read, and lists them. A light load stands in for an unreadable one.
+Requirements parse_readable_requirements(Entries entries, std::vector<BadRequirement>& unread);
 
 }  // namespace review

@@ -12,9 +12,8 @@ std::optional<double> Reviewed::score() const {
   return report.cost->total();
 }
 
-Reviewed read_for_review(std::string name, std::string_view text) {
-  Reviewed reviewed{.design = review::read_design(std::move(name), text),
-                    .exercise = advice::exercise_of(text)};
+Reviewed prepare_review(const review::Design& design) {
+  Reviewed reviewed{.design = design, .exercise = advice::exercise_of(design.text)};
   if (reviewed.exercise != nullptr)
     reviewed.broken_rule = advice::broken_rule(*reviewed.exercise, reviewed.design);
   return reviewed;
@@ -64,7 +63,7 @@ std::string mark_estimate(std::string figure, const review::Evidence& run) {
 std::string scale_note(const review::Evidence& run) {
   if (!run.is_estimate()) return "";
   return "An estimate: this run has 1/" +
-         strings::format_general(std::ceil(run.scale * 10) / 10, 9) + " of the load and capacity.";
+         strings::format_general(std::ceil(run.scale * 10) / 10, 9) + " of the required load.";
 }
 
 }  // namespace reports

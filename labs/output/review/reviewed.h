@@ -19,10 +19,10 @@ struct Reviewed {
   std::optional<double> score() const;
 };
 // With an empty report. Throws guide::BadLab.
-Reviewed read_for_review(std::string name, std::string_view text);
+Reviewed prepare_review(const review::Design& design);
 
 inline constexpr std::string_view kEstimateNote =
-    "* An estimate, from a run in which load and capacity were scaled down.";
+    "* An estimate, from a run with only a part of the required load.";
 
 std::string tail_name(const review::Requirements& all);  // p99
 std::string headline(const review::Report& report);      // Meets 4 of 6 requirements
@@ -30,6 +30,6 @@ std::string fix_label(const review::Fix& fix);           // Add 2 nodes to `paym
 std::string exercise_result(const Reviewed& reviewed);   // Empty if it answers none.
 // With the asterisk of kEstimateNote, if that applies.
 std::string mark_estimate(std::string figure, const review::Evidence& run);
-std::string scale_note(const review::Evidence& run);  // Empty if it was not scaled down.
+std::string scale_note(const review::Evidence& run);  // Empty if it has the full load.
 
 }  // namespace reports

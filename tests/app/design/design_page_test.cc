@@ -40,12 +40,15 @@ TEST(DesignReview, EachKindOfFigureOpensItsRunAndLeadsBack) {
   EXPECT_LT(d.view().at, d.view().end) << "at the fault";
 }
 
-TEST(DesignReview, AWrongRequirementIsExplainedAndNothingLooksMet) {
+TEST(DesignReview, AWrongRequirementIsExplainedAndTheOthersAreStillReviewed) {
   Designer d;
   d.open_sample();
   d.fill("field:latency", "250 MB");
   EXPECT_TRUE(d.shows("error:latency"));
-  EXPECT_FALSE(d.shows("verdict:"));
+  EXPECT_TRUE(d.shows("verdict:Latency:not measured"));
+  EXPECT_TRUE(d.shows("verdict:Load:met"));
+  d.fill("field:data", "a lot");
+  EXPECT_TRUE(d.shows("verdict:Load:not measured")) << "it depends on the data";
 }
 
 TEST(DesignForm, AnErrorWaitsForItsFieldAndGoesWhileItIsMended) {
@@ -157,7 +160,8 @@ TEST(DesignReview, EveryExerciseAndSolutionSurvivesTheCanvas) {
     for (const advice::Exercise::Solution& solution : exercise.solutions) {
       const Draft draft = draft_of_design(
           "", review::with_block(exercise.text, review::kSystemBlock, solution.system));
-      const reports::Reviewed read = reports::read_for_review("", lab_text(draft));
+      const reports::Reviewed read =
+          reports::prepare_review(review::read_design("", lab_text(draft)));
       EXPECT_EQ(read.exercise, &exercise);
       EXPECT_EQ(read.broken_rule, "") << exercise.name << ": " << solution.title;
     }

@@ -51,7 +51,8 @@ void DesignWork::restart_tasks() {
 std::shared_ptr<ReviewTask> DesignWork::start_review(const std::string& text,
                                                      bool tries_fixes) const {
   const auto work = [=](const ReviewTask::Publish& publish, const ReviewTask::GoOn& go_on) {
-    auto reviewed = reports::read_for_review("design", library::with_default_requirements(text));
+    auto reviewed = reports::prepare_review(
+        review::read_draft("design", library::with_default_requirements(text)));
     const auto on_progress = [&](const review::Report& report) {
       reviewed.report = report;
       publish(reviewed);
