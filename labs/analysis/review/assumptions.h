@@ -14,11 +14,12 @@ struct Assumptions {
   double node_failures = 6, zone_failures = 1, region_failures = 0.25;
   core::Duration repair_time = std::chrono::hours(1);
   core::Duration warm_up = std::chrono::seconds(1);
-  double simulated_rate = 4000;
+  double simulated_rate = 200'000;
+  core::Duration longest_run = std::chrono::hours(2);
   std::uint32_t search_runs = 24;
   FIELDS(Assumptions, node_price, storage_price, zone_traffic_price, region_traffic_price,
          user_traffic_price, failed_request_price, node_failures, zone_failures, region_failures,
-         repair_time, warm_up, simulated_rate, search_runs)
+         repair_time, warm_up, simulated_rate, longest_run, search_runs)
   static constexpr auto kDeclared = std::array{
       core::Setting{"node_price", "0", "1000000", "$/month",
                     "The price of a medium machine. Other sizes cost more or less, in proportion."},
@@ -38,7 +39,9 @@ struct Assumptions {
       core::Setting{"warm_up", "100ms", "10min", "",
                     "How long caches and autoscalers get before a load is measured."},
       core::Setting{"simulated_rate", "100", "1000000", "/s",
-                    "Higher loads are scaled down to this, and runs with faults to a tenth of it."},
+                    "The highest load that is run. A higher one is only estimated."},
+      core::Setting{"longest_run", "1m", "1000h", "",
+                    "How long a run may wait for a timer, or for a TTL to end."},
       core::Setting{"search_runs", "2", "100000", "runs",
                     "How many runs try to break the consistency."}};
 };

@@ -10,9 +10,7 @@ namespace {
 
 std::string lab_without_steps(const Evidence& evidence) {
   const std::string scaling =
-      evidence.is_estimate()
-          ? " Its load and its capacity are divided by " + core::text(evidence.scale) + "."
-          : "";
+      evidence.is_estimate() ? " It has only a part of the required load." : "";
   return "# " + strings::replace_all(evidence.title, "`", "") + "\n\nA run of a design review." +
          scaling + "\n\n```lab\nseed = " + std::to_string(evidence.seed) + "\nlimit = \"" +
          core::text(evidence.end - core::kStart + std::chrono::seconds(1)) +

@@ -19,7 +19,7 @@ struct Evidence {
   std::vector<std::pair<core::Time, std::string>> commands{};
   core::Time focus{};  // The moment to look at.
   core::Time end{};
-  double scale = 1;  // Load and capacity were divided by this.
+  double scale = 1;  // The required load is this many times the one that was run.
 
   bool empty() const { return system == nullptr; }
   bool is_estimate() const { return scale > 1; }

@@ -54,9 +54,11 @@ Handbook read_handbook() {
   const auto file =
       std::ranges::find(catalog::design_files(), "review.toml", &catalog::LabFile::name);
   const toml::table root = guide::parse_toml(file->text, 1, "review");
-  const TomlView metrics = root["metrics"], users = root["users"], scaling = root["scaling"];
+  const TomlView metrics = root["metrics"], users = root["users"];
   return {.metrics = {.detection = words_in(metrics["detection"])},
           .users = {.read_share = text_in(users["read_share"]),
+                    .key_count = text_in(users["key_count"]),
+                    .value_size = text_in(users["value_size"]),
                     .weights = text_in(users["weights"]),
                     .steady = settings_in(users["steady"]),
                     .own_mix = settings_in(users["own_mix"]),
@@ -68,12 +70,6 @@ Handbook read_handbook() {
                     .contention = list_in(users["contention"], settings_in),
                     .statements = settings_in(users["statements"]),
                     .transactions = settings_in(users["transactions"])},
-          .scaling = {.queue = text_in(scaling["queue"]),
-                      .cache_lifetime = text_in(scaling["cache_lifetime"]),
-                      .divide = words_in(scaling["divide"]),
-                      .multiply = words_in(scaling["multiply"]),
-                      .serial_work = words_in(scaling["serial_work"]),
-                      .connections = words_in(scaling["connections"])},
           .remedies = list_in(root["remedy"], remedy_in)};
 }
 

@@ -42,17 +42,13 @@ struct Handbook {
     std::vector<std::string> detection;
   } metrics;
   struct {
-    std::string read_share, weights;  // A setting, and the prefix of some.
+    std::string read_share, key_count, value_size;  // Settings,
+    std::string weights;                            // and the prefix of some.
     core::SettingValues steady, own_mix, connections, traceable, uncached;
     std::string more_writes, no_more_writes;  // Commands.
     std::vector<core::SettingValues> contention;
     core::SettingValues statements, transactions;
   } users;
-  struct {
-    std::string queue, cache_lifetime;
-    std::vector<std::string> divide, multiply, serial_work;
-    std::vector<std::string> connections;  // Their settings to divide.
-  } scaling;
   std::vector<Remedy> remedies;
 };
 const Handbook& handbook();

@@ -1,9 +1,11 @@
 #include "labs/analysis/review/runs/experiment.h"
 
 #include <limits>
+#include <numeric>
 #include <utility>
 
 #include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/catalog/labs.h"
 
 namespace review {
@@ -24,15 +26,15 @@ double latency_ms(const outcome::Requests& requests, double share) {
 }
 
 outcome::Account make_account(const world::World& world) {
-  return outcome::Account(world.nodes(),
-                          {.max_rows = 1 << 24, .max_latency = std::chrono::seconds(10)});
+  const auto timeout = std::clamp<core::Duration>(
+      longest_deadline(world.system()), std::chrono::seconds(10), std::chrono::minutes(10));
+  return outcome::Account(world.nodes(), {.max_rows = 1 << 24, .max_latency = timeout});
 }
 
 // The world is built from the text, as it will be when the run is shown.
-Experiment::Experiment(Runner& runner, const world::System& system, double scale,
-                       std::uint64_t seed)
+Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_t seed)
     : runner_(runner),
-      evidence_{.system = text_with_users_off(system), .seed = seed, .scale = scale},
+      evidence_{.system = text_with_users_off(system), .seed = seed},
       world_(guide::parse_system_toml(*evidence_.system, catalog::kind_resolver()), seed),
       account_(make_account(world_)) {
   for (const world::Group& group : system.groups)
@@ -42,9 +44,16 @@ Experiment::Experiment(Runner& runner, const world::System& system, double scale
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }
 
+Experiment::Experiment(Runner& runner, const Design& design, double rate)
+    : Experiment(runner,
+                 system_under_load(design, std::min(rate, design.assumptions.simulated_rate))) {
+  evidence_.scale = std::max(1.0, rate / design.assumptions.simulated_rate);
+}
+
 Experiment::Experiment(const Experiment& other)
     : runner_(other.runner_),
       users_(other.users_),
+      pace_(other.pace_),
       evidence_(other.evidence_),
       world_(other.world_),
       account_(other.account_),
@@ -59,12 +68,33 @@ void Experiment::start_users() {
          "=true");
 }
 
-void Experiment::multiply_load(double factor) {
+void Experiment::set_pace(const Pace& pace) {
   for (const std::string& name : users_) {
     const world::Group& users = *system().find(name);
-    const std::string rate(users.kind->descriptor.load.rate);
-    give("set " + name + " " + rate + "=" + core::text(number_of(users, rate) * factor));
+    const core::SettingValues before = settings_for(users, pace_);
+    for (const auto& setting : settings_for(users, pace))
+      if (std::ranges::count(before, setting) == 0)
+        give("set " + name + " " + setting.first + "=" + setting.second);
   }
+  pace_ = pace;
+}
+
+std::vector<double> Experiment::rates() const {
+  std::vector<double> all;
+  for (const std::string& name : users_)
+    for (const auto& [endpoint, own] : request_rates(*system().find(name)))
+      all.push_back(pace_.applied_to(own));
+  return all;
+}
+
+double Experiment::rate() const {
+  const std::vector<double> all = rates();
+  return std::accumulate(all.begin(), all.end(), 0.0);
+}
+
+double Experiment::rarest_rate() const {
+  const std::vector<double> all = rates();
+  return all.empty() ? 0 : std::ranges::min(all);
 }
 
 bool Experiment::give(const std::string& command) try {
@@ -84,22 +114,6 @@ void Experiment::run_for(core::Duration time) try {
   account_.advance_time(now());
 } catch (const world::BadCommand& stuck) {
   throw guide::BadLab(stuck.what());
-}
-
-outcome::Requests Experiment::requests(core::Time from, core::Time until,
-                                       Requirements::Latency::Of of) const {
-  using Of = Requirements::Latency::Of;
-  if (of != Of::reads && of != Of::writes) return account_.requests(from, until);
-  outcome::RequestFilter filter{
-      .endpoints = {std::string(of == Of::writes ? outcome::kWrites : outcome::kReads)}};
-  for (const std::string& endpoint : account_.endpoint_names()) {
-    if (endpoint == outcome::kReads || endpoint == outcome::kWrites) continue;
-    const bool writes = std::ranges::any_of(system().groups, [&](const world::Group& group) {
-      return is_users(group) && is_writing_endpoint(group, endpoint);
-    });
-    if (writes == (of == Of::writes)) filter.endpoints.push_back(endpoint);
-  }
-  return account_.requests(from, until, filter);
 }
 
 Evidence Experiment::evidence(std::string title, core::Time focus) {

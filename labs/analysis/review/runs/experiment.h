@@ -7,6 +7,7 @@
 #include "labs/analysis/review/evidence.h"
 #include "labs/analysis/review/requirements.h"
 #include "labs/analysis/review/runs/detections.h"
+#include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/outcome/account.h"
 #include "labs/engine/world/simulated.h"
 
@@ -16,9 +17,13 @@ using outcome::Usage;
 
 inline double seconds(core::Duration length) { return core::to_ms(length) / 1000; }
 
+inline core::Duration from_seconds(double length) {
+  return std::chrono::ceil<std::chrono::milliseconds>(
+      std::chrono::duration<double>(std::min(length, 1e9)));
+}
 // Of the requests that have ended, in ms. A failed one counts as infinitely slow.
 double latency_ms(const outcome::Requests& requests, double share);
-// A review keeps each request, and gives up on it after ten seconds.
+// A review keeps each request, and waits for it as long as the users do, up to ten minutes.
 outcome::Account make_account(const world::World& world);
 
 struct Cancelled {};
@@ -44,29 +49,38 @@ struct Runner {
 class Experiment {
  public:
   // Runs until leaders are elected, with the users still off. Throws guide::BadLab.
-  Experiment(Runner& runner, const world::System& system, double scale, std::uint64_t seed = 1);
+  Experiment(Runner& runner, const world::System& system, std::uint64_t seed = 1);
+  // With this many requests a second, or else with as many as may be simulated.
+  Experiment(Runner& runner, const Design& design, double rate);
   Experiment(const Experiment& other);
 
   void start_users();
-  void multiply_load(double factor);      // Of the system's own.
+  void set_pace(const Pace& pace);
   bool give(const std::string& command);  // False if it is refused.
   void run_for(core::Duration time);      // Throws Cancelled.
   void add_listener(record::Listener& listener) { world_.add_listener(&listener); }
 
   core::Time now() const { return world_.now(); }
-  double scale() const { return evidence_.scale; }
+  const Pace& pace() const { return pace_; }
+  // Requests per second at that pace: of all kinds together, and of the rarest one.
+  double rate() const;
+  double rarest_rate() const;
   const world::World& world() const { return world_; }
   const world::System& system() const { return world_.system(); }
   const outcome::Account& account() const { return account_; }
   const Detections& detections() const { return detections_; }
   Usage usage() const { return account_.usage(); }
-  outcome::Requests requests(core::Time from, core::Time until,
-                             Requirements::Latency::Of of = {}) const;
+  outcome::Requests requests(core::Time from, core::Time until) const {
+    return account_.requests(from, until);
+  }
   Evidence evidence(std::string title, core::Time focus);
 
  private:
+  std::vector<double> rates() const;
+
   Runner& runner_;
   std::vector<std::string> users_;  // The groups that were active.
+  Pace pace_;
   Evidence evidence_;
   world::SimulatedWorld world_;
   outcome::Account account_;

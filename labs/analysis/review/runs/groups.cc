@@ -18,9 +18,7 @@ bool is_active(const world::Group& group) {
   return core::parse(setting_of(group, group.kind->descriptor.load.active), active) && active;
 }
 
-bool is_cache(const world::Group& group) {
-  return !is_users(group) && group.kind->load_model(group.settings, group.count).cache;
-}
+bool is_cache(const world::Group& group) { return !is_users(group) && group.contract.has_cache; }
 
 bool holds_data(const world::Group& group) {
   return group.contract.offer.is_store() &&
@@ -91,9 +89,17 @@ std::string setting_of(const world::Group& group, std::string_view setting) {
 }
 
 double number_of(const world::Group& group, std::string_view setting) {
+  const std::string text = setting_of(group, setting);
+  if (std::uint64_t count = 0; core::parse(text, count)) return static_cast<double>(count);  // 5MB
   double number = 0;
-  core::parse(setting_of(group, setting), number);
+  core::parse(text, number);
   return number;
+}
+
+core::Duration service_time(const world::Group& group) {
+  core::Distribution time;
+  core::parse(setting_of(group, group.kind->descriptor.workers.time), time);
+  return time.mean();
 }
 
 bool change_settings(world::Group& group, const core::SettingValues& settings,
@@ -122,7 +128,11 @@ void change_actions(world::Group& group, const std::function<void(handlers::Acti
 }
 
 world::MachineSpec machine_to_buy(const world::MachineSpec& machine) {
-  return machine.cores == 0 ? world::MachineSpec{} : machine;
+  if (machine.cores > 0) return machine;
+  core::SettingValues kept = machine.changes();
+  std::erase_if(
+      kept, [](const auto& change) { return change.first == "size" || change.first == "cores"; });
+  return world::MachineSpec{}.with(kept);
 }
 
 }  // namespace review

@@ -33,6 +33,8 @@ std::set<std::string> stores_behind(const world::System& system, const world::Gr
 // Its default if it is not set; empty or 0 if the kind has no such setting.
 std::string setting_of(const world::Group& group, std::string_view setting);
 double number_of(const world::Group& group, std::string_view setting);
+// The mean CPU time of a request, if the kind has workers.
+core::Duration service_time(const world::Group& group);
 // Skips the settings that the kind does not take, and returns whether any other has changed.
 bool change_settings(world::Group& group, const core::SettingValues& settings,
                      const std::string& prefix = "");

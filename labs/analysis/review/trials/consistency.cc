@@ -6,7 +6,7 @@
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/review/handbook.h"
 #include "labs/analysis/review/runs/ledger.h"
-#include "labs/analysis/review/runs/scaling.h"
+#include "labs/analysis/review/runs/workload.h"
 #include "labs/analysis/review/trials/faults.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -30,7 +30,7 @@ struct Episode {
 // Throws guide::BadLab if transactions are needed, and the system has none.
 world::System contended_system(const Design& design, std::uint64_t seed) {
   const auto& known = handbook().users;
-  world::System system = with_visible_accesses(system_under_load(design, 1, 1));
+  world::System system = with_visible_accesses(system_under_load(design, 1));
   system.judge = design.system.judge;
   for (world::Group& users : system.groups) {
     if (!is_active(users)) continue;
@@ -256,7 +256,7 @@ ConsistencyResult try_episodes(Experiment experiment, Promise promise,
 
 // The first seed has no faults.
 ConsistencyResult try_seed(Runner& runner, const Design& design, std::uint64_t seed, bool shrinks) {
-  const Experiment start(runner, contended_system(design, seed), 1, seed);
+  const Experiment start(runner, contended_system(design, seed), seed);
   const Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
   const core::Duration length = spans_regions(start.system()) ? 16s : 5s;
   const std::vector<Episode> episodes =

@@ -9,16 +9,11 @@ namespace {
 
 constexpr double kHoursInMonth = 730, kGigabyte = 1e9;
 
-// The stores share the required data equally, unless they hold more already.
 double stored_bytes(const Design& design) {
-  double stores = 0, copies = 0, held = 0;
-  for (const world::Group& group : design.system.groups) {
-    if (!holds_data(group) || is_cache(group)) continue;
-    ++stores;
+  double held = 0;
+  for (const world::Group& group : system_with_data(design).groups)
     held += static_cast<double>(group.data) * group.copies();
-    copies += group.copies();
-  }
-  return std::max(held, design.requirements.data_bytes * (stores > 0 ? copies / stores : 1));
+  return std::max(held, design.requirements.data_bytes);
 }
 
 }  // namespace

@@ -3,22 +3,26 @@
 #include <cmath>
 
 #include "labs/analysis/review/runs/groups.h"
-#include "labs/analysis/review/runs/scaling.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
 
 namespace review {
 namespace {
 
 using namespace std::chrono_literals;
 
-// Enough to have 20 requests beyond the percentile, or five if only some are timed.
-double requests_needed(const Requirements& requirements) {
-  using Of = Requirements::Latency::Of;
-  const auto latency = requirements.latency.value_or(Requirements::Latency{});
-  const double writes = requirements.write_share.value_or(0.1);
-  const double timed = latency.of == Of::writes ? writes : latency.of == Of::reads ? 1 - writes : 1;
-  return std::max(
-      {2000.0, 20 / (1 - latency.share), std::min(200'000.0, 5 / (1 - latency.share) / timed)});
+// So many requests take about a second to simulate.
+constexpr double kAffordableRequests = 30'000;
+
+// To have that many beyond the percentile.
+double requests_for(const Design& design, double beyond) {
+  const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
+  return beyond / std::min(kMaxFailedShare, 1 - share);
+}
+
+Effort curve_effort(const Design& design) {
+  return {.requests = requests_for(design, 20), .events = kBriefEffort.events};
 }
 
 bool is_good(const LoadPoint& point, const Design& design) {
@@ -26,79 +30,154 @@ bool is_good(const LoadPoint& point, const Design& design) {
   return point.holds && (!latency || point.tail_ms <= core::to_ms(latency->limit));
 }
 
-core::Duration from_seconds(double length) {
-  return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(length));
+bool has_caches(const world::System& system) {
+  return std::ranges::any_of(system.groups, is_cache);
 }
 
-// The full load on an empty cache could bring the store down for good.
-void ramp_up(Experiment& experiment, core::Duration stage) {
-  for (const double share : {0.25, 0.5}) {
-    experiment.multiply_load(share);
-    experiment.run_for(stage);
-  }
-  experiment.multiply_load(1);
-  experiment.run_for(stage / 2);
+core::Duration affordable_time(const Experiment& experiment) {
+  return from_seconds(kAffordableRequests / experiment.rate());
 }
 
-void await_answers(Experiment& experiment, core::Duration step) {
-  for (const core::Time until = experiment.now(); experiment.account().settled_until() < until;)
-    experiment.run_for(step);
-}
-
-// Scaling makes requests slower. But to time them, a load that is known to hold need last only a few
-// times as long as they take, and so can be simulated at a far higher rate. Such a burst meets colder
-// caches, so it errs on the slow side too, and counts only if it is faster. Returns whether it is.
-bool time_with_less_scaling(Runner& runner, const Design& design, LoadPoint& point) {
-  const double needed = requests_needed(design.requirements), shortest = 2 * point.tail_ms / 1000;
-  const double scale =
-      scale_for(point.rate, std::max(needed, 3 * design.assumptions.simulated_rate) / shortest);
-  if (scale >= point.run.scale) return false;
-  const core::Duration length = from_seconds(std::max(shortest, needed * scale / point.rate));
-  Experiment burst(runner, system_under_load(design, point.rate, scale), scale);
-  // Client libraries find their leaders first.
-  burst.multiply_load(std::min(1.0, 200 * scale / point.rate));
-  burst.start_users();
-  burst.run_for(2s);
-  burst.multiply_load(1);
-  burst.run_for(2 * length);
-  const core::Time until = burst.now();
-  burst.run_for(length / 2);
-  burst.give("load off");
-  await_answers(burst, length);
-  const auto latency = design.requirements.latency.value_or(Requirements::Latency{});
-  const outcome::Requests timed = burst.requests(until - length, until, latency.of);
-  if (latency_ms(timed, latency.share) >= point.tail_ms) return false;
-  point.median_ms = latency_ms(timed, 0.5);
-  point.tail_ms = latency_ms(timed, latency.share);
-  point.run = burst.evidence("A burst of " + wording::rate(point.rate), until);
-  return true;
-}
-
-LoadResult measure_load(Runner& runner, const Design& design, double rate, double scale) {
-  Experiment experiment(runner, system_under_load(design, rate, scale), scale);
-  LoadResult result =
-      measure_when_warm(experiment, design, rate, requests_needed(design.requirements));
-  while (result.point.holds && time_with_less_scaling(runner, design, result.point)) {}
-  return result;
-}
-
-// A queue that no worker shows, such as that of a client library, shows in the latency.
-bool falls_behind(const Experiment& experiment, core::Time from, core::Duration length) {
-  const double early = latency_ms(experiment.requests(from, from + length / 4), 0.5);
-  const double late = latency_ms(experiment.requests(from + length * 3 / 4, from + length), 0.25);
-  return late > early + 0.05 * core::to_ms(length);
-}
-
-std::string group_over_its_limit(const world::System& system, const Usage& usage) {
-  for (const world::Group& group : system.groups) {
-    const auto service = group.kind->load_model(group.settings, group.count).service;
-    if (!service || service->rate_limit == 0) continue;
-    for (const core::NodeId node : nodes_of(system, group.name))
-      if (usage.nodes[node].answers > service->rate_limit * seconds(usage.length))
-        return group.name;
-  }
+std::string group_over_its_limit(const world::System& system, const outcome::Outcome& outcome) {
+  for (const outcome::NodeLoad& node : outcome.nodes)
+    if (const double limit = system.find(node.group)->contract.max_rate;
+        limit > 0 && outcome.per_second(node.answered) > limit)
+      return node.group;
   return "";
 }
+
+// --- The steady state.
+
+core::Duration first_window(const Experiment& experiment, double requests) {
+  // With few requests for each node, one of many would look saturated by chance.
+  for (const world::Group& group : experiment.system().groups)
+    requests = std::max(requests, 100.0 * static_cast<double>(group.count));
+  const double shortest = experiment.account().subscriptions().empty() ? 1 : 2;
+  return std::max(from_seconds(std::clamp(requests / experiment.rate(), shortest, 300.0)),
+                  std::min(5 * longest_work(experiment.system()), affordable_time(experiment)));
+}
+
+bool fails_for_certain(const LoadResult& load) {
+  return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows();
+}
+
+// As while a cache fills, or after a late first election.
+bool is_improving(const LoadResult& before, const LoadResult& now) {
+  return now.outcome.all.failed_share() < 0.9 * before.outcome.all.failed_share() ||
+         now.busiest.utilization < 0.9 * before.busiest.utilization - 0.01 ||
+         (has_caches(now.system) && now.tail.ms < 0.9 * before.tail.ms);
+}
+
+// A queue forgets its past after about 1 / (1 - utilization)^2 requests (Whitt, Planning Queueing
+// Simulations, 1989). A percentile that still moves after thousands of those lies in a gap between two
+// kinds of requests, and will never settle.
+bool has_precise_tail(const LoadResult& load) {
+  const double idle = std::max(1 - load.busiest.utilization, 1 - kSaturated);
+  const double memories = static_cast<double>(load.outcome.all.ended()) * idle * idle;
+  return memories > 5000 || (memories > 500 && load.tail.relative_error < 0.045);
+}
+
+bool is_stable(const LoadResult& load, const Effort& effort) {
+  using Direction = QueueTrend::Direction;
+  if (!load.point.holds || !load.failures.is_certain) return false;
+  if (!effort.is_precise) return load.queue.direction <= Direction::shrinking;
+  return load.queue.direction == Direction::steady && load.tail.is_certain &&
+         has_precise_tail(load);
+}
+
+// --- What the steady state may have missed.
+
+// Keeps the figures of the steady state, unless this stretch is worse.
+void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
+  stretch.point.rate = all.point.rate;
+  stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
+  stretch.usage = all.usage;
+  if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
+    all = std::move(stretch);
+}
+
+// They are made more frequent, under the full load. If that is what overloads the system, they keep their
+// rate, and the others become as rare.
+void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all) {
+  const double needed = requests_for(design, 3), rarest = warm.rarest_rate();
+  if (rarest * seconds(all.usage.length) >= needed) return;
+  const auto measure_at = [&](const Pace& pace, double requests) {
+    Experiment experiment = warm;
+    experiment.set_pace(pace);
+    const double length =
+        std::min(requests / experiment.rarest_rate(), seconds(design.assumptions.longest_run));
+    return measure_until_stable(experiment, design,
+                                {.requests = length * experiment.rate(),
+                                 .events = kBriefEffort.events,
+                                 .shortest = from_seconds(length)});
+  };
+  const double floor = needed / std::clamp(seconds(affordable_time(warm)) / 2, 2.0, 300.0);
+  LoadResult rare = measure_at({.floor = floor}, needed);
+  const bool is_own_doing =
+      !rare.point.holds || rare.busiest.utilization > all.busiest.utilization + 0.1;
+  if (floor > rarest && !is_good(rare.point, design) && is_own_doing) {
+    const double slow = std::max(rarest, 1 / 60.0);
+    rare = measure_at({.floor = slow, .ceiling = std::max(slow, 1.0)},
+                      std::clamp(600 * slow, 20.0, needed));
+    rare.depends_on_rate = false;
+  }
+  rare.occasion = all.occasion;
+  if (design.requirements.latency && rare.point.holds && all.tail.samples < rare.tail.samples) {
+    // The steady state has timed too few of them for its figure to count.
+    if (rare.tail.ms > all.tail.ms || !all.tail.is_certain || rare.tail.name != all.tail.name)
+      all.set_tail(rare);
+  } else {
+    add_stretch(all, std::move(rare), design);
+  }
+}
+
+// Under the full load, for one period or else for as long as the longest job takes.
+void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
+                LoadResult& all) {
+  for (const Period& timer : timers_of(experiment.system())) {
+    if (timer.length <= all.usage.length || timer.length > design.assumptions.longest_run) continue;
+    if (!all.point.holds) return;
+    const core::Duration wait = timer.length - (experiment.now() - core::kStart) % timer.length;
+    const core::Time due = experiment.now() + wait;
+    if (wait > warm_time) {
+      slow_down_for(experiment, wait - warm_time);
+      experiment.run_for(wait - warm_time);
+      experiment.set_pace({});
+      warm_up(experiment, design);
+    }
+    experiment.run_for(std::max(due - experiment.now(), core::Duration{}));
+    const core::Duration job = 2s + 2 * longest_work(experiment.system());
+    LoadResult during = measure_window(
+        experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
+    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
+    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
+    add_stretch(all, std::move(during), design);
+  }
+}
+
+// Caches are colder under a light load, so this stretch says nothing about latency.
+void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) {
+  const core::Duration horizon =
+      std::min(horizon_of(experiment.system()).length, design.assumptions.longest_run);
+  if (horizon <= all.usage.length) return;
+  slow_down_for(experiment, horizon);
+  LoadResult later = measure_window(experiment, design, horizon * 11 / 10 + 2s);
+  if (!fails_for_certain(later)) return;
+  later.occasion = "Over " + wording::time(experiment.now() - core::kStart) + " under a light load";
+  later.depends_on_rate = false;
+  add_stretch(all, std::move(later), design);
+}
+
+LoadResult measure_with_timers(Experiment& experiment, const Design& design, const Effort& effort) {
+  const core::Time began = experiment.now();
+  warm_up(experiment, design);
+  const core::Duration least = experiment.now() - began;
+  LoadResult all = measure_until_stable(experiment, design, effort);
+  add_timers(experiment, design, has_caches(all.system) ? all.outcome.from - began : least, all);
+  return all;
+}
+
+// --- The knee.
 
 double round_rate(double rate) {
   double unit = 1;
@@ -121,109 +200,128 @@ std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
 
 }  // namespace
 
-Busiest busiest_of(const world::System& system, const Usage& usage) {
-  Busiest busiest;
-  for (const core::NodeId node : servers_of(system))
-    if (usage.utilization(node) > busiest.utilization || busiest.group.empty())
-      busiest = {.group = group_of(system, node).name, .utilization = usage.utilization(node)};
-  const Nodes nodes = nodes_of(system, busiest.group);
-  for (const core::NodeId node : nodes)
-    busiest.group_utilization += usage.utilization(node) / static_cast<double>(nodes.size());
-  return busiest;
+void LoadResult::set_tail(const LoadResult& other) {
+  tail = other.tail;
+  point.median_ms = tail.median_ms;
+  point.tail_ms = tail.ms;
+  point.run = other.point.run;
 }
 
-LoadResult measure_window(Experiment& experiment, const Design& design, double rate,
-                          double requests) {
-  // With few requests for each node, one of many would look saturated by chance.
-  for (const world::Group& group : design.system.groups)
-    requests = std::max(requests, 150.0 * static_cast<double>(group.count));
-  const core::Duration length =
-      from_seconds(std::clamp(requests * experiment.scale() / rate, 1.0, 1200.0));
+LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
   const core::Time from = experiment.now(), until = from + length;
   const Usage before = experiment.usage();
   experiment.run_for(length);
-  LoadResult result{.usage = experiment.usage().since(before), .system = experiment.system()};
-  await_answers(experiment, 50ms);
-  result.requests = experiment.requests(from, until);
-  if (result.requests.ended() == 0)
+  LoadResult load{.occasion = "At " + wording::rate(experiment.rate()),
+                  .usage = experiment.usage().since(before),
+                  .system = experiment.system()};
+  while (experiment.account().settled_until() < until) experiment.run_for(50ms);
+  load.outcome = experiment.account().between(from, until);
+  if (experiment.account().endpoint_names().empty() && experiment.rate() * seconds(length) > 20)
     throw guide::BadLab(
         "The users send nothing that a review can time. Let them get, put or call an endpoint.");
 
-  const Requirements::Latency latency =
-      design.requirements.latency.value_or(Requirements::Latency{});
-  const outcome::Requests timed = experiment.requests(from, until, latency.of);
-  const Busiest busiest = busiest_of(result.system, result.usage);
-  const double failed = result.requests.failed_share();
-  result.over_limit = group_over_its_limit(result.system, result.usage);
-  result.latency_samples = timed.ended();
-  result.point = {.rate = rate,
-                  .served = rate * (1 - failed),
-                  .median_ms = latency_ms(timed, 0.5),
-                  .tail_ms = latency_ms(timed, latency.share),
-                  .holds = failed < kMaxFailedShare && result.over_limit.empty() &&
-                           busiest.utilization < kSaturated &&
-                           !falls_behind(experiment, from, length),
-                  .busiest = busiest.group,
-                  .utilization = busiest.utilization,
-                  .run = experiment.evidence("A load of " + wording::rate(rate), until)};
-  result.point.load_run = result.point.run;
-  return result;
+  load.failures = worst_failures(load.outcome);
+  load.tail = slowest_tail(experiment, load.outcome, design.requirements);
+  load.queue = worst_trend(experiment, load.outcome);
+  load.busiest = busiest_of(load.system, load.outcome);
+  load.over_limit = group_over_its_limit(load.system, load.outcome);
+  load.point = {.rate = experiment.rate(),
+                .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
+                .median_ms = load.tail.median_ms,
+                .tail_ms = load.tail.ms,
+                .holds = !load.failures.are_too_many() && load.over_limit.empty() &&
+                         load.busiest.utilization < kSaturated &&
+                         load.queue.direction < QueueTrend::Direction::rising,
+                .busiest = load.busiest.group,
+                .utilization = load.busiest.utilization,
+                .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
+  load.point.load_run = load.point.run;
+  return load;
 }
 
-LoadResult measure_when_warm(Experiment& experiment, const Design& design, double rate,
-                             double requests) {
-  const bool has_cache = std::ranges::any_of(design.system.groups, is_cache);
-  experiment.start_users();
-  if (has_cache)
-    ramp_up(experiment, from_seconds(experiment.scale() * std::min(3.0, 2 * requests / rate)));
-  experiment.run_for(design.assumptions.warm_up + (spans_regions(experiment.system()) ? 2s : 0s));
-  LoadResult result = measure_window(experiment, design, rate, requests);
-  for (int windows = 1; windows < 8; ++windows) {
-    const double failed = result.requests.failed_share(), busy = result.point.utilization;
-    // Failures without overload may be those of a late first election.
-    const bool may_improve =
-        has_cache ? !is_good(result.point, design) || failed > 0 : failed > 0 && busy < kSaturated;
-    if (!may_improve) break;
-    result = measure_window(experiment, design, rate, requests);
-    if (result.requests.failed_share() >= 0.9 * failed && result.point.utilization >= 0.9 * busy)
-      break;
+LoadResult measure_until_stable(Experiment& experiment, const Design& design,
+                                const Effort& effort) {
+  const std::uint64_t last_event = experiment.world().event_count() + effort.events;
+  core::Duration length = std::max(first_window(experiment, effort.requests), effort.shortest);
+  std::optional<LoadResult> before;
+  for (;;) {
+    LoadResult now = measure_window(experiment, design, length);
+    const bool may_warm = has_caches(now.system);
+    const bool has_settled = before ? !is_improving(*before, now) : !may_warm;
+    const bool fails = fails_for_certain(now);
+    if (fails && has_settled &&
+        (before ? fails_for_certain(*before) : now.busiest.utilization >= kSaturated))
+      return now;
+    const bool is_flawless = is_good(now.point, design) && now.outcome.all.failed == 0;
+    if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
+    if (before && (experiment.world().event_count() > last_event ||
+                   length > 8 * design.assumptions.longest_run))
+      return now;
+    if (!fails || (before && may_warm)) length *= 2;
+    before = std::move(now);
   }
-  return result;
+}
+
+void warm_up(Experiment& experiment, const Design& design) {
+  experiment.start_users();
+  // The full load on an empty cache could bring the store down for good.
+  if (has_caches(experiment.system())) {
+    const Pace full = experiment.pace();
+    const core::Duration stage = from_seconds(std::clamp(4000 / experiment.rate(), 0.5, 3.0));
+    for (const double share : {0.25, 0.5, 1.0}) {
+      experiment.set_pace({.factor = share * full.factor, .floor = share * full.floor});
+      experiment.run_for(stage);
+    }
+  }
+  experiment.run_for(
+      design.assumptions.warm_up + (spans_regions(experiment.system()) ? 2s : 0s) +
+      std::min(3 * longest_work(experiment.system()), 10 * affordable_time(experiment)));
+}
+
+void slow_down_for(Experiment& experiment, core::Duration length) {
+  constexpr double kRequestsOfEachKind = 400;
+  experiment.set_pace({.floor = experiment.pace().floor,
+                       .ceiling = std::max(0.5, kRequestsOfEachKind / seconds(length))});
 }
 
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
-  double scale = scale_for(rate, design.assumptions.simulated_rate);
-  LoadResult result = measure_load(runner, design, rate, scale);
-  for (int again = 0; again < 2 && scale > 1; ++again) {
-    const bool is_overloaded =
-        busiest_of(result.system, result.usage).group_utilization >= kSaturated;
-    if (is_good(result.point, design) || is_overloaded || !result.point.run.is_estimate()) break;
-    const double tail_ms = result.point.tail_ms;
-    scale = std::max(1.0, scale / 4);
-    result = measure_load(runner, design, rate, scale);
-    if (result.point.tail_ms >= 0.8 * tail_ms) break;
-  }
-  return result;
+  Experiment experiment(runner, design, rate);
+  LoadResult all = measure_with_timers(experiment, design,
+                                       {.requests = requests_for(design, 20),
+                                        .events = 40'000'000,
+                                        .is_precise = design.requirements.latency.has_value()});
+  all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
+  if (all.point.holds) add_rare_requests(experiment, design, all);
+  if (all.point.holds) add_horizon(experiment, design, all);
+  return all;
+}
+
+LoadResult measure_briefly(Runner& runner, const Design& design, double rate) {
+  Experiment experiment(runner, design, rate);
+  warm_up(experiment, design);
+  return measure_until_stable(experiment, design, curve_effort(design));
 }
 
 std::vector<LoadPoint> measure_curve(Runner& runner, const Design& design,
                                      const std::vector<double>& rates) {
   return runner.map(rates, [&](double rate) {
-    return measure_load(runner, design, rate, scale_for(rate, design.assumptions.simulated_rate))
-        .point;
+    Experiment experiment(runner, design, rate);
+    return measure_with_timers(experiment, design, curve_effort(design)).point;
   });
 }
 
 void find_knee(Runner& runner, const Design& design, LoadTest& test) {
   std::vector<LoadPoint>& curve = test.curve;
+  // A knee far beyond the requirement takes long to find, and decides nothing.
   const double ceiling =
-      std::max(4 * kMaxScale * design.assumptions.simulated_rate, 1.5 * design.requirements.peak);
+      std::min(design.assumptions.simulated_rate, std::max(10'000.0, 4 * design.requirements.peak));
   const auto add = [&](std::vector<double> rates, double nearest) {
-    std::ranges::transform(rates, rates.begin(), round_rate);
+    for (double& rate : rates) rate = std::min(round_rate(rate), ceiling);
+    rates.erase(std::unique(rates.begin(), rates.end()), rates.end());
     std::erase_if(rates, [&](double rate) {
-      return rate > ceiling || std::ranges::any_of(curve, [&](const LoadPoint& known) {
-               return std::abs(known.rate - rate) < nearest * rate;
-             });
+      return std::ranges::any_of(curve, [&](const LoadPoint& known) {
+        return std::abs(known.rate - rate) < nearest * rate;
+      });
     });
     std::ranges::move(measure_curve(runner, design, rates), std::back_inserter(curve));
     std::ranges::stable_sort(curve, {}, &LoadPoint::rate);
@@ -235,7 +333,7 @@ void find_knee(Runner& runner, const Design& design, LoadTest& test) {
     const LoadPoint* const good = first_bad == curve.begin() ? nullptr : &first_bad[-1];
     test.knee = good != nullptr ? good->rate : 0;
     test.saturates = bad != nullptr && bad->utilization >= 0.85 ? bad->busiest : "";
-    const bool is_broken = good == nullptr && test.saturates.empty() && round > 0;
+    const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
     if (round == 7 || is_broken || !add(next_rates(good, bad), 0.02)) break;
   }
   if (test.knee > 0) add({0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12);

@@ -1,40 +1,50 @@
-// Load tests. Each rate gets a run of its own, with users who do not wait for each other.
+// Load tests. Each rate gets a run of its own, in full, with users who do not wait for each other. The
+// run is measured in windows of growing length until its figures are stable. It then goes on to what such
+// a window may have missed: rare requests, timers, and whatever expires.
 #pragma once
-#include "labs/analysis/review/design.h"
 #include "labs/analysis/review/report.h"
-#include "labs/analysis/review/runs/experiment.h"
+#include "labs/analysis/review/runs/stretch.h"
 
 namespace review {
 
-inline constexpr double kSaturated = 0.98, kNearlyFull = 0.9;  // Utilization.
-inline constexpr double kMaxFailedShare = 0.01;
-
-// The group of the busiest node.
-struct Busiest {
-  std::string group{};
-  double utilization = 0;
-  double group_utilization = 0;  // The mean of its nodes.
-};
-Busiest busiest_of(const world::System& system, const Usage& usage);
-
 struct LoadResult {
   LoadPoint point{};
-  outcome::Requests requests{};
-  std::size_t latency_samples = 0;  // Of the requests that the tail is about.
-  std::string
-      over_limit{};  // A group that admits more than its rate limit, until its burst is used up.
+  std::string occasion{};  // Begins a sentence: "At 500/s".
+  outcome::Outcome outcome{};
+  Failures failures{};
+  Tail tail{};
+  QueueTrend queue{};
+  Busiest busiest{};
+  // A group that admits more than its rate limit, until its burst is used up.
+  std::string over_limit{};
   Usage usage{};
-  world::System system{};  // As it ran.
+  world::System system{};       // As it ran.
+  bool depends_on_rate = true;  // Otherwise it would fail under a light load too.
+
+  void set_tail(const LoadResult& other);
 };
 
-// Lets the users send about that many requests, and waits for the answers.
-LoadResult measure_window(Experiment& experiment, const Design& design, double rate,
-                          double requests);
-// Warms the system up first, and goes on while a cache that fills makes it better.
-LoadResult measure_when_warm(Experiment& experiment, const Design& design, double rate,
-                             double requests);
-// For a verdict: if scaling may be to blame for a bad result, it is measured again with less.
+// How long to go on while the figures are not stable.
+struct Effort {
+  double requests = 0;        // In the first window.
+  std::uint64_t events = 0;   // No further window begins after this many.
+  bool is_precise = false;    // The tail must be known within about a tenth.
+  core::Duration shortest{};  // For the first window.
+};
+inline constexpr Effort kBriefEffort{.requests = 500, .events = 2'000'000};
+
+// Runs for that long, and then waits for the answers.
+LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length);
+LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);
+// Starts the users, at the experiment's pace.
+void warm_up(Experiment& experiment, const Design& design);
+// To a load that is cheap to simulate for that long, and still has every kind of request.
+void slow_down_for(Experiment& experiment, core::Duration length);
+
+// For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);
+// Only the steady state, and no more precisely than it takes to tell whether it holds.
+LoadResult measure_briefly(Runner& runner, const Design& design, double rate);
 
 // Adds points to the curve until the knee lies between two near ones.
 void find_knee(Runner& runner, const Design& design, LoadTest& test);

@@ -13,7 +13,7 @@ Design with_its_requirements(std::string_view sound, std::string_view system) {
                     {"survive", "the loss of one zone"},
                     {"consistency", sound == kOrders ? "read your own writes" : "eventual"}},
                    {{"search_runs", "6"},
-                    {"simulated_rate", "2000"},
+
                     {"node_failures", "0"},
                     {"zone_failures", "0"}});
 }

@@ -159,12 +159,12 @@ TEST(Review, TheHandbookNamesOnlyWhatExists) {
                              &(kind->library ? kind->library : kind)->settings})
       for (const core::SettingInfo& setting : *list) known.insert(setting.name);
   }
-  const auto& [metrics, users, scaling, remedies] = handbook();
+  const auto& [metrics, users, remedies] = handbook();
   std::vector<core::SettingValues> settings = users.contention;
   settings.insert(settings.end(), {users.steady, users.own_mix, users.connections, users.traceable,
                                    users.uncached, users.statements, users.transactions});
   std::vector<std::vector<std::string>> names{
-      scaling.divide, scaling.multiply, scaling.connections, {users.read_share}, {scaling.queue}};
+      {users.read_share, users.key_count, users.value_size}};
   for (const Remedy& remedy : remedies) {
     settings.insert(settings.end(), {remedy.settings, remedy.callers});
     names.insert(names.end(), {remedy.kinds, {remedy.kind}});
@@ -222,38 +222,6 @@ std::vector<Miss> misses() {
 }
 INSTANTIATE_TEST_SUITE_P(Each, ReviewFix, testing::ValuesIn(misses()),
                          testing::PrintToStringParamName());
-
-class ReviewScaling : public testing::TestWithParam<const char*> {};
-
-TEST_P(ReviewScaling, AgreesWithFullRunsWithinAFifth) {
-  const std::string text =
-      with_entries(catalog::load_lab(GetParam()).text, kRequirementsBlock, {{"load", "400/s"}});
-  Design design = read_design("scaled", text);
-  design.assumptions.simulated_rate = 1e6;
-  const LoadTest full = run_load_test(design);
-  design.requirements.load = design.requirements.peak = 0.4 * full.knee;
-  const Report at_full = quick_review(design);
-  design.assumptions.simulated_rate = full.knee / 8;
-  const LoadTest scaled = run_load_test(design);
-  const Report at_scale = quick_review(design);
-
-  EXPECT_NEAR(scaled.knee / full.knee, 1, 0.2);
-  EXPECT_TRUE(scaled.saturates == full.saturates || full.saturates.empty());
-  const LoadPoint &real = at_full.load.curve[0], &estimate = at_scale.load.curve[0];
-  EXPECT_TRUE(estimate.load_run.is_estimate() && !real.load_run.is_estimate());
-  // Under less load, a replicated log has smaller batches, and so looks busier than it is.
-  EXPECT_GT(estimate.utilization / real.utilization, 0.8);
-  EXPECT_LT(estimate.utilization / real.utilization,
-            design.system.find(real.busiest)->kind->works ? 1.2 : 1.5);
-  EXPECT_NEAR(estimate.tail_ms / real.tail_ms, 1, 0.2);
-  EXPECT_NEAR(at_scale.cost->traffic / at_full.cost->traffic, 1, 0.2);
-}
-INSTANTIATE_TEST_SUITE_P(Each, ReviewScaling,
-                         testing::Values("shop", "web-shop", "sharded-store", "raft-cluster",
-                                         "url-shortener"),
-                         [](const auto& test) {
-                           return strings::replace_all(test.param, "-", "_");
-                         });
 
 }  // namespace
 }  // namespace review

@@ -1,0 +1,77 @@
+#include "labs/analysis/review/runs/periods.h"
+
+#include "labs/analysis/review/runs/groups.h"
+#include "mechanisms/interfaces/endpoint/route.h"
+
+namespace review {
+namespace {
+
+core::Duration duration_of(const world::Group& group, std::string_view setting) {
+  core::Duration length{};
+  core::parse(setting_of(group, setting), length);
+  return length;
+}
+
+std::vector<Period> lifetimes_in(const world::Group& group) {
+  std::vector<Period> periods;
+  for (const core::SettingInfo& setting : group.kind->settings) {
+    // Users have the settings of a cache even while it is off.
+    const bool is_unused = is_users(group) && !group.contract.has_cache &&
+                           setting_of(group, setting.name) == setting.initial;
+    if (setting.is_period && !is_unused)
+      periods.push_back({group.name, setting.name, duration_of(group, setting.name)});
+  }
+  for (const auto& [name, text] : group.settings)
+    if (routes::Route route;
+        name.starts_with(routes::kSettingPrefix) && parse_route(text, route).empty())
+      periods.push_back({group.name, name, route.cache});
+  return periods;
+}
+
+}  // namespace
+
+std::vector<Period> timers_of(const world::System& system) {
+  std::vector<Period> timers;
+  for (const world::Group& group : system.groups)
+    for (const auto& [name, steps] : group.settings) {
+      if (!name.starts_with(handlers::kSettingPrefix)) continue;
+      const auto trigger = handlers::parse_trigger(name.substr(handlers::kSettingPrefix.size()));
+      if (trigger && trigger->type == handlers::Trigger::Type::timer)
+        timers.push_back({group.name, name, trigger->period});
+    }
+  std::ranges::stable_sort(timers, {}, &Period::length);
+  return timers;
+}
+
+// Within a group, one time may begin when another ends, as that for serving a stale value does.
+Period horizon_of(const world::System& system) {
+  std::vector<Period> horizons = timers_of(system);
+  for (const world::Group& group : system.groups) {
+    const std::vector<Period> lifetimes = lifetimes_in(group);
+    if (lifetimes.empty()) continue;
+    Period& all = horizons.emplace_back(std::ranges::max(lifetimes, {}, &Period::length));
+    all.length = {};
+    for (const Period& lifetime : lifetimes) all.length += lifetime.length;
+  }
+  return horizons.empty() ? Period{} : std::ranges::max(horizons, {}, &Period::length);
+}
+
+core::Duration longest_work(world::System system) {
+  core::Duration longest{};
+  for (world::Group& group : system.groups) {
+    longest = std::max(longest, service_time(group));
+    change_actions(group, [&](const handlers::Action& action) {
+      if (action.is_work()) longest = std::max(longest, action.work_time().mean());
+    });
+  }
+  return longest;
+}
+
+core::Duration longest_deadline(const world::System& system) {
+  core::Duration longest{};
+  for (const world::Group& group : system.groups)
+    longest = std::max(longest, duration_of(group, group.kind->descriptor.load.deadline));
+  return longest;
+}
+
+}  // namespace review

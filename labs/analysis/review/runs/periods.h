@@ -1,0 +1,23 @@
+// The times that a system's settings declare. A trial that is shorter than these proves little: a cache
+// hides a dead store until its values expire, and a nightly job hurts nobody during the day.
+#pragma once
+#include "labs/engine/world/system.h"
+
+namespace review {
+
+struct Period {
+  std::string group{}, setting{};
+  core::Duration length{};
+};
+
+// The handlers that run at multiples of their period, the shortest first.
+std::vector<Period> timers_of(const world::System& system);
+// By then every timer has run, and every TTL, lease and credential has expired once. It is named after
+// the setting that adds most to it.
+Period horizon_of(const world::System& system);
+// The longest mean time that one step of a request or a message is meant to take.
+core::Duration longest_work(world::System system);
+// How long the most patient users wait for an answer.
+core::Duration longest_deadline(const world::System& system);
+
+}  // namespace review

@@ -1,0 +1,217 @@
+#include "labs/analysis/review/runs/stretch.h"
+
+#include <cmath>
+#include <numeric>
+
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+using Direction = QueueTrend::Direction;
+using Latency = Requirements::Latency;
+
+constexpr int kSections = 10;
+
+bool is_store_request(const std::string& endpoint) {
+  return endpoint == outcome::kReads || endpoint == outcome::kWrites;
+}
+
+std::string class_name(const std::string& endpoint) {
+  return is_store_request(endpoint) ? endpoint : wording::group(endpoint) + " requests";
+}
+
+// Without those that have no requests.
+std::vector<outcome::Requests> sections_of(const Experiment& experiment,
+                                           const outcome::Outcome& outcome,
+                                           const outcome::RequestFilter& filter) {
+  const core::Duration step = (outcome.until - outcome.from) / kSections;
+  std::vector<outcome::Requests> sections;
+  for (int i = 0; i < kSections; ++i) {
+    const core::Time from = outcome.from + i * step;
+    sections.push_back(experiment.account().requests(from, from + step, filter));
+    if (sections.back().ended() == 0) sections.pop_back();
+  }
+  return sections;
+}
+
+template <class Figure>
+double standard_error(const outcome::Requests& whole,
+                      const std::vector<outcome::Requests>& sections, const Figure& figure) {
+  const auto count = static_cast<double>(sections.size());
+  const double overall = figure(whole);
+  double squares = 0;
+  for (const outcome::Requests& section : sections) {
+    const double deviation = figure(section) - overall;
+    squares += deviation * deviation;
+  }
+  return count < 2 ? 0 : std::sqrt(squares / (count - 1) / count);
+}
+
+bool is_timed(const world::System& system, const std::string& endpoint, const Latency& latency) {
+  if (!latency.endpoint.empty()) return strings::to_lower(endpoint) == latency.endpoint;
+  if (latency.of == Latency::Of::requests) return true;
+  const bool writes = endpoint == outcome::kWrites ||
+                      std::ranges::any_of(system.groups, [&](const world::Group& group) {
+                        return is_users(group) && is_writing_endpoint(group, endpoint);
+                      });
+  return writes == (latency.of == Latency::Of::writes);
+}
+
+Tail tail_of(const outcome::Requests& whole, const std::vector<outcome::Requests>& sections,
+             const Latency& latency) {
+  const auto percentile = [&](const outcome::Requests& requests) {
+    return requests.percentile_ms(latency.share).value_or(0);
+  };
+  const auto late_share = [&](const outcome::Requests& requests) {
+    std::uint64_t late = requests.failed;
+    for (const auto& [length, count] : requests.latencies)
+      if (length > latency.limit) late += count;
+    return static_cast<double>(late) / static_cast<double>(requests.ended());
+  };
+  const double margin = std::abs(late_share(whole) - (1 - latency.share));
+  return {.median_ms = latency_ms(whole, 0.5),
+          .ms = latency_ms(whole, latency.share),
+          .samples = whole.ended(),
+          .relative_error =
+              standard_error(whole, sections, percentile) / std::max(percentile(whole), 1e-3),
+          .is_certain = margin >= 2.3 * standard_error(whole, sections, late_share)};
+}
+
+// At exactly its capacity, a queue is a random walk that moves by about the square root of its
+// arrivals. A stable one stays far within that if it is watched long enough, and an overloaded one leaves it.
+Direction direction_of(const std::vector<double>& lengths, std::uint64_t arrivals) {
+  if (lengths.size() < 2) return Direction::steady;
+  const double chance = std::sqrt(static_cast<double>(arrivals));
+  const auto [least, most] = std::ranges::minmax(lengths);
+  if (most - least <= 1 + 0.4 * chance) return Direction::steady;
+  // Over the last third, so that one burst at the end is not taken for growth.
+  const auto last_third = lengths.end() - (std::ssize(lengths) + 2) / 3;
+  const double rise = *std::min_element(last_third, lengths.end()) - lengths.front();
+  if (rise > 3 * chance) return Direction::growing;
+  if (rise < -3 * chance) return Direction::shrinking;
+  return rise > 0.4 * chance ? Direction::rising : Direction::wandering;
+}
+
+// By Little's law, its length is the rate times the mean wait.
+Direction endpoint_direction(const Experiment& experiment, const outcome::Outcome& outcome,
+                             const outcome::Endpoint& endpoint) {
+  const std::uint64_t arrivals = endpoint.requests.ended();
+  std::vector<double> lengths;
+  for (const outcome::Requests& section :
+       sections_of(experiment, outcome, {.endpoints = {endpoint.name}}))
+    lengths.push_back(outcome.per_second(arrivals) * section.waited_ms / 1000 /
+                      static_cast<double>(section.ended()));
+  return direction_of(lengths, arrivals);
+}
+
+// A subscriber may work in batches, so each section counts with its lowest backlog. The messages that
+// were passed over count too: they may be those of a partition that nobody reads.
+Direction subscription_direction(const Experiment& experiment, const outcome::Outcome& outcome,
+                                 std::size_t index) {
+  constexpr int kLooks = 4;
+  const outcome::Subscription& whole = outcome.subscriptions[index];
+  if (whole.processed == 0 &&
+      whole.oldest_age > 3 * (outcome::kLongWait + longest_work(experiment.system())))
+    return Direction::growing;
+  const core::Duration step = (outcome.until - outcome.from) / (kSections * kLooks);
+  std::vector<double> lengths(kSections, std::numeric_limits<double>::infinity());
+  for (int i = 0; i < kSections * kLooks; ++i) {
+    const outcome::Subscription then =
+        experiment.account().subscriptions(core::kStart, outcome.from + (i + 1) * step)[index];
+    lengths[i / kLooks] =
+        std::min(lengths[i / kLooks], static_cast<double>(then.waiting + then.lost));
+  }
+  return direction_of(lengths, whole.published);
+}
+
+}  // namespace
+
+RequestClasses request_classes(const outcome::Outcome& outcome) {
+  RequestClasses classes{{kAllRequests, outcome.all}};
+  for (const auto& [endpoint, requests] : outcome.endpoints)
+    classes[class_name(endpoint)] = requests;
+  for (const auto& [users, requests] : outcome.user_groups)
+    classes["requests of " + wording::group(users)] = requests;
+  return classes;
+}
+
+std::string Failures::clause() const {
+  return wording::percent(requests.failed_share()) + " of the " + name + " fail";
+}
+
+Failures worst_failures(const outcome::Outcome& outcome) {
+  const auto is_certain = [](const outcome::Requests& requests) {
+    const auto failed = static_cast<double>(requests.failed);
+    const double allowed = kMaxFailedShare * static_cast<double>(requests.ended());
+    return std::abs(failed - allowed) >= 2 * std::sqrt(failed);
+  };
+  Failures worst{.requests = outcome.all};
+  // All requests stand for a class that does no worse.
+  const double notable = worst.are_too_many() ? 1.5 * outcome.all.failed_share() : 0;
+  for (const auto& [name, requests] : request_classes(outcome))
+    if (requests.failed_share() > std::max(notable, worst.requests.failed_share()))
+      worst = {.name = name, .requests = requests};
+  worst.is_certain = is_certain(worst.requests) || (notable > 0 && is_certain(outcome.all));
+  return worst;
+}
+
+Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
+                  const Requirements& requirements) {
+  const Latency latency = requirements.latency.value_or(Latency{});
+  std::map<std::string, outcome::RequestFilter> classes;
+  for (const auto& [endpoint, requests] : outcome.endpoints) {
+    if (requests.ended() == 0 || !is_timed(experiment.system(), endpoint, latency)) continue;
+    const bool is_pooled = !requirements.latency || outcome.endpoints.size() == 1 ||
+                           (is_store_request(endpoint) && latency.of == Latency::Of::requests);
+    classes[is_pooled ? kAllRequests : class_name(endpoint)].endpoints.push_back(endpoint);
+  }
+  std::vector<Tail> tails;
+  for (const auto& [name, filter] : classes) {
+    tails.push_back(tail_of(experiment.account().requests(outcome.from, outcome.until, filter),
+                            sections_of(experiment, outcome, filter), latency));
+    tails.back().name = name;
+  }
+  if (tails.empty()) return {};
+  Tail slowest = std::ranges::max(tails, {}, &Tail::ms);
+  slowest.samples = std::ranges::min(tails, {}, &Tail::samples).samples;
+  if (slowest.ms <= core::to_ms(latency.limit))
+    slowest.is_certain = std::ranges::all_of(tails, &Tail::is_certain);
+  return slowest;
+}
+
+QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome) {
+  std::vector<QueueTrend> trends(1);
+  for (const outcome::Endpoint& endpoint : outcome.endpoints)
+    trends.push_back({endpoint_direction(experiment, outcome, endpoint)});
+  for (std::size_t i = 0; i < outcome.subscriptions.size(); ++i)
+    trends.push_back({subscription_direction(experiment, outcome, i), outcome.subscriptions[i]});
+  return std::ranges::max(trends, {}, &QueueTrend::direction);
+}
+
+Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {
+  const auto nodes =
+      static_cast<double>(std::ranges::count(outcome.nodes, group, &outcome::NodeLoad::group));
+  Busiest busiest{.group = group};
+  for (const outcome::NodeLoad& node : outcome.nodes) {
+    if (node.group != group) continue;
+    const double utilization = node.utilization.value_or(node.cpu_share);
+    busiest.group_utilization += utilization / nodes;
+    if (utilization < busiest.utilization) continue;
+    busiest.utilization = utilization;
+    busiest.resource = node.utilization ? node.fullest : core::Resource::cpu;
+  }
+  return busiest;
+}
+
+Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome) {
+  std::vector<Busiest> groups;
+  for (const world::Group& group : system.groups)
+    if (!is_users(group)) groups.push_back(busiest_in(outcome, group.name));
+  return groups.empty() ? Busiest{} : std::ranges::max(groups, {}, &Busiest::utilization);
+}
+
+}  // namespace review

@@ -1,0 +1,61 @@
+// What users and subscribers have got in one stretch of a run, and whether it was long enough to tell.
+//
+// Each endpoint, group of users and subscription is judged by itself, so that a frequent one cannot
+// hide a rare one. Requests that follow each other are not independent, so errors are estimated from ten
+// sections of the stretch (Asmussen and Glynn, Stochastic Simulation, 2007, III.5a and IV.5).
+#pragma once
+#include "labs/analysis/review/runs/experiment.h"
+
+namespace review {
+
+inline constexpr double kSaturated = 0.98, kNearlyFull = 0.9;  // Utilization.
+inline constexpr double kMaxFailedShare = 0.01;
+
+// By their name in a sentence: "requests" for all, "`checkout` requests", "writes".
+using RequestClasses = std::map<std::string, outcome::Requests>;
+inline constexpr char kAllRequests[] = "requests";
+RequestClasses request_classes(const outcome::Outcome& outcome);
+
+// The class with the largest share of failures.
+struct Failures {
+  std::string name = kAllRequests;
+  outcome::Requests requests{};
+  bool is_certain = true;  // On which side of kMaxFailedShare that share is.
+
+  bool are_too_many() const { return requests.failed_share() >= kMaxFailedShare; }
+  std::string clause() const;  // "3 % of the `checkout` requests fail"
+};
+Failures worst_failures(const outcome::Outcome& outcome);
+
+// The slowest class of those that the latency requirement is about. A store's gets and puts are one.
+struct Tail {
+  std::string name = kAllRequests;
+  double median_ms = 0, ms = 0;
+  std::uint64_t samples = 0;  // Of the rarest such class.
+  double relative_error = 0;  // One standard error of `ms`.
+  bool is_certain = true;     // On which side of the limit it is.
+};
+Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
+                  const Requirements& requirements);
+
+// Of the open requests of an endpoint, or of the messages that a subscriber has not processed.
+struct QueueTrend {
+  enum class Direction : std::uint8_t { steady, shrinking, wandering, rising, growing };
+  Direction direction{};  // Only the last is beyond chance.
+  std::optional<outcome::Subscription> subscription{};
+
+  bool grows() const { return direction == Direction::growing; }
+};
+QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome);
+
+// The group of the busiest node.
+struct Busiest {
+  std::string group{};
+  core::Resource resource{};
+  double utilization = 0;
+  double group_utilization = 0;  // The mean of its nodes.
+};
+Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group);
+Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome);
+
+}  // namespace review

@@ -1,0 +1,220 @@
+#include "labs/analysis/review/runs/workload.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/handbook.h"
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/engine/outcome/outcome.h"
+#include "labs/engine/world/regions/deployment.h"
+#include "labs/engine/world/wiring.h"
+#include "mechanisms/core/containers/sized_value.h"
+#include "mechanisms/core/text.h"
+
+namespace review {
+namespace {
+
+// To a counter or a condition, an initial value that the designer has not chosen makes a difference.
+bool has_only_gets_and_puts(world::System system) {
+  bool is_plain = true;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      core::Function function{};
+      if (action.each || (core::parse(action.operation, function) && !action.limit &&
+                          !core::kBasicOperations.contains(function)))
+        is_plain = false;
+    });
+  return is_plain;
+}
+
+// A real store has data. An empty one gives a cache nothing to keep, and a network nothing to carry.
+void preload_stores(world::System& system) {
+  double keys = 0, bytes = 0;
+  for (const world::Group& users : system.groups) {
+    if (!is_users(users)) continue;
+    keys = std::max(keys, number_of(users, handbook().users.key_count));
+    bytes = std::max(bytes, number_of(users, handbook().users.value_size));
+  }
+  if (bytes == 0 && std::ranges::none_of(system.groups, is_cache)) return;
+  if (!has_only_gets_and_puts(system)) return;
+  for (world::Group& store : system.groups) {
+    if (store.preload > 0 || !store.kind->has_local_store) continue;
+    store.preload = static_cast<std::uint64_t>(keys);
+    const double rest = bytes - static_cast<double>(store.preload_value.size());
+    if (rest > 0) store.preload_value += core::size_mark(static_cast<std::uint64_t>(rest));
+  }
+}
+
+void buy_machines(world::System& system) {
+  system.machine = machine_to_buy(system.machine);
+  for (world::Group& group : system.groups)
+    if (!is_users(group) && system.machine_of(group).cores == 0) {
+      const world::MachineSpec bought = machine_to_buy(system.machine_of(group));
+      group.change_machine("size", core::text(bought.size));
+      for (const auto& [name, value] : bought.changes()) group.change_machine(name, value);
+    }
+}
+
+// By endpoint. Empty if the users have only one.
+std::map<std::string, double> request_weights(const world::Group& users) {
+  const std::string& prefix = handbook().users.weights;
+  std::map<std::string, double> weights;
+  for (const auto& [setting, initial] : users.contract.default_entries)
+    if (setting.starts_with(prefix))
+      weights[setting.substr(prefix.size())] =
+          setting_of(users, setting).empty() ? 1 : number_of(users, setting);
+  return weights;
+}
+
+// Among themselves, the endpoints that write keep their weights, and so do the others.
+void set_write_share(world::Group& users, double share) {
+  const auto& known = handbook().users;
+  change_settings(users, known.own_mix);
+  change_settings(users, {{known.read_share, core::text(1 - share)}});
+  std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
+  for (const auto& [endpoint, weight] : request_weights(users))
+    weights[is_writing_endpoint(users, endpoint)][known.weights + endpoint] = weight;
+  if (weights[0].empty() || weights[1].empty()) return;
+  for (const bool writes : {false, true}) {
+    double sum = 0;
+    for (const auto& [setting, weight] : weights[writes]) sum += weight;
+    for (const auto& [setting, weight] : weights[writes]) {
+      const double part = sum > 0 ? weight / sum : 1 / static_cast<double>(weights[writes].size());
+      change_settings(users, {{setting, core::text(part * (writes ? share : 1 - share))}});
+    }
+  }
+}
+
+// Users who are in those regions already stay as they are.
+void place_users(const std::vector<world::Group*>& users,
+                 const std::vector<core::Region>& regions) {
+  std::set<core::Region> present;
+  for (const world::Group* group : users)
+    for (std::size_t i = 0; i < std::min(group->count, group->place.size()); ++i)
+      present.insert(group->place[i].region);
+  if (regions.empty() || present == std::set(regions.begin(), regions.end())) return;
+  for (world::Group* group : users) {
+    group->count = regions.size() * group->cluster_count();
+    group->place.clear();
+    for (const core::Region region : regions) group->place.push_back({.region = region});
+  }
+}
+
+// Those that a lab switches on later count only if there are no others.
+std::vector<world::Group*> active_users(world::System& system) {
+  std::vector<world::Group*> all, active;
+  for (world::Group& group : system.groups) {
+    if (is_users(group)) all.push_back(&group);
+    if (is_active(group)) active.push_back(&group);
+  }
+  if (all.empty())
+    throw guide::BadLab(
+        "A review needs somebody who sends requests. Add users, and connect them to the system.");
+  return active.empty() ? all : active;
+}
+
+}  // namespace
+
+world::System system_with_data(const Design& design) {
+  world::System system = design.system;
+  buy_machines(system);
+  preload_stores(system);
+  std::vector<world::Group*> stores;
+  double unassigned = design.requirements.data_bytes;
+  for (world::Group& group : system.groups) {
+    unassigned -= static_cast<double>(group.data);
+    if (group.kind->has_local_store) stores.push_back(&group);
+  }
+  const auto drop_unless_all = [&](const auto& is_unfit) {
+    if (!std::ranges::all_of(stores, is_unfit)) std::erase_if(stores, is_unfit);
+  };
+  // A lock service can keep keys too, but is seldom there for that.
+  drop_unless_all([](const world::Group* store) { return store->contract.offer.is_lock(); });
+  drop_unless_all([](const world::Group* store) { return store->data > 0; });
+  for (world::Group* store : stores)
+    store->data += static_cast<std::uint64_t>(std::max(0.0, unassigned)) / stores.size();
+  return system;
+}
+
+world::System system_under_load(const Design& design, double rate) {
+  world::System system = system_with_data(design);
+  system.judge = false;
+  // The verdict on the load says so. The other requirements can still be tried.
+  for (world::Group& group : system.groups)
+    if (!world::data_error(system, group).empty()) group.change_machine("disk", "0");
+
+  const std::vector<world::Group*> users = active_users(system);
+  // A system without places is in one zone, and that is near its users.
+  const bool has_places = !world::locate_nodes(system).empty();
+  if (has_places || design.requirements.users.size() > 1)
+    place_users(users, design.requirements.users);
+  const auto weight_of = [](const world::Group* group) {
+    const double own = number_of(*group, group->kind->descriptor.load.rate);
+    return own > 0 ? own : 1;
+  };
+  double total = 0;
+  for (const world::Group* group : users)
+    total += weight_of(group) * static_cast<double>(group->count);
+  for (world::Group* group : users) {
+    const core::LoadSettings load = group->kind->descriptor.load;
+    change_settings(*group, {{std::string(load.rate), core::text(rate * weight_of(group) / total)},
+                             {std::string(load.active), "true"}});
+    change_settings(*group, handbook().users.steady);
+    for (const std::string& callee : group->to)
+      change_settings(*group, handbook().users.connections, world::connection_prefix(callee));
+    if (design.requirements.write_share) set_write_share(*group, *design.requirements.write_share);
+  }
+  return system;
+}
+
+double offered_rate(const world::Group& users) {
+  return number_of(users, users.kind->descriptor.load.rate) * static_cast<double>(users.count);
+}
+
+double offered_rate(const world::System& system) {
+  double rate = 0;
+  for (const world::Group& group : system.groups)
+    if (is_active(group)) rate += offered_rate(group);
+  return rate;
+}
+
+std::map<std::string, double> request_rates(const world::Group& users) {
+  std::map<std::string, double> rates = request_weights(users);
+  const std::vector<core::Guarantee>& served = users.contract.offer.guarantees;
+  if (rates.empty()) rates[served.empty() ? "" : served.front().endpoint] = 1;
+  if (const auto store = rates.extract(std::string(core::kStoreRequests))) {
+    rates.emplace(outcome::kReads, store.mapped() * users.contract.read_share);
+    rates.emplace(outcome::kWrites, store.mapped() * (1 - users.contract.read_share));
+  }
+  std::erase_if(rates, [](const auto& entry) { return entry.second <= 0; });
+  double total = 0;
+  for (const auto& [endpoint, weight] : rates) total += weight;
+  for (auto& [endpoint, weight] : rates) weight *= offered_rate(users) / total;
+  return rates;
+}
+
+core::SettingValues settings_for(const world::Group& users, const Pace& pace) {
+  std::map<std::string, double> rates = request_rates(users);
+  double total = 0;
+  bool changes_mix = false;
+  for (auto& [endpoint, rate] : rates) {
+    const double unbounded = rate * pace.factor;
+    rate = pace.applied_to(rate);
+    if (rate != unbounded) changes_mix = true;
+    total += rate;
+  }
+  core::SettingValues settings;
+  const auto set_share = [&](const std::string& name, double share) {
+    settings.emplace_back(name, changes_mix ? core::text(share) : setting_of(users, name));
+  };
+  const double reads = rates[std::string(outcome::kReads)];
+  const double writes = rates[std::string(outcome::kWrites)];
+  if (reads > 0 && writes > 0) set_share(handbook().users.read_share, reads / (reads + writes));
+  rates[std::string(core::kStoreRequests)] = reads + writes;
+  for (const auto& [endpoint, weight] : request_weights(users))
+    set_share(handbook().users.weights + endpoint, rates[endpoint] / total);
+  settings.emplace_back(users.kind->descriptor.load.rate,
+                        core::text(total / static_cast<double>(users.count)));
+  return settings;
+}
+
+}  // namespace review
