@@ -12,48 +12,38 @@ namespace {
 using Harm = FaultResult::Harm;
 
 std::string lasting_errors(const Impact& impact) {
-  if (impact.lasting_share > 0.97) return "all down";
+  const outcome::Requests& all = impact.outcome.all;
+  if (all.failed == 0) return "overloaded";
+  if (all.failed_share() > 0.97) return "all down";
   std::vector<std::string> down;
   std::uint64_t explained = 0;  // Failures.
-  for (const auto& [endpoint, tally] : impact.endpoints) {
+  for (const auto& [endpoint, tally] : impact.outcome.endpoints) {
     if (tally.failed_share() < 0.75) continue;
     down.push_back(endpoint);
     explained += tally.failed;
   }
-  return 5 * explained <= 4 * impact.requests.failed || down.size() > 2
-             ? wording::percent(impact.lasting_share) + " errors"
+  return 5 * explained <= 4 * all.failed || down.size() > 2
+             ? wording::percent(worst_failures(impact.outcome).requests.failed_share()) + " errors"
              : "no " + strings::join_list(down, "or");
-}
-
-// A subscriber that handles far fewer messages than it did.
-std::string late_subscriber(const Baseline& baseline, const Impact& impact) {
-  const world::System& system = baseline.calm.system;
-  for (const world::Group& group : system.groups) {
-    const auto rate_in = [&](const Usage& usage) {
-      double answers = 0;
-      for (const core::NodeId node : nodes_of(system, group.name))
-        answers += usage.nodes[node].answers;
-      return answers / seconds(usage.length);
-    };
-    if (std::ranges::any_of(group.connections, &core::Connection::subscribes) &&
-        rate_in(impact.usage) < 0.4 * rate_in(baseline.calm.usage))
-      return group.name;
-  }
-  return "";
 }
 
 std::pair<Harm, std::string> notice_of(const Baseline& baseline, const Trial& trial) {
   const Impact& impact = trial.impact;
   if (!impact.recovery) return {Harm::severe, lasting_errors(impact)};
   if (trial.loss && trial.loss->lost > 0)
-    return {Harm::severe, strings::format_count(lost_in_full(*trial.loss), "write") + " lost"};
+    return {Harm::severe, strings::format_count(trial.loss->lost, "write") + " lost"};
+  if (impact.backlog) return {Harm::severe, "backlog grows"};
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
-  const double p99 = latency_ms(impact.requests, 0.99);
-  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(baseline.calm.requests, 0.99) + 20)
+  const double p99 = latency_ms(impact.outcome.all, 0.99);
+  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(baseline.calm.outcome.all, 0.99) + 20)
     return {Harm::some, "p99 " + wording::milliseconds(p99)};
-  const std::string late = late_subscriber(baseline, impact);
-  return {Harm::none, late.empty() ? "nothing" : late + " is late"};
+  const auto is_behind = [](const outcome::Subscription& messages) {
+    return 2 * messages.processed < messages.published;
+  };
+  if (std::ranges::any_of(impact.outcome.subscriptions, is_behind))
+    return {Harm::some, "messages wait"};
+  return {Harm::none, "nothing"};
 }
 
 std::string detail_of(const Trial& trial, const FaultResult& result) {
@@ -61,15 +51,15 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   std::string text = trial.fault.title + ". ";
   text += impact.detection ? "Another node notices after " + wording::time(*impact.detection) + ". "
                            : "No node reports it. ";
-  if (!impact.recovery)
-    text += wording::percent(impact.lasting_share) + " of the requests go on failing" +
-            wording::because(impact.requests.reason);
+  if (!impact.recovery || impact.backlog)
+    text += strings::capitalize(describe_harm(impact)) + " until the repair" +
+            wording::because(impact.outcome.all.reason);
   else if (impact.recovery > core::Duration{})
     text += "Requests fail for " + wording::time(*impact.recovery) +
-            wording::because(impact.requests.reason);
+            wording::because(impact.outcome.all.reason);
   else
-    text += "It causes no errors in " + wording::time(impact.usage.length) + ", and p99 is " +
-            wording::milliseconds(latency_ms(impact.requests, 0.99)) + ".";
+    text += "It causes no errors in " + wording::time(impact.run.end - impact.outcome.from) +
+            ", and p99 is " + wording::milliseconds(latency_ms(impact.outcome.all, 0.99)) + ".";
   if (result.lost_writes)
     text += " Acknowledged writes lost: " +
             (result.lost_writes == 0u ? "none" : strings::format_integer(*result.lost_writes)) +
@@ -84,10 +74,10 @@ FaultResult result_of(const Baseline& baseline, const Trial& trial) {
                      .harm = harm,
                      .notice = notice,
                      .detection = trial.impact.detection,
-                     .recovery = trial.impact.outage(),
+                     .recovery = trial.impact.backlog ? std::nullopt : trial.impact.outage(),
                      .run = trial.impact.run};
   if (trial.loss && trial.loss->is_measured()) {
-    result.lost_writes = lost_in_full(*trial.loss);
+    result.lost_writes = trial.loss->lost;
     result.loss_run = trial.loss->run;
   }
   result.detail = detail_of(trial, result);
@@ -105,9 +95,11 @@ std::vector<FaultResult> fault_table(Examination& examination) {
   for (const auto& [type, trials] : examination.known_trials())
     for (const Trial& trial : trials) {
       FaultResult result = result_of(examination.baseline(), trial);
-      if (table.empty() || table.back().type != type || table.back().target != result.target)
-        table.push_back(std::move(result));
-      else if (badness(result) > badness(table.back())) table.back() = std::move(result);
+      const auto same = std::ranges::find_if(table, [&](const FaultResult& other) {
+        return other.type == result.type && other.target == result.target;
+      });
+      if (same == table.end()) table.push_back(std::move(result));
+      else if (badness(result) > badness(*same)) *same = std::move(result);
     }
   return table;
 }
@@ -115,9 +107,9 @@ std::vector<FaultResult> fault_table(Examination& examination) {
 std::string describe_spike(const Spike& spike) {
   const LoadPoint& point = spike.during.point;
   if (point.holds)
-    return "At " + wording::rate(point.rate) +
-           ", nothing gives way: " + wording::group(point.busiest) + " is " +
-           wording::percent(point.utilization) + " busy.";
+    return "It takes a burst of " + wording::rate(point.rate) + " for " +
+           wording::time(spike.during.usage.length) + ", with " + wording::group(point.busiest) +
+           " " + wording::percent(point.utilization) + " busy.";
   const std::optional<core::Duration> recovery = spike.after.recovery;
   return diagnose_overload(spike.during).weakness.sentence + " When the load is back to normal, " +
          (!recovery                     ? "requests go on failing."

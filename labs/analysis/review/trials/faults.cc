@@ -2,8 +2,7 @@
 
 #include <cmath>
 
-#include "labs/analysis/review/handbook.h"
-#include "labs/analysis/review/runs/scaling.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -115,16 +114,27 @@ std::vector<Fault> partition_faults(const world::World& world) {
   return faults;
 }
 
-// However seldom.
-bool asks_for_writes(const world::Group& users) {
-  if (!is_users(users)) return false;
-  const auto source = users.kind->load_model(users.settings, users.count).source;
-  return std::ranges::any_of(
-      users.contract.offer.guarantees, [&](const core::Guarantee& guarantee) {
-        const std::string weight = handbook().users.weights + guarantee.endpoint;
-        return guarantee.property == core::Property::durable && setting_of(users, weight) != "0" &&
-               (guarantee.endpoint != core::kStoreRequests || (source && source->read_share < 1));
-      });
+std::vector<Fault> pair_faults(const world::World& world) {
+  const std::vector<Fault> singles = faults_of(world, FaultType::node_dies);
+  std::vector<Fault> pairs;
+  for (auto first = singles.begin(); first != singles.end(); ++first) {
+    // Neighbors share a shard, or the copies of a key.
+    for (std::size_t i = 1; i < std::min<std::size_t>(first->alike.size(), 4); ++i)
+      pairs.push_back(overlap(world, *first, with_victim(world, *first, first->alike[i])));
+    for (auto second = first + 1; second != singles.end(); ++second)
+      pairs.push_back(overlap(world, *first, *second));
+  }
+  return pairs;
+}
+
+double write_rate_of(const world::System& system) {
+  double total = 0;
+  for (const world::Group& users : system.groups) {
+    if (!is_users(users)) continue;
+    for (const auto& [endpoint, rate] : request_rates(users))
+      if (endpoint == outcome::kWrites || is_writing_endpoint(users, endpoint)) total += rate;
+  }
+  return total;
 }
 
 std::optional<core::Duration> detection_time(const Experiment& experiment, const Fault& fault,
@@ -135,10 +145,34 @@ std::optional<core::Duration> detection_time(const Experiment& experiment, const
 }
 
 // More failures than the calm system has, beyond what chance explains.
-bool is_worse(const outcome::Requests& requests, const outcome::Requests& calm) {
-  const double expected = calm.failed_share() * static_cast<double>(requests.ended());
-  return static_cast<double>(requests.failed) >
-         expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0);
+bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
+  if (outcome.all.failed == 0) return false;
+  RequestClasses usual = request_classes(calm);
+  for (const auto& [name, requests] : request_classes(outcome)) {
+    const double share = std::max(usual[name].failed_share(), calm.all.failed_share());
+    const double expected = share * static_cast<double>(requests.ended());
+    if (static_cast<double>(requests.failed) >
+        expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0))
+      return true;
+  }
+  return false;
+}
+
+std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
+                                              const Baseline& baseline) {
+  RequestClasses usual = request_classes(baseline.calm.outcome);
+  std::map<std::string, double> shares;
+  for (const auto& [name, requests] : request_classes(outcome))
+    shares[name] = std::max(0.0, requests.failed_share() - usual[name].failed_share());
+  return shares;
+}
+
+void set_lasting(Impact& impact, const Baseline& baseline, const outcome::Outcome& end) {
+  impact.recovery.reset();
+  impact.outcome = end;
+  impact.busiest = busiest_of(baseline.calm.system, end);
+  for (const auto& [name, share] : excess_failures(end, baseline))
+    impact.downtimes[name].lasting_share = share;
 }
 
 core::Duration stall_of(const outcome::Requests& requests, const outcome::Requests& calm) {
@@ -151,47 +185,81 @@ core::Duration stall_of(const outcome::Requests& requests, const outcome::Reques
 Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
              core::Duration patience) {
   const core::Duration slice = baseline.quiet / 4;
-  std::vector<Usage> usages{experiment.usage()};
+  const outcome::Account& account = experiment.account();
+  const outcome::Outcome& calm = baseline.calm.outcome;
   core::Time judged = began, last_failure = began;
-  const auto recent_busiest = [&] {
-    return busiest_of(
-        experiment.system(),
-        usages.back().since(usages[usages.size() - std::min<std::size_t>(usages.size(), 5)]));
-  };
-  // While a node is saturated, its queue may not have filled up yet.
-  while (last_failure - began <= patience &&
-         (judged - last_failure < baseline.quiet ||
-          (judged - began < 2 * patience && recent_busiest().utilization >= kSaturated))) {
+  while (last_failure - began <= patience && judged - last_failure < baseline.quiet) {
     experiment.run_for(slice);
-    usages.push_back(experiment.usage());
-    for (; judged + slice <= experiment.account().settled_until(); judged += slice)
-      if (const outcome::Requests requests = experiment.requests(judged, judged + slice);
-          is_worse(requests, baseline.calm.requests))
-        last_failure = *requests.last_failure;
+    for (; judged + slice <= account.settled_until(); judged += slice)
+      if (const outcome::Outcome part = account.between(judged, judged + slice);
+          is_worse(part, calm))
+        last_failure = *part.all.last_failure;
   }
-  const auto excess_share = [&](const outcome::Requests& requests) {
-    return std::max(0.0, requests.failed_share() - baseline.calm.requests.failed_share());
-  };
-  const outcome::Outcome watched = experiment.account().between(began, judged);
-  Impact impact{.requests = watched.all,
-                .endpoints = watched.endpoints,
-                .usage = usages.back().since(usages.front()),
-                .busiest = recent_busiest()};
-  impact.downtime_seconds = excess_share(impact.requests) * seconds(judged - began);
-  impact.stall =
-      stall_of(experiment.requests(last_failure, last_failure + slice), baseline.calm.requests);
+  Impact impact{
+      .outcome = account.between(began, judged),
+      .recovery = last_failure - began,
+      .stall = stall_of(experiment.requests(last_failure, last_failure + slice), calm.all),
+      .busiest = busiest_of(experiment.system(), account.between(judged - baseline.quiet, judged))};
+  for (const auto& [name, share] : excess_failures(impact.outcome, baseline))
+    impact.downtimes[name].seconds = share * seconds(judged - began);
   // A wait that goes on is not that of a failover.
-  if (stall_of(experiment.requests(judged - slice, judged), baseline.calm.requests) >
-      impact.stall / 2)
+  if (stall_of(experiment.requests(judged - slice, judged), calm.all) > impact.stall / 2)
     impact.stall = {};
-  if (last_failure - began <= patience) impact.recovery = last_failure - began;
-  else impact.lasting_share = excess_share(experiment.requests(began + patience * 2 / 3, judged));
+  if (last_failure - began > patience)
+    set_lasting(impact, baseline, account.between(began + patience * 2 / 3, judged));
   return impact;
+}
+
+// Subscribers get as long as the users to find out what has happened.
+void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
+                    Impact& impact) {
+  LoadResult load = measure_until_stable(experiment, baseline.design, kBriefEffort);
+  if (!load.point.holds && load.outcome.from < began + baseline.patience) {
+    experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));
+    load = measure_until_stable(experiment, baseline.design, kBriefEffort);
+  }
+  if (load.point.holds) return;
+  const bool piles_up = load.queue.direction >= QueueTrend::Direction::rising;
+  impact.busiest = load.busiest;
+  if (is_worse(load.outcome, baseline.calm.outcome)) {
+    set_lasting(impact, baseline, load.outcome);
+  } else if (piles_up && load.queue.subscription) {
+    impact.backlog = load.queue.subscription;
+  } else if (piles_up || !load.over_limit.empty()) {
+    set_lasting(impact, baseline, load.outcome);
+    impact.downtimes[kAllRequests].lasting_share =
+        1;  // Once the queue is longer than anyone waits.
+  }
+}
+
+void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time began,
+                  Impact& impact) {
+  const core::Duration horizon =
+      std::min(horizon_of(experiment.system()).length, baseline.design.assumptions.longest_run);
+  const core::Time from = experiment.now();
+  if (began + horizon + 1s <= from) return;
+  const Pace pace = experiment.pace();
+  slow_down_for(experiment, horizon);
+  experiment.run_for(began + horizon + 1s - from);
+  experiment.set_pace({.floor = pace.floor, .ceiling = 20});
+  const LoadResult end =
+      measure_until_stable(experiment, baseline.design, {.shortest = baseline.quiet});
+  experiment.set_pace(pace);
+  if (end.queue.grows() && end.queue.subscription) impact.backlog = end.queue.subscription;
+  if (!end.failures.are_too_many() || !is_worse(end.outcome, baseline.calm.outcome)) return;
+  set_lasting(impact, baseline, end.outcome);
+  const core::Duration step = (end.outcome.from - from) / 60 + 1ms;
+  core::Time onset = from;
+  while (onset < end.outcome.from &&
+         !is_worse(experiment.account().between(onset, onset + step), baseline.calm.outcome))
+    onset += step;
+  impact.onset = onset - began;
 }
 
 }  // namespace
 
 std::vector<Fault> faults_of(const world::World& world, FaultType type) {
+  if (type == FaultType::two_nodes_die) return pair_faults(world);
   if (type == FaultType::partition) return partition_faults(world);
   if (type == FaultType::zone_lost || type == FaultType::region_lost)
     return place_faults(world, type);
@@ -203,6 +271,45 @@ std::vector<Fault> faults_of(const world::World& world, FaultType type) {
     else add_node_faults(world, group, type, faults);
   }
   return faults;
+}
+
+std::vector<Fault> distinct_faults(const world::World& world, FaultType type) {
+  constexpr std::size_t kMaxAlike = 12;
+  std::vector<Fault> faults;
+  for (const Fault& fault : faults_of(world, type)) {
+    faults.push_back(fault);
+    if (type != FaultType::node_dies) continue;
+    const world::Kind& kind = *world.system().find(fault.target)->kind;
+    // Callers balance over the nodes of a service, and a leader's followers all have the same data.
+    if (!kind.leading_role.empty() && kind.descriptor.copies_setting.empty()) continue;
+    if (kind.calls_interfaces() && !is_cache(*world.system().find(fault.target))) continue;
+    for (std::size_t i = 1; i < std::min(fault.alike.size(), kMaxAlike); ++i)
+      faults.push_back(with_victim(world, fault, fault.alike[i]));
+  }
+  return faults;
+}
+
+Fault with_victim(const world::World& world, Fault fault, core::NodeId node) {
+  fault.victims = {node};
+  fault.command = "crash " + selector_of(world, {node});
+  fault.repair = "restart " + selector_of(world, {node});
+  return fault;
+}
+
+Fault overlap(const world::World& world, const Fault& first, const Fault& second) {
+  Nodes victims;
+  std::ranges::set_union(first.victims, second.victims, std::back_inserter(victims));
+  std::string other = second.title;
+  other[0] = static_cast<char>(std::tolower(other[0]));
+  return {.type = FaultType::two_nodes_die,
+          .target = second.target,
+          .title = first.target == second.target
+                       ? "Two nodes of " + wording::group(first.target) + " die"
+                       : first.title + ", then " + other,
+          .victims = victims,
+          .command = "crash " + selector_of(world, victims),
+          .repair = "restart " + selector_of(world, victims),
+          .alike = second.alike};
 }
 
 std::string cut_off_command(const world::World& world, const Nodes& nodes) {
@@ -222,30 +329,22 @@ std::string cut_from_peers_command(const world::World& world, const Nodes& nodes
          selector_of(world, {peers.begin(), peers.end()});
 }
 
-Baseline::Baseline(Runner& runner, const Design& design, const LoadResult& usual) {
-  const auto try_faithful = [&](double real_rate, double scale) {
-    rate = real_rate;
-    warm.emplace(runner, system_under_load(design, rate, scale), scale);
-    calm = measure_when_warm(*warm, design, rate, 1000);
-    return !is_worse(calm.requests, usual.requests) &&
-           latency_ms(calm.requests, 0.99) <= 2 * latency_ms(usual.requests, 0.99) + 50 &&
-           calm.point.utilization <= usual.point.utilization + 0.15;
-  };
-  // A short outage can pass between two requests of a very light load.
-  constexpr double kLightLoad = 40;
-  const double load = design.requirements.load;
-  const double raised = std::min(kLightLoad, load * 0.12 / std::max(usual.point.utilization, 1e-6));
-  double scale = scale_for(load, design.assumptions.simulated_rate / 10);
-  if (raised <= load || !try_faithful(raised, 1))
-    while (!try_faithful(load, scale) && usual.point.holds && scale > usual.point.load_run.scale)
-      scale /= 2;
-  const core::Time now = warm->now();
-  const std::uint64_t writes =
-      warm->requests(core::kStart, now, Requirements::Latency::Of::writes).ended();
-  write_rate = rate / warm->scale() * static_cast<double>(writes) /
-               static_cast<double>(warm->requests(core::kStart, now).ended());
-  has_writes = write_rate > 0 || std::ranges::any_of(warm->system().groups, asks_for_writes);
-  quiet = std::chrono::seconds(static_cast<int>(std::clamp(300 * warm->scale() / rate, 2.0, 60.0)));
+Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual)
+    : design(reviewed) {
+  for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
+    warm.emplace(runner, design, design.requirements.load);
+    const bool is_real_mix = floor <= warm->rarest_rate();
+    warm->set_pace({.floor = floor});
+    warm_up(*warm, design);
+    calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
+    const bool is_faithful =
+        calm.point.holds && !is_worse(calm.outcome, usual.outcome) &&
+        calm.point.utilization <= std::max(0.2, usual.point.utilization + 0.05);
+    if (is_real_mix || is_faithful) break;
+  }
+  write_rate = write_rate_of(warm->system());
+  const double enough = std::max(300 / warm->rate(), 30 / warm->rarest_rate());
+  quiet = std::chrono::seconds(static_cast<int>(std::clamp(enough, 2.0, 120.0)));
   const core::Duration within =
       design.requirements.survival.value_or(Requirements::Survival{}).within;
   patience = std::max<core::Duration>({10s, within, quiet});
@@ -259,16 +358,23 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
   if (impact.recovery || impact.busiest.utilization >= kNearlyFull) return impact;
   // An open breaker, a lease or a cached address may last a minute. Less load makes the wait cheap.
   const core::Time waited = experiment.now();
-  experiment.multiply_load(0.1);
+  const Pace pace = experiment.pace();
+  slow_down_for(experiment, 60s);
   experiment.run_for(60s);
-  experiment.multiply_load(1);
+  experiment.set_pace(pace);
   if (!watch(experiment, baseline, experiment.now(), 2 * baseline.quiet).recovery) return impact;
   const core::Time recovered =
       std::max(waited, experiment.requests(began, experiment.now()).last_failure.value_or(waited));
   impact.recovery = recovered - began;
-  impact.downtime_seconds += impact.lasting_share * seconds(recovered - waited);
-  impact.lasting_share = 0;
+  for (auto& [name, downtime] : impact.downtimes)
+    downtime.seconds += std::exchange(downtime.lasting_share, 0) * seconds(recovered - waited);
   return impact;
+}
+
+void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
+                      Impact& impact) {
+  if (impact.recovery) check_headroom(experiment, baseline, began, impact);
+  if (impact.recovery) check_expiry(experiment, baseline, began, impact);
 }
 
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection) {
@@ -285,24 +391,28 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
                       ? watch(experiment, baseline, began, kDetectionTime)
                       : wait_out(experiment, baseline, began,
                                  fault.type == FaultType::restart ? Nodes{} : fault.victims);
+  if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {
-    experiment.multiply_load(0.1);
+    slow_down_for(experiment, kDetectionTime);
     experiment.run_for(began + kDetectionTime - experiment.now());
     impact.detection = detection_time(experiment, fault, began);
   }
-  impact.run = experiment.evidence(fault.title, began + 1500ms);
+  impact.run = experiment.evidence(fault.title, began + impact.onset + 1500ms);
   return impact;
 }
 
-Spike try_spike(const Design& design, const Baseline& baseline) {
+Spike try_spike(const Baseline& baseline) {
+  const Design& design = baseline.design;
   Experiment experiment = *baseline.warm;
-  experiment.multiply_load(10 * design.requirements.load / baseline.rate);
+  const Pace usual = experiment.pace();
+  experiment.set_pace(
+      {.factor =
+           std::clamp(design.assumptions.simulated_rate / design.requirements.load, 1.0, 10.0)});
   experiment.run_for(1s);
-  Spike spike{.during = measure_window(experiment, design, 10 * design.requirements.load, 1000),
-              .after = {}};
-  experiment.multiply_load(1);
+  Spike spike{.during = measure_until_stable(experiment, design, kBriefEffort), .after = {}};
+  experiment.set_pace(usual);
   spike.after = wait_out(experiment, baseline, experiment.now(), {});
   spike.after.run = experiment.evidence("Ten times the load", spike.during.point.run.focus);
   return spike;

@@ -14,43 +14,56 @@ struct Fault {
 };
 // One for each role in each group, for each group, or for each place.
 std::vector<Fault> faults_of(const world::World& world, FaultType type);
+// Also one for each other node that may hold other data, as far as its role does not tell.
+std::vector<Fault> distinct_faults(const world::World& world, FaultType type);
+Fault with_victim(const world::World& world, Fault fault, core::NodeId node);
+// The second strikes before the first is repaired. Both must be crashes.
+Fault overlap(const world::World& world, const Fault& first, const Fault& second);
 std::string cut_off_command(const world::World& world, const Nodes& nodes);
 // Cuts nodes off from the rest of their groups only. It is refused if there is no rest.
 std::string cut_from_peers_command(const world::World& world, const Nodes& nodes);
 
-// The system under its usual load, from which every fault starts.
+// The system under its usual load, from which every fault starts. An outage could pass between two rare
+// requests, so those are more frequent here, as far as that does no harm by itself.
 struct Baseline {
-  // `usual`: scaled down less, to see that scaling it further does no harm by itself.
-  Baseline(Runner& runner, const Design& design, const LoadResult& usual);
+  Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual);
 
+  const Design& design;
   std::optional<Experiment> warm;
   LoadResult calm;
-  double rate = 0;  // Before scaling.
-  bool has_writes = false;
-  double write_rate = 0;    // As simulated.
+  double write_rate = 0;    // Per second, before any request was made more frequent.
   core::Duration quiet;     // After this long without failures, the users have recovered,
   core::Duration patience;  // and they are watched for this long at full load.
 };
 
+// What a fault has cost one class of requests, beyond its failures in the calm system.
+struct Downtime {
+  double seconds = 0;        // As if all of them had failed for this long.
+  double lasting_share = 0;  // Of those that go on failing, if there is no recovery.
+};
+
 struct Impact {
-  outcome::Requests requests{};
-  std::vector<outcome::Endpoint> endpoints{};
+  outcome::Outcome outcome{};                   // If there is no recovery, of the end of the run.
+  std::map<std::string, Downtime> downtimes{};  // As in RequestClasses.
   std::optional<core::Duration> detection{};
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
-  core::Duration stall{};       // but the first of them have waited this much longer than usual.
-  double lasting_share = 0;     // Of the requests that go on failing, if there is no recovery.
-  double downtime_seconds = 0;  // As if all requests had failed for this long.
-  Usage usage{};
-  Busiest busiest{};  // Near the end.
+  core::Duration stall{};  // but the first of them have waited this much longer than usual.
+  core::Duration onset{};  // If all seemed well at first: when lasting failures began.
+  std::optional<outcome::Subscription> backlog{};  // It goes on growing.
+  Busiest busiest{};                               // Near the end.
   Evidence run{};
 
   std::optional<core::Duration> outage() const {
     return recovery ? std::optional(*recovery + stall) : std::nullopt;
   }
 };
+
 // Goes on from a fault at `began` until the users have recovered, or it is clear that they will not.
 Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time began,
                 const Nodes& down);
+// After a recovery: sees that no queue grows, and that nothing fails once caches and credentials expire.
+void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
+                      Impact& impact);
 // `awaits_detection`: even if the users notice nothing.
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection = false);
 
@@ -58,7 +71,7 @@ struct Spike {
   LoadResult during;
   Impact after;
 };
-// Ten times the load, and then the usual one again.
-Spike try_spike(const Design& design, const Baseline& baseline);
+// Ten times the load, as far as that may be simulated, and then the usual one again.
+Spike try_spike(const Baseline& baseline);
 
 }  // namespace review

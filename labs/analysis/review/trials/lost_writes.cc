@@ -2,7 +2,7 @@
 
 #include "labs/analysis/review/handbook.h"
 #include "labs/analysis/review/runs/ledger.h"
-#include "labs/analysis/review/runs/scaling.h"
+#include "labs/analysis/review/runs/workload.h"
 
 namespace review {
 namespace {
@@ -111,8 +111,10 @@ void tell_users(Experiment& experiment, const std::string& words) {
 
 // In this run, another node may have the victim's role.
 Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
+  if (fault.victims.size() != 1) return fault;
   for (const Fault& other : faults_of(experiment.world(), fault.type))
-    if (other.title == fault.title) return other;
+    if (other.title == fault.title && std::ranges::count(other.alike, fault.victims[0]) == 0)
+      return other;
   return fault;
 }
 
@@ -142,11 +144,10 @@ bool endangers_data(const world::System& system, const Fault& fault) {
 
 WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
                             const Fault& fault, const Impact& impact) {
-  const double rate = baseline.rate, scale = baseline.warm->scale();
-  Design writing = design;
-  if (baseline.write_rate < 0.08 * rate / scale) writing.requirements.write_share = 0.1;
-  Experiment experiment(runner, with_visible_accesses(system_under_load(writing, rate, scale)),
-                        scale);
+  constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
+  const double rate = std::min(design.requirements.load, design.assumptions.simulated_rate);
+  Experiment experiment(runner, with_visible_accesses(system_under_load(design, rate)));
+  experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
   Ledger ledger(experiment);
   experiment.start_users();
   experiment.run_for(baseline.quiet / 2);

@@ -15,11 +15,6 @@ struct WriteLoss {
 
   bool is_measured() const { return lost > 0 || (checked > 0 && unread_keys == 0); }
 };
-// In the system at its real size.
-inline std::uint64_t lost_in_full(const WriteLoss& loss) {
-  return loss.lost * static_cast<std::uint64_t>(loss.run.scale);
-}
-
 bool endangers_data(const world::System& system, const Fault& fault);
 // If the users did not recover from the fault, it is repaired before the keys are read.
 WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
