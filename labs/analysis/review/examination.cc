@@ -7,7 +7,8 @@ namespace review {
 const std::vector<LoadResult>& Examination::required_loads() {
   if (!loads_.empty()) return loads_;
   std::vector<double> rates{design_.requirements.load};
-  if (design_.requirements.peak > rates[0]) rates.push_back(design_.requirements.peak);
+  if (design_.requirements.peak > rates[0] && rates[0] < design_.assumptions.simulated_rate)
+    rates.push_back(design_.requirements.peak);
   loads_ = runner_.map(rates,
                        [&](double rate) { return measure_required_load(runner_, design_, rate); });
   return loads_;
@@ -23,15 +24,20 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
   const Baseline& start = baseline();
   const auto run_trial = [&](const Fault& fault) {
     Trial trial{.fault = fault, .impact = try_fault(start, fault, is_thorough_)};
-    if (start.has_writes && endangers_data(start.warm->system(), fault))
+    if (start.write_rate > 0 && endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);
     return trial;
   };
-  return trials_[type] = runner_.map(faults_of(start.warm->world(), type), run_trial);
+  return trials_[type] = runner_.map(distinct_faults(start.warm->world(), type), run_trial);
 }
 
 const AvailabilityResult& Examination::availability() {
-  if (!availability_) availability_ = estimate_availability(runner_, design_, baseline(), usual());
+  if (availability_) return *availability_;
+  std::vector<std::pair<Fault, Impact>> singles;
+  for (const FaultType type : {FaultType::node_dies, FaultType::zone_lost, FaultType::region_lost})
+    if (failures_per_year(design_.assumptions, type) > 0)
+      for (const Trial& trial : trials(type)) singles.emplace_back(trial.fault, trial.impact);
+  availability_ = estimate_availability(runner_, baseline(), usual(), singles);
   return *availability_;
 }
 

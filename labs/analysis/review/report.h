@@ -1,6 +1,6 @@
 // What a review has found, as plain data for the window, the terminal, HTML and JSON. Sentences have
-// the names of groups in backticks. Rates, counts and prices are those of the real system: where a
-// run was scaled down, its evidence says that the figure is an estimate.
+// the names of groups in backticks. Where the required load was too high to run, the evidence
+// says that the figure is an estimate.
 #pragma once
 #include <algorithm>
 #include <array>
@@ -19,7 +19,7 @@ struct LoadPoint {
   std::string busiest{};   // The group of the busiest node,
   double utilization = 0;  // and how busy that is, from 0 to 1.
   Evidence run{};          // For the latencies,
-  Evidence load_run{};     // and for the rest. It may be longer, and scaled down more.
+  Evidence load_run{};     // and for the rest. They differ if rare requests had to be timed.
 };
 
 struct LoadTest {
@@ -37,18 +37,20 @@ enum class FaultType : std::uint8_t {
   restart,
   zone_lost,
   region_lost,
-  partition
+  partition,
+  two_nodes_die
 };
 constexpr auto names(FaultType) {
-  return std::array<std::string_view, 7>{"one node dies",     "it is slow", "it is cut off",
-                                         "one node restarts", "it is lost", "it is lost as a whole",
-                                         "it is on its own"};
+  return std::array<std::string_view, 8>{"one node dies",    "it is slow",
+                                         "it is cut off",    "one node restarts",
+                                         "it is lost",       "it is lost as a whole",
+                                         "it is on its own", "two nodes die"};
 }
 
 struct FaultResult {
   enum class Harm : std::uint8_t { none, some, severe };
   FaultType type{};
-  std::string target;  // A group for the first four types, else a zone or a region.
+  std::string target;  // A group, a zone or a region.
   Harm harm{};
   std::string notice{};  // A few words: "nothing", "1.9 s of errors", "no checkout".
   std::string detail{};  // Sentences, which include the figures below.
@@ -59,6 +61,9 @@ struct FaultResult {
   Evidence run{}, loss_run{};
 };
 
+// Three faults at once are not drawn, so no review can vouch for more.
+inline constexpr double kMaxAvailability = 99.999 / 100;
+
 struct Availability {
   struct Cause {
     std::string title;  // "A node of `payment` fails"
@@ -67,6 +72,7 @@ struct Availability {
     std::size_t runs = 0;
     Evidence worst{};
   };
+  std::string requests{};  // The class of requests that is served least: "`checkout` requests".
   double estimate = 0, low = 0, high = 0;  // With 95 % confidence.
   std::vector<Cause> causes{};             // The worst first.
 };
@@ -103,7 +109,8 @@ struct Weakness {
     retry_storm,
     needs_cache,
     cascade,
-    double_failure
+    double_failure,
+    too_much_data
   };
   Type type{};
   std::string group;  // Where it is.
@@ -111,13 +118,13 @@ struct Weakness {
   Evidence run{};
 };
 constexpr auto names(Weakness::Type) {
-  return std::array<std::string_view, 17>{
+  return std::array<std::string_view, 18>{
       "bottleneck",    "hot spot",       "backlog",
       "errors",        "slow path",      "single point of failure",
       "slow failover", "no headroom",    "one zone",
       "one region",    "needs a quorum", "lost writes",
       "stale reads",   "retry storm",    "needs its cache",
-      "cascade",       "double failure"};
+      "cascade",       "double failure", "too much data"};
 }
 
 // A change that was run.

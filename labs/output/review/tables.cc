@@ -76,7 +76,7 @@ Table availability_table(const Report& report) {
   const review::Availability& all = *report.availability;
   Table table{
       "Availability: " + mark_estimate(wording::nines(all.estimate), all.causes.front().worst) +
-          " (" + wording::nines(all.low) + " to " + wording::nines(all.high, true) +
+          " of the " + all.requests + " (at worst " + wording::nines(all.low) +
           ", with 95 % confidence)",
       {"cause", "times a year", "downtime a year", "runs"}};
   for (const review::Availability::Cause& cause : all.causes)
@@ -189,7 +189,7 @@ Table fixes_table(const Report& report) {
 
 Tables fault_matrices(const Report& report) {
   return {fault_matrix(report, {FaultType::node_dies, FaultType::slow, FaultType::cut_off,
-                                FaultType::restart}),
+                                FaultType::restart, FaultType::two_nodes_die}),
           fault_matrix(report, {FaultType::zone_lost, FaultType::partition})};
 }
 

@@ -4,7 +4,6 @@
 #include <numeric>
 
 #include "labs/analysis/compare/student_t.h"
-#include "labs/analysis/review/runs/scaling.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -15,179 +14,314 @@ using namespace std::chrono_literals;
 struct Incident {
   Fault fault;
   Impact impact;
-  double downtime_seconds = 0;
+  std::map<std::string, double> downtimes{};  // In seconds, by class of requests.
+
+  // What goes on failing does so until the repair.
+  void add(const Impact& phase, double repair_seconds) {
+    for (const auto& [name, downtime] : phase.downtimes)
+      downtimes[name] +=
+          downtime.seconds +
+          downtime.lasting_share * std::max(0.0, repair_seconds - seconds(phase.onset));
+  }
+  double downtime(const std::string& name) const {
+    return downtimes.contains(name) ? downtimes.at(name) : 0;
+  }
+};
+
+// One fault, or two that overlap.
+struct Hazard {
+  Fault first;
+  std::optional<Fault> second{};
+  double per_year = 0;
 };
 
 struct Stratum {
-  Fault fault;
-  double per_year = 0;
-  std::size_t at_once = 0;  // This many victims are drawn from `alike`; 0: they are given.
+  std::string title;
+  std::vector<Hazard> hazards{};  // Each draw takes one, by its rate.
   std::vector<Incident> sample{};
+  bool is_settled = false;  // Some incident of it lasts until the repair, so chance hardly matters.
 
   double size() const { return static_cast<double>(sample.size()); }
-  double yearly_downtime() const {
+  bool has_pairs() const { return hazards.front().second.has_value(); }
+  double per_year() const {
     double sum = 0;
-    for (const Incident& incident : sample) sum += incident.downtime_seconds;
-    return per_year * sum / size();
+    for (const Hazard& hazard : hazards) sum += hazard.per_year;
+    return sum;
   }
-  double variance() const {  // Of that.
+  double yearly_downtime(const std::string& name) const {
+    double mean = 0;
+    for (const Incident& incident : sample) mean += incident.downtime(name) / size();
+    return per_year() * mean;
+  }
+  double variance(const std::string& name) const {  // Of that.
     double squares = 0;
     for (const Incident& incident : sample) {
-      const double deviation = per_year * incident.downtime_seconds - yearly_downtime();
+      const double deviation = per_year() * incident.downtime(name) - yearly_downtime(name);
       squares += deviation * deviation;
     }
-    return squares / (size() - 1) / size();
+    return sample.size() < 2 ? 0 : squares / (size() - 1) / size();
+  }
+  // The most that pairs which no draw has met could add. By the rule of three, n draws without an
+  // outage show only that fewer than 3 in n have one.
+  double unseen_downtime(double repair_seconds) const {
+    if (!has_pairs() || (hazards.size() == 1 && !sample.empty())) return 0;
+    return per_year() * repair_seconds / 2 * 3 / std::max(3.0, size());
   }
 };
 
-// A second node of a group fails before the first is repaired. On average, half of the repair is left.
-// Returns the most downtime that those left out could cause.
-double add_double_failures(const world::System& system, const Assumptions& assumed,
-                           double negligible, std::vector<Stratum>& strata) {
-  const double repair = seconds(assumed.repair_time);
-  double left_out = 0;
-  for (const world::Group& group : system.groups) {
-    const auto pairs = static_cast<double>(group.count * (group.shard_size() - 1));
-    const double per_year =
-        pairs * assumed.node_failures * assumed.node_failures * repair / kSecondsInYear;
-    if (is_users(group)) continue;
-    if (per_year * repair / 2 <= negligible) {
-      left_out += per_year * repair / 2;
-      continue;
-    }
-    Nodes shard = nodes_of(system, group.name);
-    shard.resize(group.shard_size());
-    strata.push_back({.fault = {.target = group.name,
-                                .title = "Two nodes of " + wording::group(group.name) + " are down",
-                                .alike = shard},
-                      .per_year = per_year,
-                      .at_once = 2});
-  }
-  return left_out;
-}
-
-std::vector<Stratum> strata_of(const world::World& world, const Design& design) {
-  const Assumptions& assumed = design.assumptions;
+std::vector<Stratum> single_strata(const Assumptions& assumed,
+                                   const std::vector<std::pair<Fault, Impact>>& singles) {
   std::vector<Stratum> strata;
-  for (const Fault& fault : faults_of(world, FaultType::node_dies))
-    strata.push_back({.fault = fault,
-                      .per_year = assumed.node_failures * static_cast<double>(fault.alike.size()),
-                      .at_once = 1});
-  for (const Fault& fault : faults_of(world, FaultType::zone_lost))
-    strata.push_back({.fault = fault, .per_year = assumed.zone_failures});
-  for (const Fault& fault : faults_of(world, FaultType::region_lost))
-    strata.push_back({.fault = fault, .per_year = assumed.region_failures});
-  std::erase_if(strata, [](const Stratum& stratum) { return stratum.per_year == 0; });
+  for (const auto& [fault, impact] : singles) {
+    const auto units = static_cast<double>(std::max<std::size_t>(fault.alike.size(), 1));
+    if (strata.empty() || strata.back().title != fault.title)
+      strata.push_back({.title = fault.title,
+                        .hazards = {{.first = fault,
+                                     .per_year = units * failures_per_year(assumed, fault.type)}}});
+    Stratum& stratum = strata.back();
+    stratum.sample.push_back({.fault = fault, .impact = impact});
+    stratum.sample.back().add(impact, seconds(assumed.repair_time));
+    if (!impact.recovery) stratum.is_settled = true;
+  }
+  // Those trials had no repair, and all began at the same moment.
+  for (Stratum& stratum : strata)
+    if (!stratum.is_settled) stratum.sample.clear();
   return strata;
 }
 
-Incident draw_incident(const Design& design, const Baseline& baseline, const Stratum& stratum,
-                       std::size_t number) {
-  core::Rng rng(core::derive_seed(number, stratum.fault.title));
+// Such as a primary and its monitor, or a log and its controller.
+bool belong_together(const world::System& system, const Fault& one, const Fault& other) {
+  const world::Group *a = system.find(one.target), *b = system.find(other.target);
+  if (a == nullptr || b == nullptr) return false;
+  return a == b || a->kind->descriptor.companion.kind == b->kind->name ||
+         b->kind->descriptor.companion.kind == a->kind->name;
+}
+
+// A second fault strikes before the first is repaired. Faults that belong together get strata of their
+// own, since they are the likeliest to do harm. All other pairs are the last stratum.
+std::vector<Stratum> pair_strata(const Baseline& baseline, const std::vector<Stratum>& singles) {
+  const world::World& world = baseline.warm->world();
+  const double exposure = seconds(baseline.design.assumptions.repair_time) / kSecondsInYear;
+  std::vector<Stratum> strata;
+  Stratum others{.title = "Two other faults overlap"};
+  for (const Stratum& earlier : singles)
+    for (const Stratum& later : singles) {
+      const Fault &first = earlier.hazards[0].first, &second = later.hazards[0].first;
+      Hazard pair{.first = first,
+                  .second = second,
+                  .per_year = earlier.per_year() * exposure * later.per_year()};
+      if (&earlier == &later)
+        pair.per_year *= 1 - 1 / std::max(1.0, static_cast<double>(first.alike.size()));
+      if (pair.per_year == 0) continue;
+      if (!belong_together(world.system(), first, second)) {
+        others.hazards.push_back(pair);
+        continue;
+      }
+      const std::string title = overlap(world, first, second).title;
+      auto stratum = std::ranges::find(strata, title, &Stratum::title);
+      if (stratum == strata.end()) stratum = strata.insert(stratum, {.title = title});
+      stratum->hazards.push_back(pair);
+    }
+  if (!others.hazards.empty()) strata.push_back(others);
+  return strata;
+}
+
+const Hazard& draw_hazard(const Stratum& stratum, core::Rng& rng) {
+  double left = rng.uniform01() * stratum.per_year();
+  for (const Hazard& hazard : stratum.hazards) {
+    left -= hazard.per_year;
+    if (left < 0) return hazard;
+  }
+  return stratum.hazards.back();
+}
+
+Fault draw_victim(const world::World& world, const Fault& fault, const Nodes& down,
+                  core::Rng& rng) {
+  Nodes choices;
+  std::ranges::set_difference(fault.alike, down, std::back_inserter(choices));
+  return choices.empty() ? fault : with_victim(world, fault, choices[rng.below(choices.size())]);
+}
+
+Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::size_t number) {
+  core::Rng rng(core::derive_seed(number, stratum.title));
   Experiment experiment = *baseline.warm;
-  Fault fault = stratum.fault;
-  if (stratum.at_once > 0) {
-    fault.victims = fault.alike;
-    while (fault.victims.size() > stratum.at_once)
-      fault.victims.erase(fault.victims.begin() +
-                          static_cast<std::ptrdiff_t>(rng.below(fault.victims.size())));
-    const bool crashes = number % 2 == 0;
-    fault.command = crashes ? "crash " + selector_of(experiment.world(), fault.victims)
-                            : cut_off_command(experiment.world(), fault.victims);
-    fault.repair = crashes ? "restart " + selector_of(experiment.world(), fault.victims) : "heal";
+  const world::World& world = experiment.world();
+  const Hazard& hazard = draw_hazard(stratum, rng);
+  Fault fault = draw_victim(world, hazard.first, {}, rng);
+  if (hazard.second) {
+    experiment.give(fault.command);
+    wait_out(experiment, baseline, experiment.now(), fault.victims);
+    const Fault second = draw_victim(world, *hazard.second, fault.victims, rng);
+    fault = overlap(world, fault, second);
+    fault.command = second.command;
+  } else {
+    // It is known to hold the full load afterwards. How long a failover takes shows under less.
+    experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 300});
+    if (!fault.alike.empty() && number % 2 == 1) {
+      fault.command = cut_off_command(world, fault.victims);
+      fault.repair = "heal";
+    }
   }
   experiment.run_for(std::chrono::milliseconds(rng.below(1000)));
   const core::Time began = experiment.now();
   experiment.give(fault.command);
-  Impact during = wait_out(experiment, baseline, began, fault.victims);
+  Incident incident{.fault = fault, .impact = wait_out(experiment, baseline, began, fault.victims)};
+  if (hazard.second) confirm_recovery(experiment, baseline, began, incident.impact);
+  // On average, half of the first fault's repair is left when a second one strikes.
+  const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
+  incident.add(incident.impact, repair);
+  // What goes on failing after the repair needs another.
   experiment.give(fault.repair);
-  // What goes on failing now needs a second repair.
-  const Impact after = wait_out(experiment, baseline, experiment.now(), {});
-  during.run = experiment.evidence(fault.title, began + 1500ms);
-  const double repair = seconds(design.assumptions.repair_time) / (stratum.at_once == 2 ? 2 : 1);
-  const double downtime = during.downtime_seconds + after.downtime_seconds +
-                          (during.lasting_share + after.lasting_share) * repair;
-  return {.fault = fault, .impact = during, .downtime_seconds = downtime};
+  incident.add(wait_out(experiment, baseline, experiment.now(), {}), repair);
+  incident.impact.run = experiment.evidence(fault.title, began + incident.impact.onset + 1500ms);
+  return incident;
 }
 
-// By the rule of three, n requests without an error show only that fewer than 3 in n fail.
-LoadResult measure_calm(Runner& runner, const Design& design, const Baseline& baseline,
-                        const LoadResult& usual) {
-  const double needed = std::min(3 / (1 - design.requirements.availability.value_or(0)),
-                                 8 * design.assumptions.simulated_rate);
-  if (needed <= static_cast<double>(usual.requests.ended())) return usual;
-  const double scale = usual.point.load_run.scale;
-  Experiment experiment(runner, system_under_load(design, baseline.rate, scale), scale);
-  measure_when_warm(experiment, design, baseline.rate, 1000);
-  return measure_window(experiment, design, baseline.rate, needed);
+// Enough requests to see three failures at the allowed rate, as far as that is affordable.
+LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
+  const std::optional<double> required = baseline.design.requirements.availability;
+  if (!required) return usual;
+  Experiment experiment = *baseline.warm;
+  const double length = std::min(
+      {3 / (1 - *required) / experiment.rarest_rate(), 100'000 / experiment.rate(), 1200.0});
+  if (length <= seconds(usual.usage.length)) return usual;
+  return measure_window(experiment, baseline.design, from_seconds(length));
 }
 
-// With Satterthwaite's degrees of freedom (Cochran, section 5.4).
-Availability interval_of(const std::vector<Stratum>& strata, const outcome::Requests& calm,
-                         double left_out) {
-  const double failed = calm.failed_share(), requests = static_cast<double>(calm.ended());
-  double downtime = failed * kSecondsInYear;
-  double variance = failed * (1 - failed) / requests * kSecondsInYear * kSecondsInYear;
-  double weights = variance * variance / requests;
-  for (const Stratum& stratum : strata) {
-    downtime += stratum.yearly_downtime();
-    variance += stratum.variance();
-    weights += stratum.variance() * stratum.variance() / (stratum.size() - 1);
+class AvailabilitySurvey {
+ public:
+  AvailabilitySurvey(Runner& runner, const Baseline& baseline, LoadResult calm,
+                     std::vector<Stratum> strata)
+      : runner_(runner), baseline_(baseline), calm_(std::move(calm)), strata_(std::move(strata)) {}
+
+  AvailabilityResult run() {
+    const std::optional<double> required = baseline_.design.requirements.availability;
+    const double negligible = (1 - required.value_or(0.999)) * kSecondsInYear / 20;
+    std::vector<Stratum*> first;
+    for (Stratum& stratum : strata_)
+      if (!stratum.has_pairs() && !stratum.is_settled) first.push_back(&stratum);
+    draw_two_of(first);
+    // Pairs matter where single faults cost little.
+    const double worth_drawing =
+        std::min(negligible, (1 - lowest().estimate) * kSecondsInYear / 20);
+    first.clear();
+    for (Stratum& stratum : strata_)
+      if (stratum.unseen_downtime(repair_seconds()) > worth_drawing) first.push_back(&stratum);
+    draw_two_of(first);
+    for (int round = 0; round < 24 && !strata_.empty(); ++round) {
+      const Availability so_far = lowest();
+      if (!(so_far.low < required && required <= so_far.high) || required > kMaxAvailability) break;
+      draw_two_of({&*std::ranges::max_element(strata_, {}, [&](const Stratum& stratum) {
+        return 2 * std::sqrt(chance_variance(stratum, so_far.requests)) +
+               stratum.unseen_downtime(repair_seconds());
+      })});
+    }
+    return result();
   }
-  const double margin =
-      weights > 0
-          ? compare::student_quantile(0.975, variance * variance / weights) * std::sqrt(variance)
-          : 0;
-  const auto share = [](double down) { return std::clamp(1 - down / kSecondsInYear, 0.0, 1.0); };
-  return {.estimate = share(downtime),
-          .low = share(downtime + margin + left_out),
-          .high = share(downtime - margin)};
-}
+
+ private:
+  double repair_seconds() const { return seconds(baseline_.design.assumptions.repair_time); }
+  static double chance_variance(const Stratum& stratum, const std::string& name) {
+    return stratum.is_settled ? 0 : stratum.variance(name);
+  }
+
+  void draw_two_of(const std::vector<Stratum*>& strata) {
+    std::vector<std::size_t> draws(2 * strata.size());
+    std::iota(draws.begin(), draws.end(), 0);
+    std::vector<Incident> incidents = runner_.map(draws, [&](std::size_t i) {
+      return draw_incident(baseline_, *strata[i / 2], strata[i / 2]->sample.size() + i % 2);
+    });
+    for (const std::size_t i : draws) strata[i / 2]->sample.push_back(std::move(incidents[i]));
+  }
+
+  // With Satterthwaite's degrees of freedom (Cochran, section 5.4).
+  Availability interval_of(const std::string& name, const outcome::Requests& calm) const {
+    const double failed = calm.failed_share(),
+                 requests = std::max(1.0, static_cast<double>(calm.ended()));
+    double downtime = failed * kSecondsInYear, unseen = 0;
+    double variance = failed * (1 - failed) / requests * kSecondsInYear * kSecondsInYear;
+    double weights = variance * variance / requests;
+    for (const Stratum& stratum : strata_) {
+      downtime += stratum.yearly_downtime(name);
+      unseen += stratum.unseen_downtime(repair_seconds());
+      const double own = chance_variance(stratum, name);
+      variance += own;
+      if (own > 0) weights += own * own / (stratum.size() - 1);
+    }
+    const double margin =
+        weights > 0
+            ? compare::student_quantile(0.975, variance * variance / weights) * std::sqrt(variance)
+            : 0;
+    const auto share = [](double down) {
+      return std::clamp(1 - down / kSecondsInYear, 0.0, kMaxAvailability);
+    };
+    return {.requests = name,
+            .estimate = share(downtime),
+            .low = share(downtime + margin + unseen),
+            .high = share(downtime - margin)};
+  }
+
+  Availability lowest() const {
+    RequestClasses classes = request_classes(calm_.outcome);
+    classes.merge(request_classes(baseline_.calm.outcome));
+    Availability worst = interval_of(kAllRequests, calm_.outcome.all);
+    double low = worst.low;
+    for (const auto& [name, requests] : classes) {
+      const Availability own = interval_of(name, requests);
+      if (1 - own.estimate > 1.02 * (1 - worst.estimate)) worst = own;
+      low = std::min(low, own.low);
+    }
+    worst.low = low;
+    return worst;
+  }
+
+  AvailabilityResult result() {
+    AvailabilityResult found{.figures = lowest(), .worst = {}, .calm = calm_};
+    const std::string name = found.figures.requests;
+    if (const double failed = request_classes(calm_.outcome)[name].failed_share(); failed > 0) {
+      const Fault none{.title = "Requests fail without any fault"};
+      const Incident always{.fault = none,
+                            .impact = {.run = calm_.point.load_run},
+                            .downtimes = {{name, failed * kSecondsInYear}}};
+      strata_.push_back(
+          {.title = none.title, .hazards = {{.first = none, .per_year = 1}}, .sample = {always}});
+    }
+    std::ranges::stable_sort(strata_, std::greater(),
+                             [&](const Stratum& stratum) { return stratum.yearly_downtime(name); });
+    for (const Stratum& stratum : strata_) {
+      if (stratum.sample.empty()) continue;
+      const Incident& worst = *std::ranges::max_element(
+          stratum.sample, {}, [&](const Incident& incident) { return incident.downtime(name); });
+      found.figures.causes.push_back({.title = stratum.title,
+                                      .per_year = stratum.per_year(),
+                                      .downtime_seconds = stratum.yearly_downtime(name),
+                                      .runs = stratum.sample.size(),
+                                      .worst = worst.impact.run});
+      found.worst.emplace_back(worst.fault, worst.impact);
+    }
+    return found;
+  }
+
+  Runner& runner_;
+  const Baseline& baseline_;
+  LoadResult calm_;
+  std::vector<Stratum> strata_;
+};
 
 }  // namespace
 
-AvailabilityResult estimate_availability(Runner& runner, const Design& design,
-                                         const Baseline& baseline, const LoadResult& usual) {
-  const LoadResult calm = measure_calm(runner, design, baseline, usual);
-  std::vector<Stratum> strata = strata_of(baseline.warm->world(), design);
-  const double allowed = (1 - design.requirements.availability.value_or(0.999)) * kSecondsInYear;
-  const double left_out =
-      add_double_failures(baseline.warm->system(), design.assumptions, allowed / 200, strata);
-  const auto draw_two_of_first = [&](std::size_t count) {
-    std::vector<std::size_t> draws(2 * std::min(count, strata.size()));
-    std::iota(draws.begin(), draws.end(), 0);
-    std::vector<Incident> incidents = runner.map(draws, [&](std::size_t i) {
-      return draw_incident(design, baseline, strata[i / 2], strata[i / 2].sample.size() + i % 2);
-    });
-    for (const std::size_t i : draws) strata[i / 2].sample.push_back(std::move(incidents[i]));
-    return interval_of(strata, calm.requests, left_out);
-  };
-  AvailabilityResult result{.figures = draw_two_of_first(strata.size()), .worst = {}, .calm = calm};
-  const double required = design.requirements.availability.value_or(0);
-  for (int round = 0; round < 8 && result.figures.low < required && required < result.figures.high;
-       ++round) {
-    std::ranges::stable_sort(strata, std::greater(), &Stratum::variance);
-    result.figures = draw_two_of_first(2);
-  }
-  if (calm.requests.failed > 0) {
-    const Fault none{.title = "Requests fail without any fault"};
-    const Incident always{.fault = none,
-                          .impact = {.run = calm.point.load_run},
-                          .downtime_seconds = calm.requests.failed_share() * kSecondsInYear};
-    strata.push_back({.fault = none, .per_year = 1, .sample = {always}});
-  }
-  std::ranges::stable_sort(strata, std::greater(), &Stratum::yearly_downtime);
-  for (const Stratum& stratum : strata) {
-    const Incident& worst =
-        *std::ranges::max_element(stratum.sample, {}, &Incident::downtime_seconds);
-    result.figures.causes.push_back({.title = stratum.fault.title,
-                                     .per_year = stratum.per_year,
-                                     .downtime_seconds = stratum.yearly_downtime(),
-                                     .runs = stratum.sample.size(),
-                                     .worst = worst.impact.run});
-    result.worst.emplace_back(worst.fault, worst.impact);
-  }
-  return result;
+double failures_per_year(const Assumptions& assumptions, FaultType type) {
+  if (type == FaultType::node_dies) return assumptions.node_failures;
+  return type == FaultType::zone_lost ? assumptions.zone_failures : assumptions.region_failures;
+}
+
+AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
+                                         const LoadResult& usual,
+                                         const std::vector<std::pair<Fault, Impact>>& singles) {
+  std::vector<Stratum> strata = single_strata(baseline.design.assumptions, singles);
+  std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
+  return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
+      .run();
 }
 
 }  // namespace review

@@ -2,6 +2,8 @@
 // each from a random moment until after its repair. Whatever still fails after more than a minute is
 // taken to fail for the whole repair time. The incidents are a stratified sample (Cochran, Sampling
 // Techniques, chapter 5): each kind is drawn at least twice, and weighted by how often it happens.
+//
+// Each class of requests has its own availability, and the lowest counts.
 #pragma once
 #include "labs/analysis/review/trials/faults.h"
 
@@ -16,8 +18,12 @@ struct AvailabilityResult {
   LoadResult calm;  // The requests that show how many fail without a fault.
 };
 
+// Of each node, zone or region.
+double failures_per_year(const Assumptions& assumptions, FaultType type);
 // Draws more incidents, for a while, as long as the required figure is within the interval.
-AvailabilityResult estimate_availability(Runner& runner, const Design& design,
-                                         const Baseline& baseline, const LoadResult& usual);
+// `singles`: each fault by itself, under the full load and until all has expired.
+AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
+                                         const LoadResult& usual,
+                                         const std::vector<std::pair<Fault, Impact>>& singles);
 
 }  // namespace review
