@@ -121,38 +121,49 @@ Attempt without_needless(Examination& original, Attempt enough, const Judgment& 
   return enough;
 }
 
-Fix fix_of(Examination& original, const Attempt& best) {
+// Every other requirement that the changed design does not meet.
+std::vector<Verdict> other_unmet(const Attempt& fixed) {
+  std::vector<Verdict> unmet;
+  for (const Verdict& pending : pending_verdicts(fixed.examination->design())) {
+    if (pending.topic == fixed.judgment.verdict.topic || pending.status != Status::pending)
+      continue;
+    if (Verdict verdict = judge(*fixed.examination, pending.topic).verdict;
+        verdict.status != Status::met)
+      unmet.push_back(std::move(verdict));
+  }
+  return unmet;
+}
+
+struct ReviewedFix {
+  Fix fix;
+  bool breaks_another = false;  // Of the requirements that were met.
+};
+
+ReviewedFix review_fix(Examination& original, const Attempt& best, const std::vector<Topic>& kept) {
   Examination& fixed = *best.examination;
   const Verdict& verdict = best.judgment.verdict;
   const double latency_ms = fixed.usual().point.tail_ms - original.usual().point.tail_ms;
-  return {.changes = best.titles,
-          .effect = verdict.figure,
-          .sentence = verdict.sentence,
-          .is_enough = best.is_enough(),
-          .dollars = fixed.cost().total() - original.cost().total(),
-          .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
-          .system = block_text(fixed.design().text, kSystemBlock),
-          .run = verdict.run};
-}
-
-// Faults take long, so they are tried again only if a new kind has come in. The price speaks for itself.
-std::optional<Verdict> first_broken(const Attempt& fixed, const std::vector<Topic>& kept) {
-  const bool has_new_kind = std::ranges::any_of(
-      fixed.changes, [](const Change& change) { return !change.remedy->kind.empty(); });
-  for (const Topic topic : kept) {
-    const bool needs_faults = topic == Topic::availability || topic == Topic::survival;
-    if (topic == Topic::budget || (needs_faults && !has_new_kind)) continue;
-    if (Verdict verdict = judge(*fixed.examination, topic).verdict; verdict.status != Status::met)
-      return verdict;
+  ReviewedFix result{.fix = {.changes = best.titles,
+                             .effect = verdict.figure,
+                             .sentence = verdict.sentence,
+                             .is_enough = best.is_enough(),
+                             .dollars = fixed.cost().total() - original.cost().total(),
+                             .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
+                             .system = block_text(fixed.design().text, kSystemBlock),
+                             .run = verdict.run}};
+  Fix& fix = result.fix;
+  for (const Verdict& other : other_unmet(best)) {
+    const std::string title = "\"" + other.title + "\"";
+    if (std::ranges::count(kept, other.topic) == 0) {
+      fix.sentence += " " + title + " is still not met" +
+                      (other.figure.empty() ? "." : " (" + other.figure + ").");
+      continue;
+    }
+    fix.effect += (std::exchange(result.breaks_another, true) ? " and " : ", but misses ") + title;
+    fix.sentence += " But then " + title + " is not met. " + other.sentence;
+    fix.is_enough = false;
   }
-  return std::nullopt;
-}
-
-Fix with_warning(Fix fix, const Verdict& broken) {
-  fix.is_enough = false;
-  fix.effect += ", but misses \"" + broken.title + "\"";
-  fix.sentence += " But then \"" + broken.title + "\" is not met. " + broken.sentence;
-  return fix;
+  return result;
 }
 
 // One step smaller, with the factor by which that makes the rest busier. 0: it cannot be.
@@ -179,10 +190,8 @@ world::System cheaper_system(Examination& original, std::size_t fewest) {
   const LoadResult& peak = original.peak();
   world::System system = design.system;
   std::map<std::string, double> busy;
-  for (const core::NodeId node : servers_of(peak.system)) {
-    double& most = busy[group_of(peak.system, node).name];
-    most = std::max(most, peak.usage.utilization(node));
-  }
+  for (const world::Group& group : system.groups)
+    busy[group.name] = busiest_in(peak.outcome, group.name).utilization;
   const auto busy_if_shrunk = [&](world::Group group) {
     const double factor = is_users(group) ? 0 : shrink_group(system, group, fewest);
     return factor == 0 ? 1 : busy[group.name] * factor;
@@ -204,7 +213,7 @@ std::vector<std::string> describe_savings(const world::System& before, const wor
     const std::string cores =
         " of " + strings::format_integer(after.machine_of(group).cores, "core");
     if (group.count != old.count || group.machine != old.machine)
-      titles.push_back("Leave " + wording::group(group.name) + " " +
+      titles.push_back("Scale " + wording::group(group.name) + " down to " +
                        strings::format_integer(group.count, "node") +
                        (group.machine != old.machine ? cores : ""));
   }
@@ -227,9 +236,9 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
       Attempt next = attempt(original, current.judgment, followed_by(current.changes, step));
       if (next.is_enough()) {
         next = without_needless(original, std::move(next), current.judgment, doubtful);
-        const std::optional<Verdict> broken = first_broken(next, kept);
-        if (!broken) return fix_of(original, next);
-        if (!trade) trade = with_warning(fix_of(original, next), *broken);
+        const ReviewedFix reviewed = review_fix(original, next, kept);
+        if (!reviewed.breaks_another) return reviewed.fix;
+        if (!trade) trade = reviewed.fix;
         continue;
       }
       // More capacity may only move the bottleneck, or be too little to show.
@@ -244,8 +253,8 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
     if (is_closer(current, closest)) closest = current;
   }
   if (trade || !closest.examination) return trade;
-  const std::optional<Verdict> broken = first_broken(closest, kept);
-  return broken ? std::nullopt : std::optional(fix_of(original, closest));
+  const ReviewedFix reviewed = review_fix(original, closest, kept);
+  return reviewed.breaks_another ? std::nullopt : std::optional(reviewed.fix);
 }
 
 std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& kept) {
@@ -256,14 +265,13 @@ std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& 
       if (titles.empty() || (fix && fix->changes == titles)) continue;
       const auto smaller =
           std::make_shared<Examination>(original.runner(), with_system(original.design(), system));
-      if (std::ranges::any_of(kept, [&](Topic topic) {
-            return judge(*smaller, topic).verdict.status != Status::met;
-          }))
-        break;
-      fix = fix_of(original, {.changes = {},
-                              .titles = titles,
-                              .examination = smaller,
-                              .judgment = judge(*smaller, Topic::budget)});
+      const Attempt saving{.changes = {},
+                           .titles = titles,
+                           .examination = smaller,
+                           .judgment = judge(*smaller, Topic::budget)};
+      const ReviewedFix reviewed = review_fix(original, saving, kept);
+      if (reviewed.breaks_another) break;
+      fix = reviewed.fix;
     } catch (const guide::BadLab&) {
       break;  // A group is too small for its settings.
     }

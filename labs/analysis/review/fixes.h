@@ -1,5 +1,6 @@
 // Searches for a change that meets a missed requirement. Remedies for the causes are applied and run;
-// if none is enough, the best stays and the search goes on with the causes that are left.
+// if none is enough, the best stays and the search goes on with the causes that are left. A change is reviewed
+// against all requirements before it is offered.
 #pragma once
 #include "labs/analysis/review/verdicts.h"
 
