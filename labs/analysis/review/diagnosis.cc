@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -18,8 +19,6 @@ Usage::Node usage_of_group(const world::System& system, const Usage& usage,
   for (const core::NodeId node : nodes_of(system, group)) {
     sum.calls += usage.nodes[node].calls;
     sum.retries += usage.nodes[node].retries;
-    sum.answers += usage.nodes[node].answers;
-    sum.answer_ms += usage.nodes[node].answer_ms;
   }
   return sum;
 }
@@ -31,26 +30,63 @@ std::vector<std::string> all_groups(const world::System& system) {
   return names;
 }
 
-// Follows the slowest callee, as long as that takes most of the time. A store that reports no time
-// is blamed for what its caller cannot account for.
-const world::Group& slowest_hop(const LoadResult& load, const world::Group& caller,
-                                double caller_ms, std::set<std::string> visited = {}) {
-  if (!visited.insert(caller.name).second) return caller;
-  const world::Group *slowest = nullptr, *silent = nullptr;
-  double slowest_ms = caller_ms / 2;
-  for (const core::Connection& to : caller.connections) {
-    const Usage::Node callee = usage_of_group(load.system, load.usage, to.group);
-    if (to.calls && callee.answers == 0 && silent == nullptr) silent = load.system.find(to.group);
-    if (!to.calls || callee.answer_ms <= slowest_ms * callee.answers) continue;
-    slowest = load.system.find(to.group);
-    slowest_ms = callee.answer_ms / callee.answers;
+// Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
+const world::Group& slowest_hop(const LoadResult& load, const world::Group& start) {
+  const auto badness = [](const outcome::Connection& calls) {
+    return std::pair(calls.failed_share() >= kMaxFailedShare, calls.mean_answer_ms().value_or(1e9));
+  };
+  std::set<std::string> visited{start.name};
+  const world::Group* hop = &start;
+  for (std::pair least(false, 0.0);;) {
+    const outcome::Connection* worst = nullptr;
+    for (const outcome::Connection& calls : load.outcome.connections)
+      if (calls.caller == hop->name && calls.calls > 0 && !visited.contains(calls.callee) &&
+          badness(calls) > (worst != nullptr ? badness(*worst) : least))
+        worst = &calls;
+    if (worst == nullptr) return *hop;
+    least = {false, badness(*worst).second / 2};
+    visited.insert(worst->callee);
+    hop = load.system.find(worst->callee);
   }
-  if (slowest != nullptr) return slowest_hop(load, *slowest, slowest_ms, visited);
-  const Usage::Node& node = load.usage.nodes[nodes_of(load.system, caller.name).front()];
-  const double work_ms = 1000 *
-                         node.busy_seconds[static_cast<std::size_t>(core::Resource::workers)] *
-                         number_of(caller, caller.kind->descriptor.workers.count);
-  return silent != nullptr && work_ms <= node.answer_ms / 2 ? *silent : caller;
+}
+
+const world::Group& slowest_users(const LoadResult& load) {
+  const auto slowest = std::ranges::max_element(
+      load.outcome.user_groups, {},
+      [](const outcome::Endpoint& users) { return latency_ms(users.requests, 0.99); });
+  if (slowest != load.outcome.user_groups.end()) return *load.system.find(slowest->name);
+  return *std::ranges::find_if(load.system.groups, is_users);
+}
+
+std::string awaited(const world::Group& group) {
+  return (group.contract.offer.is_lock() ? "a lock at " : "") + wording::group(group.name);
+}
+
+std::string full_resource(const Busiest& busiest, const std::string& where) {
+  if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
+  return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
+}
+
+Cause diagnose_backlog(const LoadResult& load) {
+  const outcome::Subscription& behind = *load.queue.subscription;
+  const world::Group& subscriber = *load.system.find(behind.subscriber);
+  const double published = load.outcome.per_second(behind.published);
+  const double processed = load.outcome.per_second(behind.processed);
+  std::string sentence = load.occasion + ", the backlog of " + wording::group(subscriber.name) +
+                         " grows. " + "Messages arrive at " + wording::rate(published) +
+                         ", and are processed at " + wording::rate(processed) + ".";
+  const world::Group& hop = slowest_hop(load, subscriber);
+  std::string group = subscriber.name;
+  if (load.busiest.utilization >= kNearlyFull) {
+    group = load.busiest.group;
+    sentence += " " + strings::capitalize(full_resource(load.busiest, wording::group(group))) + ".";
+  } else if (behind.always_fails()) {
+    sentence += " Every attempt fails.";
+  } else if (&hop != &subscriber && busiest_in(load.outcome, group).utilization < 0.05) {
+    sentence += " Each waits for " + awaited(hop) + ".";
+  }
+  return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
+          .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
 
 // The largest share that any of its shards has lost.
@@ -76,16 +112,11 @@ std::string group_to_blame(const Baseline& baseline, const Fault& fault) {
       Nodes victims;
       std::ranges::set_intersection(fault.victims, nodes_of(system, group->name),
                                     std::back_inserter(victims));
-      if (!try_fault(baseline, {.command = "crash " + selector_of(baseline.warm->world(), victims)})
-               .recovery)
-        return group->name;
+      const Impact alone =
+          try_fault(baseline, {.command = "crash " + selector_of(baseline.warm->world(), victims)});
+      if (!alone.recovery || alone.backlog) return group->name;
     }
   return hit.empty() ? "" : hit.front()->name;
-}
-
-std::string failures_of(const Impact& impact) {
-  return wording::percent(impact.recovery ? impact.requests.failed_share() : impact.lasting_share) +
-         " of the requests fail";
 }
 
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
@@ -93,7 +124,7 @@ Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const Fault& fault = trial.fault;
   const std::string group = group_to_blame(baseline, fault);
   const bool is_partition = fault.type == FaultType::partition;
-  std::string reason = trial.impact.requests.reason;
+  std::string reason = trial.impact.outcome.all.reason;
   if (!group.empty()) {
     const double share = share_lost(system, *system.find(group), fault.victims);
     reason = std::string(share == 1    ? "all"
@@ -105,7 +136,7 @@ Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
                                : fault.type == FaultType::zone_lost ? Type::one_zone
                                                                     : Type::one_region,
                        .group = group,
-                       .sentence = fault.title + ", and " + failures_of(trial.impact) +
+                       .sentence = fault.title + ", and " + describe_harm(trial.impact) +
                                    wording::because(reason),
                        .run = trial.impact.run},
           .suspects = group.empty() ? all_groups(system) : std::vector<std::string>()};
@@ -113,40 +144,57 @@ Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
 
 }  // namespace
 
+Causes diagnose_data(const Design& design) {
+  const world::System system = system_with_data(design);
+  Causes causes;
+  for (const world::Group& group : system.groups) {
+    if (world::data_error(system, group).empty()) continue;
+    const auto held = static_cast<double>(group.data_per_node());
+    const auto disk = static_cast<double>(system.machine_of(group).disk);
+    causes.push_back(
+        {.weakness = {Type::too_much_data, group.name,
+                      "The data does not fit. Each node of " + wording::group(group.name) +
+                          " would hold " + strings::format_bytes(held) + " on a disk of " +
+                          strings::format_bytes(disk) + "."},
+         .growth = held / disk / 0.8});
+  }
+  if (design.requirements.data_bytes > 0 &&
+      std::ranges::max(system.groups, {}, &world::Group::data).data == 0)
+    causes.push_back(
+        {.weakness = {Type::too_much_data, "", "The system has no store for its data."}});
+  return causes;
+}
+
 Cause diagnose_overload(const LoadResult& load) {
-  const Busiest busiest = busiest_of(load.system, load.usage);
-  const double failed = load.requests.failed_share();
-  const std::string at = "At " + wording::rate(load.point.rate) + ", ",
-                    name = wording::group(busiest.group);
+  const Busiest& busiest = load.busiest;
+  const std::string at = load.occasion + ", ", name = wording::group(busiest.group);
+  const Evidence& run = load.point.load_run;
+  const bool fails = load.failures.requests.failed > 0;
   if (!load.over_limit.empty())
     return {.weakness = {Type::errors, load.over_limit,
-                         at + wording::group(load.over_limit) + " is over its rate limit.",
-                         load.point.load_run}};
-  if (busiest.utilization < kNearlyFull)
-    return {.weakness = {Type::errors, "",
-                         failed == 0 ? at + "requests pile up, although no node is saturated."
-                                     : at + wording::percent(failed) + " of the requests fail" +
-                                           wording::because(load.requests.reason),
-                         load.point.load_run},
-            .suspects = all_groups(load.system)};
-  const world::Group& group = *load.system.find(busiest.group);
-  const bool is_consumer = std::ranges::any_of(group.connections, &core::Connection::subscribes);
-  if (is_consumer && failed < kMaxFailedShare)
-    return {.weakness = {Type::backlog, group.name,
-                         at + name + " falls behind its messages, though users see no error.",
-                         load.point.load_run}};
+                         at + wording::group(load.over_limit) + " is over its rate limit.", run}};
+  if (load.queue.subscription && load.queue.direction >= QueueTrend::Direction::rising &&
+      !load.failures.are_too_many())
+    return diagnose_backlog(load);
+  if (busiest.utilization < kNearlyFull) {
+    const world::Group& hop = slowest_hop(load, slowest_users(load));
+    std::string sentence = at + "requests pile up, although no node is saturated.";
+    if (fails)
+      sentence = at + load.failures.clause() + wording::because(load.failures.requests.reason);
+    if (!fails || hop.contract.offer.is_lock()) sentence += " They wait for " + awaited(hop) + ".";
+    return {.weakness = {Type::errors, "", sentence, run}, .suspects = all_groups(load.system)};
+  }
   // A leader is meant to be busier than its followers.
-  if (busiest.group_utilization < kComfortable && group.kind->works)
-    return {.weakness = {Type::hot_spot, group.name,
-                         at + "one node of " + name + " is saturated, while the group is " +
-                             wording::percent(busiest.group_utilization) + " busy.",
-                         load.point.load_run}};
-  return {
-      .weakness = {
-          Type::bottleneck, group.name,
-          at + name + " is saturated" +
-              (failed > 0 ? ", and " + wording::percent(failed) + " of the requests fail." : "."),
-          load.point.load_run}};
+  if (busiest.group_utilization < kComfortable && load.system.find(busiest.group)->kind->works)
+    return {.weakness = {Type::hot_spot, busiest.group,
+                         at + full_resource(busiest, "one node of " + name) +
+                             ", while the group is " + wording::percent(busiest.group_utilization) +
+                             " busy.",
+                         run}};
+  return {.weakness = {Type::bottleneck, busiest.group,
+                       at + full_resource(busiest, name) +
+                           (fails ? ", and " + load.failures.clause() : "") + ".",
+                       run}};
 }
 
 Cause diagnose_latency(const LoadResult& load) {
@@ -159,18 +207,16 @@ Cause diagnose_latency(const LoadResult& load) {
                              wording::percent(point.utilization) + " busy.",
                          point.run},
             .growth = point.utilization / 0.45};
-  const world::Group& users = *std::ranges::find_if(load.system.groups, is_users);
-  const world::Group& hop = slowest_hop(
-      load, users, load.requests.waited_ms / static_cast<double>(load.requests.ended()));
+  const world::Group& hop = slowest_hop(load, slowest_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
-  return {.weakness = {Type::slow_path, hop.name,
-                       is_users(hop)
-                           ? "The time goes into the way between the users and the servers."
-                           : "The slowest requests wait for " + wording::group(hop.name) + ".",
-                       point.run},
-          .suspects = {stores.begin(), stores.end()}};
+  return {
+      .weakness = {Type::slow_path, hop.name,
+                   is_users(hop) ? "The time goes into the way between the users and the servers."
+                                 : "The slowest requests wait for " + awaited(hop) + ".",
+                   point.run},
+      .suspects = {stores.begin(), stores.end()}};
 }
 
 Cause diagnose_staleness(const world::System& system, const ConsistencyResult& search) {
@@ -183,19 +229,28 @@ Cause diagnose_staleness(const world::System& system, const ConsistencyResult& s
   return cause;
 }
 
+std::string describe_harm(const Impact& impact) {
+  if (impact.recovery && impact.backlog)
+    return "the backlog of " + wording::group(impact.backlog->subscriber) + " grows";
+  const Failures failures = worst_failures(impact.outcome);
+  if (failures.requests.failed == 0) return "requests pile up";
+  if (impact.onset == core::Duration{}) return failures.clause();
+  return "after " + wording::time(impact.onset) + ", " + failures.clause();
+}
+
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const auto& [fault, impact, loss] = trial;
   const bool is_node = !fault.alike.empty();
-  if (impact.recovery)
-    return {
-        .weakness = {Type::slow_failover, is_node ? fault.target : "",
-                     fault.title + ", and requests " +
-                         (impact.recovery > impact.stall ? "fail" : "fail or wait") + " for " +
-                         wording::time(*impact.outage()) + wording::because(impact.requests.reason),
-                     impact.run},
-        .suspects = is_node ? std::vector<std::string>() : all_groups(system),
-        .severity = (seconds(*impact.outage()) + 1) / (seconds(*impact.outage()) + 10)};
+  if (impact.recovery && !impact.backlog)
+    return {.weakness = {Type::slow_failover, is_node ? fault.target : "",
+                         fault.title + ", and requests " +
+                             (impact.recovery > impact.stall ? "fail" : "fail or wait") + " for " +
+                             wording::time(*impact.outage()) +
+                             wording::because(impact.outcome.all.reason),
+                         impact.run},
+            .suspects = is_node ? std::vector<std::string>() : all_groups(system),
+            .severity = (seconds(*impact.outage()) + 1) / (seconds(*impact.outage()) + 10)};
   // Workers that wait for a lost group are busy too.
   const bool has_lost_a_group = std::ranges::any_of(system.groups, [&](const world::Group& group) {
     return group.owner.empty() && !is_cache(group) &&
@@ -204,13 +259,13 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   if (impact.busiest.utilization >= kNearlyFull && !has_lost_a_group)
     return {.weakness = {Type::no_headroom, impact.busiest.group,
                          fault.title + ", and " + wording::group(impact.busiest.group) +
-                             " cannot take the load: " + failures_of(impact) + ".",
+                             " cannot take the load: " + describe_harm(impact) + ".",
                          impact.run},
             .growth = 1.5};
   if (!is_node) return diagnose_lost_place(baseline, trial);
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,
-              fault.title + ", and " + failures_of(impact) + " until the repair.", impact.run}};
+              fault.title + ", and " + describe_harm(impact) + " until the repair.", impact.run}};
 }
 
 Cause diagnose_loss(const world::System& system, const Trial& trial) {
@@ -219,8 +274,8 @@ Cause diagnose_loss(const world::System& system, const Trial& trial) {
       system.find(trial.fault.target) != nullptr ? trial.fault.target : loss.store;
   return {.weakness = {Type::lost_writes, group,
                        trial.fault.title + ", and " +
-                           strings::format_integer(lost_in_full(loss), "acknowledged write") +
-                           (lost_in_full(loss) == 1 ? " is lost." : " are lost."),
+                           strings::format_integer(loss.lost, "acknowledged write") +
+                           (loss.lost == 1 ? " is lost." : " are lost."),
                        loss.run}};
 }
 
@@ -233,14 +288,14 @@ Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial) {
   if (target.contract.offer.is_side_cache && holds_data(full))
     return {{.weakness = {Type::needs_cache, full.name,
                           name + " cannot live without " + wording::group(target.name) +
-                              ": it is saturated, and " + failures_of(impact) + ".",
+                              ": it is saturated, and " + describe_harm(impact) + ".",
                           impact.run}}};
   if (fault.type != FaultType::slow || impact.recovery ||
       std::ranges::count(full.to, target.name) == 0)
     return {};
   return {{.weakness = {Type::cascade, full.name,
                         fault.title + ", and all workers of " + name +
-                            " wait for it: " + failures_of(impact) + ".",
+                            " wait for it: " + describe_harm(impact) + ".",
                         impact.run}}};
 }
 

@@ -20,9 +20,13 @@ struct Trial {
   std::optional<WriteLoss> loss{};
 };
 
+// One for each store whose share of the required data does not fit on its disks.
+Causes diagnose_data(const Design& design);
 Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
 Cause diagnose_latency(const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const ConsistencyResult& search);
+// What goes wrong for users or subscribers, as a clause.
+std::string describe_harm(const Impact& impact);
 // For a lost node, zone or region, or a partition, from which the users have recovered late or never.
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
 Cause diagnose_loss(const world::System& system, const Trial& trial);

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/fixes.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -35,6 +36,20 @@ void check_write_share(const Design& design) {
                                      "share of writes, or add an endpoint.");
 }
 
+void check_timed_endpoint(const Design& design) {
+  const auto& latency = design.requirements.latency;
+  if (!latency || latency->endpoint.empty()) return;
+  std::set<std::string> known;
+  for (const world::Group& users : design.system.groups)
+    if (is_users(users))
+      for (const auto& [endpoint, rate] : request_rates(users))
+        known.insert(strings::to_lower(endpoint));
+  if (!known.contains(latency->endpoint))
+    throw BadRequirement("latency",
+                         "Latency: the users send no `" + latency->endpoint + "` requests. Write " +
+                             strings::join_list({known.begin(), known.end()}, "or") + ".");
+}
+
 // Fills in a report, with what is quickest and matters most first.
 class Reviewer {
  public:
@@ -42,7 +57,7 @@ class Reviewer {
       : options_(options),
         runner_{.threads = thread_count(options.threads), .go_on = options.go_on},
         examination_(runner_, design, options.is_thorough),
-        report_{.title = design.title, .verdicts = pending_verdicts(design.requirements)} {
+        report_{.title = design.title, .verdicts = pending_verdicts(design)} {
     runner_.on_tick = [this] {
       if (report_.runs != runner_.runs) publish();
     };
@@ -85,7 +100,7 @@ class Reviewer {
 
   void judge_if_required(Topic topic) {
     const auto verdict = std::ranges::find(report_.verdicts, topic, &Verdict::topic);
-    if (verdict == report_.verdicts.end()) return;
+    if (verdict == report_.verdicts.end() || verdict->status != Status::pending) return;
     const Judgment& judgment = judgments_[topic] = judge(examination_, topic);
     *verdict = judgment.verdict;
     if (verdict->status == Status::missed) add_weaknesses(judgment.causes);
@@ -93,6 +108,8 @@ class Reviewer {
   }
 
   void add_knee() {
+    if (!examination_.peak().depends_on_rate || !diagnose_data(examination_.design()).empty())
+      return;
     LoadTest& test = report_.load;
     find_knee(runner_, examination_.design(), test);
     Verdict& verdict = report_.verdicts.front();
@@ -100,9 +117,10 @@ class Reviewer {
     if (knee == test.curve.end()) return;
     const std::string holds = (test.curve.back().holds ? "Holds at least " : "Holds up to about ") +
                               wording::rate(test.knee) + ".";
-    if (verdict.status != Status::met) {
+    if (verdict.status == Status::missed) {
       verdict.sentence = holds + " " + verdict.sentence;
-    } else if (test.knee >= examination_.design().requirements.peak) {
+    } else if (verdict.status == Status::met &&
+               test.knee >= examination_.design().requirements.peak) {
       verdict.sentence = holds + (test.saturates.empty()
                                       ? ""
                                       : " " + wording::group(test.saturates) + " saturates first.");
@@ -116,6 +134,8 @@ class Reviewer {
       if (verdict.status == Status::met) met.push_back(verdict.topic);
     for (Verdict& verdict : report_.verdicts) {
       if (verdict.status == Status::met) continue;
+      if (verdict.status == Status::not_measured && judgments_[verdict.topic].causes.empty())
+        continue;
       begin("Trying fixes: " + verdict.title, 0.8);
       const bool is_budget = verdict.topic == Topic::budget;
       verdict.fix = is_budget ? find_saving(examination_, met)
@@ -142,15 +162,13 @@ class Reviewer {
 
   // What no requirement has asked for.
   void explore() {
-    const bool holds = examination_.usual().point.holds;
+    if (!examination_.usual().point.holds) return;
     begin("Trying ten times the load", 0.82);
-    const Spike spike = try_spike(examination_.design(), examination_.baseline());
-    report_.load.tenfold =
-        holds ? describe_spike(spike) : diagnose_overload(spike.during).weakness.sentence;
+    const Spike spike = try_spike(examination_.baseline());
+    report_.load.tenfold = describe_spike(spike);
     report_.load.tenfold_run = spike.after.run;
     if (const auto storm = diagnose_retries(examination_.baseline(), spike))
       add_weaknesses({*storm});
-    if (!holds) return;
     for (const FaultType type : {FaultType::node_dies, FaultType::slow, FaultType::cut_off,
                                  FaultType::zone_lost, FaultType::region_lost}) {
       begin("Breaking each part", 0.97);
@@ -169,7 +187,7 @@ class Reviewer {
     if (type == FaultType::slow || type == FaultType::cut_off)
       return diagnose_side_effects(baseline, trial);
     Causes causes;
-    if (!trial.impact.recovery &&
+    if ((!trial.impact.recovery || trial.impact.backlog) &&
         (type == FaultType::node_dies || examination_.trials(type).size() > 1))
       causes.push_back(diagnose_outage(baseline, trial));
     const auto& survival = examination_.design().requirements.survival;
@@ -220,7 +238,20 @@ class Reviewer {
 
 Report run_review(const Design& design, const Options& options) {
   check_write_share(design);
+  check_timed_endpoint(design);
   return Reviewer(design, options).run();
+}
+
+ShortRun run_briefly(const Design& design, const std::function<bool()>& go_on) try {
+  Runner runner{.go_on = go_on};
+  const LoadResult load = measure_briefly(runner, design, design.requirements.peak);
+  Causes causes = diagnose_data(design);
+  if (!load.point.holds) causes.push_back(diagnose_overload(load));
+  return {.rate = load.point.rate,
+          .outcome = load.outcome,
+          .problem = causes.empty() ? "" : causes.front().weakness.sentence};
+} catch (const Cancelled&) {
+  return {};
 }
 
 LoadTest run_load_test(const Design& design) {

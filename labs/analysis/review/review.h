@@ -6,6 +6,7 @@
 
 #include "labs/analysis/review/design.h"
 #include "labs/analysis/review/report.h"
+#include "labs/engine/outcome/outcome.h"
 
 namespace review {
 
@@ -23,6 +24,14 @@ struct Options {
 // If it is cancelled, the report is not complete, and what was pending is not measured. Throws
 // guide::BadLab if the system cannot be reviewed, such as one without users.
 Report run_review(const Design& design, const Options& options = {});
+
+// How a review's run at the peak begins. That leaves out rare requests, timers and whatever expires.
+struct ShortRun {
+  double rate = 0;  // 0: it was cancelled.
+  outcome::Outcome outcome{};
+  std::string problem{};  // Sentences. Empty: it holds.
+};
+ShortRun run_briefly(const Design& design, const std::function<bool()>& go_on);
 
 // Only the curve and its knee.
 LoadTest run_load_test(const Design& design);

@@ -4,6 +4,7 @@
 
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -31,21 +32,26 @@ Judgment missed_for(Causes causes, std::string figure, double shortfall) {
 Cause overload_at(Examination& examination, const LoadResult& load) {
   Cause cause = diagnose_overload(load);
   const LoadPoint& usual = examination.usual().point;
-  if (usual.holds && usual.busiest == cause.weakness.group)
+  if (usual.holds && usual.busiest == cause.weakness.group &&
+      cause.weakness.type != Weakness::Type::backlog)
     cause.growth = std::max(1.3, usual.utilization * load.point.rate / usual.rate / 0.7);
   return cause;
 }
 
 Judgment judge_load(Examination& examination) {
+  if (const Causes full = diagnose_data(examination.design()); !full.empty())
+    return missed_for(full, "the data does not fit", 2 + full.front().growth);
   const LoadResult& load = examination.peak().point.holds && !examination.usual().point.holds
                                ? examination.usual()
                                : examination.peak();
   const LoadPoint& point = load.point;
-  if (!point.holds)
-    return missed_for(
-        {overload_at(examination, load)},
-        point.served < 0.99 * point.rate ? wording::rate(point.served) + " served" : "overloaded",
-        1 + load.requests.failed_share());
+  if (!point.holds) {
+    const Cause cause = overload_at(examination, load);
+    const std::string figure = point.served < 0.99 * point.rate
+                                   ? wording::rate(point.served) + " served"
+                                   : core::text(cause.weakness.type);
+    return missed_for({cause}, figure, 1 + load.failures.requests.failed_share());
+  }
   return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
@@ -53,58 +59,86 @@ Judgment judge_load(Examination& examination) {
                                 point.load_run)};
 }
 
+bool waits_grow(const LoadResult& load) {
+  return (load.queue.direction >= QueueTrend::Direction::rising && !load.queue.subscription) ||
+         !load.over_limit.empty();
+}
+
 Judgment judge_latency(Examination& examination) {
   const Requirements::Latency& required = *examination.design().requirements.latency;
   const double limit_ms = core::to_ms(required.limit);
-  const bool is_peak =
-      examination.peak().point.tail_ms > limit_ms || examination.usual().point.tail_ms <= limit_ms;
-  const LoadResult& load = is_peak ? examination.peak() : examination.usual();
-  const double tail_ms = load.point.tail_ms;
-  if (static_cast<double>(load.latency_samples) * (1 - required.share) < 1)
-    return {.verdict = verdict_of(Status::not_measured, "",
-                                  "The users send too few such requests to time.", load.point.run),
+  const auto is_met = [&](const LoadResult& at) {
+    return at.tail.ms <= limit_ms && at.tail.is_certain && !waits_grow(at);
+  };
+  const LoadResult& load = is_met(examination.peak()) && !is_met(examination.usual())
+                               ? examination.usual()
+                               : examination.peak();
+  const double tail_ms = load.tail.ms;
+  if (load.tail.samples == 0)
+    return {.verdict =
+                verdict_of(Status::not_measured, "",
+                           "The users send no such requests. Give them some, or time other ones.",
+                           load.point.run),
             .shortfall = kFarOff};
   const std::string figure = wording::milliseconds(tail_ms);
-  const std::string sentence = "p" + strings::format_general(100 * required.share, 3) + " is " +
-                               figure + " at " + wording::rate(load.point.rate) + ".";
-  if (tail_ms <= limit_ms)
-    return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
+  const std::string sentence = load.occasion + ", p" +
+                               strings::format_general(100 * required.share, 3) +
+                               (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) +
+                               " is " + figure + (waits_grow(load) ? " and rising." : ".");
+  if (is_met(load)) return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
+  if (tail_ms <= limit_ms && !waits_grow(load))
+    return {.verdict = verdict_of(
+                Status::not_measured, figure,
+                sentence + " That is too close to the limit to tell. Give it more headroom.",
+                load.point.run),
+            .causes = {diagnose_latency(load)},
+            .shortfall = tail_ms};
   Judgment missed = missed_for(
       {load.point.holds ? diagnose_latency(load) : overload_at(examination, load)}, figure,
-      std::isinf(tail_ms) ? kFarOff * (1 + load.requests.failed_share()) : tail_ms);
+      std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
   if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
   return missed;
 }
 
 Judgment judge_without_baseline(Examination& examination) {
-  return {.verdict =
-              verdict_of(Status::not_measured, "",
-                         "No fault was tried, since it does not hold the usual load without one.",
-                         examination.usual().point.run),
-          .shortfall = kFarOff};
+  return {
+      .verdict = verdict_of(
+          Status::not_measured, "",
+          "No fault was tried, since it does not hold the usual load without one. Fix that first.",
+          examination.usual().point.run),
+      .shortfall = kFarOff};
 }
 
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
   const auto& [figures, worst, calm] = examination.availability();
-  const auto calm_requests = static_cast<double>(calm.requests.ended());
+  double calm_requests = static_cast<double>(calm.outcome.all.ended());
+  for (const auto& [name, requests] : calm.outcome.endpoints)
+    calm_requests =
+        std::clamp(static_cast<double>(requests.ended()), 1.0, std::max(1.0, calm_requests));
   std::size_t runs = 0;
   for (const Availability::Cause& cause : figures.causes) runs += cause.runs;
-  const Status status = figures.low >= required       ? Status::met
-                        : figures.estimate < required ? Status::missed
-                                                      : Status::not_measured;
+  const Status status = figures.low >= required ? Status::met
+                        : figures.estimate < std::min(required, kMaxAvailability)
+                            ? Status::missed
+                            : Status::not_measured;
+  const std::string sentence =
+      wording::nines(figures.estimate) + " of the " + figures.requests + " are served" +
+      (figures.low < figures.estimate ? ", and at worst " + wording::nines(figures.low) : "") +
+      ", by " + strings::format_integer(runs, "run") + " with faults.";
   Judgment result{.verdict = verdict_of(
-                      status, wording::nines(figures.estimate),
-                      wording::nines(figures.estimate) + " over " +
-                          strings::format_integer(runs, "run") + " with random faults (" +
-                          wording::nines(figures.low) + " to " +
-                          wording::nines(figures.high, /*rounds_up=*/true) + ").",
+                      status, wording::nines(figures.estimate), sentence,
                       worst.empty() ? examination.usual().point.run : worst.front().second.run)};
+  if (status == Status::not_measured && required > kMaxAvailability) {
+    result.verdict.sentence += " A simulation cannot vouch for more. Ask for at most 99.999 %.";
+    return result;
+  }
   if (status == Status::met && calm_requests * (1 - required) < 2)
     result.verdict.sentence +=
-        " That leaves out errors without any fault, if they are rarer than " +
-        wording::percent(3 / calm_requests) + ".";
+        " That leaves out errors without any fault, if they are rarer than one in " +
+        strings::format_integer(static_cast<std::uint64_t>(std::ceil(calm_requests / 300) * 100)) +
+        ".";
   if (status == Status::met) return result;
   result.shortfall = 1 - figures.estimate;
   // The fewest causes without which there would be room to spare.
@@ -117,8 +151,9 @@ Judgment judge_availability(Examination& examination) {
     excess -= figures.causes[i].downtime_seconds;
   }
   result.verdict.sentence +=
-      " " + (status == Status::missed ? result.causes.front().weakness.sentence
-                                      : "That is too close to tell.");
+      " " + (status == Status::missed
+                 ? result.causes.front().weakness.sentence
+                 : "That is too close to tell. Remove the largest cause of downtime.");
   return result;
 }
 
@@ -165,10 +200,12 @@ Judgment judge_consistency(Examination& examination) {
   return result;
 }
 
-std::vector<FaultType> faults_to_survive(Disaster disaster) {
+std::vector<FaultType> faults_to_survive(const Requirements::Survival& required) {
+  const Disaster disaster = required.disaster;
   if (disaster == Disaster::restart) return {FaultType::restart};
   if (disaster == Disaster::partition) return {FaultType::node_dies, FaultType::partition};
   std::vector<FaultType> types{FaultType::node_dies};
+  if (required.is_of_two_nodes) types.push_back(FaultType::two_nodes_die);
   if (disaster >= Disaster::zone) types.push_back(FaultType::zone_lost);
   if (disaster == Disaster::region) types.push_back(FaultType::region_lost);
   return types;
@@ -181,7 +218,7 @@ Causes failures_to_survive(Examination& examination, FaultType type) {
     // Without errors, a wait is all right.
     const auto outage =
         required.within > core::Duration{} ? trial.impact.outage() : trial.impact.recovery;
-    if (!outage || *outage > required.within)
+    if (!outage || *outage > required.within || trial.impact.backlog)
       causes.push_back(diagnose_outage(examination.baseline(), trial));
     if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
       causes.push_back(diagnose_loss(examination.design().system, trial));
@@ -202,7 +239,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
       if (trial.impact.recovery > core::Duration{}) is_seamless = false;
       if (!trial.loss) continue;
       ++(trial.loss->is_measured() ? read_back : unread);
-      lost = std::max(lost, lost_in_full(*trial.loss));
+      lost = std::max(lost, trial.loss->lost);
     }
   }
   const std::string time = wording::time(*slowest.outage());
@@ -213,7 +250,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                    : "No request fails.";
   const std::string unseen = unseen_writes(examination.design().system);
   const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
-  if (examination.baseline().has_writes && !is_checked && !required.may_lose_writes)
+  if (examination.baseline().write_rate > 0 && !is_checked && !required.may_lose_writes)
     return {
         .verdict = verdict_of(Status::not_measured, figure,
                               recovery + " But " +
@@ -231,7 +268,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
 Judgment judge_survival(Examination& examination, std::size_t first) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const std::vector<FaultType> types =
-      faults_to_survive(examination.design().requirements.survival->disaster);
+      faults_to_survive(*examination.design().requirements.survival);
   for (std::size_t tried = 0; tried < types.size(); ++tried) {
     const std::size_t i = (first + tried) % types.size();
     const Causes causes = failures_to_survive(examination, types[i]);
@@ -261,14 +298,51 @@ Judgment judge_budget(Examination& examination) {
           .shortfall = std::max(0.0, excess)};
 }
 
+// What the runs have left out that could overturn this verdict, and what to do. Empty if nothing.
+std::string gap_in_trials(Examination& examination, Topic topic) {
+  const Design& design = examination.design();
+  for (const BadRequirement& bad : design.unread)
+    if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
+      return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
+  if (topic == Topic::consistency) return "";
+  const bool is_at_peak = topic == Topic::load || topic == Topic::latency;
+  const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
+  const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
+  if (required > design.assumptions.simulated_rate)
+    return "Only " + wording::rate(load.point.rate) + " were run. At " + wording::rate(required) +
+           ", " + wording::group(load.point.busiest) + " would be about " +
+           wording::percent(load.point.utilization * required / load.point.rate) +
+           " busy. Raise the assumption `simulated_rate`, or review one cell with its share of the "
+           "load.";
+  if (topic == Topic::budget)
+    return load.outcome.all.failed_share() < 0.1
+               ? ""
+               : "But failed requests cause less traffic. Make it hold the load first.";
+  if (!diagnose_data(design).empty())
+    return "But that was with disks of any size. Make the data fit first.";
+  if (const Period horizon = horizon_of(load.system);
+      horizon.length > design.assumptions.longest_run)
+    return "But no run has outlasted " + wording::group(horizon.group + "." + horizon.setting) +
+           ". Shorten it, or raise the assumption `longest_run` above " +
+           wording::time(horizon.length) + ".";
+  if (!is_at_peak &&
+      examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
+    return "But some requests are too rare to meet a fault, and too costly to send more often. "
+           "Review them by themselves.";
+  return "";
+}
+
 std::string title_of(Topic topic, const Requirements& requirements) {
+  if (topic == Topic::survival && requirements.survival->is_of_two_nodes)
+    return "Survives two nodes";
   return topic == Topic::survival ? "Survives a " + core::text(requirements.survival->disaster)
                                   : strings::capitalize(core::text(topic));
 }
 
 }  // namespace
 
-std::vector<Verdict> pending_verdicts(const Requirements& required) {
+std::vector<Verdict> pending_verdicts(const Design& design) {
+  const Requirements& required = design.requirements;
   const std::array is_given{true,
                             required.latency.has_value(),
                             required.availability.has_value(),
@@ -276,9 +350,16 @@ std::vector<Verdict> pending_verdicts(const Requirements& required) {
                             required.survival.has_value(),
                             required.budget.has_value()};
   std::vector<Verdict> verdicts;
-  for (std::size_t i = 0; i < is_given.size(); ++i)
-    if (const auto topic = static_cast<Topic>(i); is_given[i])
-      verdicts.push_back({.topic = topic, .title = title_of(topic, required)});
+  for (std::size_t i = 0; i < is_given.size(); ++i) {
+    const auto topic = static_cast<Topic>(i);
+    const auto bad = std::ranges::find(design.unread, core::text(topic), &BadRequirement::key);
+    if (bad != design.unread.end())
+      verdicts.push_back({.topic = topic,
+                          .title = strings::capitalize(bad->key),
+                          .status = Status::not_measured,
+                          .sentence = bad->what()});
+    else if (is_given[i]) verdicts.push_back({.topic = topic, .title = title_of(topic, required)});
+  }
   return verdicts;
 }
 
@@ -290,6 +371,12 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
                     : topic == Topic::survival
                         ? judge_survival(examination, before.disasters_survived)
                         : judge_budget(examination);
+  if (const std::string gap =
+          result.verdict.status == Status::met ? gap_in_trials(examination, topic) : "";
+      !gap.empty()) {
+    result.verdict.status = Status::not_measured;
+    result.verdict.sentence += " " + gap;
+  }
   result.verdict.topic = topic;
   result.verdict.title = title_of(topic, examination.design().requirements);
   return result;

@@ -11,7 +11,8 @@ struct Judgment {
   std::size_t disasters_survived = 0;  // Of those that it must, from the smallest.
 };
 
-std::vector<Verdict> pending_verdicts(const Requirements& requirements);
+// One for each requirement. Those that could not be read are not measured, and say why.
+std::vector<Verdict> pending_verdicts(const Design& design);
 // `before`: of a similar design. What has failed there is tried first.
 Judgment judge(Examination& examination, Topic topic, const Judgment& before = {});
 
