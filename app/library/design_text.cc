@@ -1,7 +1,7 @@
 #include "app/library/design_text.h"
 
 #include "labs/analysis/advice/exercise.h"
-#include "labs/analysis/capacity/capacity.h"
+#include "labs/analysis/review/runs/workload.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/catalog/templates.h"
@@ -27,9 +27,9 @@ bool has_requirements(std::string_view text) {
 std::string with_default_requirements(const std::string& text) {
   constexpr double kUnknownLoad = 100;  // For users who set their own pace.
   if (has_requirements(text)) return text;
-  const catalog::Capacity capacity =
-      catalog::estimate_capacity(guide::read_lab("design", text, catalog::kind_resolver()).system);
-  const double load = capacity.own_pace || capacity.offered < 1 ? kUnknownLoad : capacity.offered;
+  const double offered =
+      review::offered_rate(guide::read_lab("design", text, catalog::kind_resolver()).system);
+  const double load = offered < 1 ? kUnknownLoad : offered;
   return review::with_entries(text, review::kRequirementsBlock,
                               {{"load", review::wording::rate(load)}});
 }

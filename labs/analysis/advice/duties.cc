@@ -2,7 +2,8 @@
 
 #include <set>
 
-#include "labs/analysis/capacity/call_graph.h"
+#include "labs/analysis/advice/call_graph.h"
+#include "labs/analysis/review/runs/groups.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/text.h"
@@ -10,7 +11,6 @@
 namespace advice {
 namespace {
 
-using catalog::CallGraph;
 constexpr std::string_view kKey = "{key}";
 
 // What a request is sure to do, at one group and behind it.
@@ -64,7 +64,7 @@ void add_effects(RequestEffects& effects, const CallGraph::Call& call,
 class DutyChecker {
  public:
   DutyChecker(const Exercise& exercise, const world::System& system)
-      : exercise_(exercise), system_(system), graph_(catalog::trace_calls(system)) {}
+      : exercise_(exercise), system_(system), graph_(trace_calls(system)) {}
 
   // What the request should do and does not; empty if it does.
   std::string check(std::string_view request, const std::string& duty) const;
@@ -94,8 +94,7 @@ RequestEffects DutyChecker::own_effects(const CallGraph::Visit& visit) const {
   RequestEffects effects{.reached = {group.name}};
   if (group.contract.offer.is_store() && !group.kind->calls_interfaces())
     (visit.request == handlers::kRead ? effects.read : effects.written).emplace(group.name, kKey);
-  if (const auto& service = graph_.loads[visit.group].service; service && !visit.handler.empty())
-    effects.work = service->time;
+  if (!visit.handler.empty()) effects.work = review::service_time(group);
   for (const handlers::ParallelActions& step : visit.handler) {
     core::Duration longest{};  // They share one worker.
     for (const handlers::Action& action : step)
@@ -115,10 +114,9 @@ RequestEffects DutyChecker::effects_of(std::string_view request) const {
   for (const CallGraph::Visit& visit : graph_.visits) {
     RequestEffects effects = own_effects(visit);
     for (const CallGraph::Call& call : visit.calls)
-      if (is_certain(visit, call) &&
-          (may_be_cached || call.cache_use != CallGraph::CacheUse::fetch))
+      if (is_certain(visit, call) && (may_be_cached || !call.is_cached))
         add_effects(effects, call, by_visit[call.visit]);
-    if (visit.user_share > 0 && visit.request == request) return effects;
+    if (visit.is_from_users && visit.request == request) return effects;
     by_visit.push_back(std::move(effects));
   }
   return {};

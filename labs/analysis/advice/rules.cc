@@ -1,6 +1,6 @@
 // What an answer to an exercise may not change.
+#include "labs/analysis/advice/call_graph.h"
 #include "labs/analysis/advice/duties.h"
-#include "labs/analysis/capacity/call_graph.h"
 #include "labs/analysis/review/handbook.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/regions/deployment.h"
@@ -87,13 +87,13 @@ bool has_duties(const Exercise& exercise, const std::string& request) {
 
 // Another endpoint, or a pool of several groups, would let some of the load bypass the work.
 std::string diverted_load(const Exercise& exercise, const world::System& system) {
-  const catalog::CallGraph graph = catalog::trace_calls(system);
-  for (const catalog::CallGraph::Visit& visit : graph.visits)
-    if (visit.user_share > 0 && !has_duties(exercise, visit.request))
+  const CallGraph graph = trace_calls(system);
+  for (const CallGraph::Visit& visit : graph.visits)
+    if (visit.is_from_users && !has_duties(exercise, visit.request))
       return "The users would send `" + visit.request +
              "`. Offer them only the requests of the exercise.";
-  for (const catalog::CallGraph::Visit& visit : graph.visits)
-    for (const catalog::CallGraph::Call& call : visit.calls)
+  for (const CallGraph::Visit& visit : graph.visits)
+    for (const CallGraph::Call& call : visit.calls)
       if (call.is_awaited && call.share > 0 && call.share < 1 &&
           system.groups[visit.group].kind->calls_interfaces())
         return "`" + system.groups[visit.group].name +

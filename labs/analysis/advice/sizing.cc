@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/analysis/capacity/capacity.h"
+#include "labs/analysis/review/runs/groups.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -44,32 +44,44 @@ core::Duration longest_round_trip(const std::vector<core::Location>& from,
   return longest;
 }
 
-// Groups with workers grow by one node in each of their places at a time.
+// A first guess, which the review then tests: each request passes each tier once. A tier grows by one
+// node in each of its places at a time.
 std::vector<std::string> counts_for_peak(const world::System& system, const Needs& needs) {
-  const catalog::Capacity estimate = catalog::estimate_capacity(system);
   std::vector<std::string> counts;
-  for (std::size_t i = 0; i < system.groups.size(); ++i) {
-    const world::Group& group = system.groups[i];
-    const catalog::GroupLoad& load = estimate.groups[i];
-    if (load.capacity <= 0) continue;
-    const double at_peak =
-        load.offered / load.capacity * needs.requirements.peak / estimate.offered;
+  for (const world::Group& group : system.groups) {
+    const double workers = review::number_of(group, group.kind->descriptor.workers.count);
+    if (workers == 0 || !group.kind->calls_interfaces()) continue;
+    const core::Duration time =
+        review::service_time(group) + 4 * group.kind->descriptor.costs.message;
+    const double full_nodes = needs.requirements.peak * core::to_ms(time) / 1000 / workers;
     const std::size_t places = std::max<std::size_t>(group.place.size(), 1);
-    const std::size_t needed = places * units_for(at_peak * static_cast<double>(group.count) /
-                                                  static_cast<double>(places));
+    const std::size_t needed = places * units_for(full_nodes / static_cast<double>(places));
     if (needed > group.count)
       counts.push_back(group.name + ".count=" + std::to_string(std::min(needed, kMaxTierNodes)));
   }
   return counts;
 }
 
-// How many groups of its size the store needs for the peak.
+// How many groups of its size the store needs for the peak, and for its data.
 std::size_t groups_for(const Blueprint& blueprint, const Needs& needs) {
   const double microseconds =
       (1 - needs.write_share) * blueprint.read_cpu + needs.write_share * blueprint.write_cpu;
-  const double share = microseconds / 1e6 / world::MachineSpec{}.cores;
+  const world::MachineSpec machine;
+  const double peak = needs.requirements.peak, data = needs.requirements.data_bytes;
   const std::size_t nodes = needs.places(blueprint.layout).size() * blueprint.nodes_per_place;
-  return std::min(units_for(needs.requirements.peak * share), kMaxStoreNodes / nodes);
+  const auto fullest_resource = [&](double groups) {
+    const double uncached = 1 - static_cast<double>(machine.memory) * groups / std::max(data, 1.0);
+    return std::max({peak * microseconds / 1e6 / machine.cores,
+                     // A node does nothing else while it reads a page, so it needs time to spare.
+                     2 * peak * uncached * core::to_ms(machine.page_read.mean()) / 1000,
+                     data / static_cast<double>(machine.disk)}) /
+           groups;
+  };
+  std::size_t groups = 1;
+  while (groups < kMaxStoreNodes / nodes &&
+         fullest_resource(static_cast<double>(groups)) > kTargetUtilization)
+    ++groups;
+  return groups;
 }
 
 }  // namespace

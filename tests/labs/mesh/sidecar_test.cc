@@ -1,5 +1,5 @@
 // What a mesh gives services that have not changed, and what it costs.
-#include "labs/analysis/capacity/capacity.h"
+#include "labs/analysis/review/review.h"
 #include "labs/engine/catalog/templates.h"
 #include "tests/labs/systems/system_run.h"
 
@@ -68,9 +68,14 @@ TEST(Sidecar, FitsBesideEveryServiceOfEveryTemplate) {
 
 TEST(Sidecar, CanBeTheBottleneck) {
   const world::System system = parse(services() + sidecars(R"(workers = 1, time = "5ms")"));
-  const catalog::Capacity estimate = catalog::estimate_capacity(system);
-  EXPECT_EQ(system.groups[estimate.first.value()].name, "left");
-  EXPECT_NEAR(estimate.holds, 100, 1);
+  const review::LoadTest test = review::run_load_test({.name = "",
+                                                       .title = "",
+                                                       .text = "",
+                                                       .system = system,
+                                                       .requirements = {.load = 50, .peak = 50},
+                                                       .assumptions = {}});
+  EXPECT_EQ(system.find(test.saturates)->kind->name, "sidecar");
+  EXPECT_NEAR(test.knee, 100, 15);
 }
 
 TEST(Sidecar, LosesNoRequestInARollingRelease) {

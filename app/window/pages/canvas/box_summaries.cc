@@ -5,6 +5,8 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/stretch.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -22,15 +24,19 @@ std::string exact_duration_text(core::Duration length) {
   return display_value(info, core::text(length));
 }
 
-std::string load_source_text(const world::Group& group, const core::LoadModel::Source& source,
-                             const catalog::GroupLoad& load) {
+std::string load_source_text(const world::System& system, const world::Group& users,
+                             const std::optional<review::Requirements>& required) {
+  if (!review::is_active(users)) return "initially off";
+  double rate = review::offered_rate(users), read_share = users.contract.read_share;
+  if (rate == 0) return "wait for each answer";
+  if (required) rate *= required->peak / review::offered_rate(system);
+  if (required && required->write_share) read_share = 1 - *required->write_share;
+  const std::string number =
+      rate < 1 ? strings::format_general(rate, 2) : strings::format_count(std::round(rate));
   const auto is_store = [](const core::Connection& callee) { return callee.offer.is_store(); };
+  if (std::ranges::none_of(users.connections, is_store)) return number + " requests/s";
   // Only the writes go on to a topic, so the mix matters as much as the rate.
-  if (load.offered > 0 && std::ranges::any_of(group.connections, is_store))
-    return strings::format_count(std::round(load.offered)) + "/s \u00b7 " +
-           std::to_string(std::lround(100 * source.read_share)) + " % reads";
-  if (load.offered > 0) return strings::format_count(std::round(load.offered)) + " requests/s";
-  return source.active ? strings::format_count(source.sessions, "session") : "initially off";
+  return number + "/s \u00b7 " + strings::format_percent(read_share, 0) + " reads";
 }
 
 // Prefers a changed setting; otherwise the first declared number.
@@ -53,34 +59,34 @@ std::string setting_summary(const world::Group& group) {
   return value.ends_with(label) ? value : label + " " + value;  // Its unit may say what it is.
 }
 
-std::string summary_text(const world::Group& group, const catalog::GroupLoad& load,
-                         std::optional<double> write_share) {
-  core::LoadModel model = group.kind->load_model(group.settings, group.count);
-  if (model.source && write_share) model.source->read_share = 1 - *write_share;
-  if (model.source) return load_source_text(group, *model.source, load);
-  if (load.hit_rate && model.cache)
-    return std::string(model.cache->policy) + " \u00b7 about " +
-           std::to_string(static_cast<int>(std::round(*load.hit_rate * 100))) + " % hits";
-  if (model.service)
-    return strings::format_count(model.service->workers, "worker") + " \u00b7 " +
-           exact_duration_text(model.service->time);
-  return setting_summary(group);
+std::string server_text(const world::Group& group) {
+  const core::Descriptor& descriptor = group.kind->descriptor;
+  const auto main = std::ranges::find(group.kind->settings, descriptor.main_settings[0],
+                                      &core::SettingInfo::name);
+  if (review::is_cache(group) && main != group.kind->settings.end())
+    return format_group_setting(group, *main);
+  const auto workers =
+      static_cast<std::uint64_t>(review::number_of(group, descriptor.workers.count));
+  if (workers == 0) return setting_summary(group);
+  return strings::format_count(workers, "worker") + " \u00b7 " +
+         exact_duration_text(review::service_time(group));
 }
 
 }  // namespace
 
-std::vector<Diagram::BoxSummary> box_summaries(const world::System& system,
-                                               const catalog::Capacity& estimate,
-                                               std::optional<double> required_write_share) {
+outcome::Health health_at(double utilization) {
+  if (utilization >= review::kSaturated) return outcome::Health::failing;
+  return utilization >= 0.7 ? outcome::Health::degraded : outcome::Health::normal;
+}
+
+std::vector<Diagram::BoxSummary> box_summaries(
+    const world::System& system, const outcome::Outcome& run,
+    const std::optional<review::Requirements>& required) {
   std::vector<Diagram::BoxSummary> facts;
-  for (std::size_t i = 0; i < system.groups.size(); ++i) {
-    const catalog::GroupLoad& load = estimate.groups[i];
-    const double part = load.capacity > 0 && !load.asks ? load.offered / load.capacity : 0;
-    const outcome::Health health = part >= 1     ? outcome::Health::failing
-                                   : part >= 0.7 ? outcome::Health::degraded
-                                                 : outcome::Health::normal;
-    facts.push_back({summary_text(system.groups[i], load, required_write_share), health});
-  }
+  for (const world::Group& group : system.groups)
+    facts.push_back(
+        {review::is_users(group) ? load_source_text(system, group, required) : server_text(group),
+         health_at(review::busiest_in(run, group.name).utilization)});
   return facts;
 }
 

@@ -3,12 +3,14 @@
 #include <vector>
 
 #include "app/window/pages/canvas/diagram.h"
-#include "labs/analysis/capacity/capacity.h"
+#include "labs/analysis/review/requirements.h"
 
 namespace window {
 
-std::vector<Diagram::BoxSummary> box_summaries(const world::System& system,
-                                               const catalog::Capacity& estimate,
-                                               std::optional<double> required_write_share = {});
+outcome::Health health_at(double utilization);
+// `run`: of this system; it may be empty. With requirements, the users share their peak.
+std::vector<Diagram::BoxSummary> box_summaries(
+    const world::System& system, const outcome::Outcome& run,
+    const std::optional<review::Requirements>& required = {});
 
 }  // namespace window

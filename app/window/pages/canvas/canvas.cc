@@ -17,8 +17,6 @@
 #include "app/window/shell/top_bar.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/analysis/review/runs/groups.h"
-#include "labs/analysis/review/runs/scaling.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -45,35 +43,6 @@ std::optional<review::Requirements> requirements_of(const Draft& draft) {
   }
 }
 
-// It cannot be reviewed yet, but its users already share the required load.
-world::System unfinished_system_at_peak(const Draft& draft) {
-  world::System system = draft.system;
-  const auto required = requirements_of(draft);
-  if (!required) return system;
-  double users = 0;
-  for (const world::Group& group : system.groups)
-    if (review::is_users(group)) users += static_cast<double>(group.count);
-  for (world::Group& group : system.groups)
-    for (const core::SettingInfo& info : group.kind->settings)
-      if (review::is_users(group) && info.name == group.kind->descriptor.load.rate) {
-        const std::string rate = core::text(required->peak / users);
-        if (group.kind->check_setting(info.name, rate).empty())
-          set_setting_override(group.settings, info, rate);
-      }
-  return system;
-}
-
-// As its review will load it.
-world::System system_at_peak(const Draft& draft) {
-  try {
-    review::Design design = review::read_design("canvas", lab_text(draft));
-    design.system = draft.system;
-    return review::system_under_load(design, design.requirements.peak, 1);
-  } catch (const guide::BadLab&) {
-    return draft.system;
-  }
-}
-
 }  // namespace
 
 void SystemCanvas::refresh_node_kinds() {
@@ -94,7 +63,7 @@ void SystemCanvas::begin(Draft fresh) {
 void SystemCanvas::open() {
   open_ = true;
   running_.reset();
-  capacity_.set_open(true);
+  capacity.set_open(true);
   thought_of_ = {};
   if (begun_ && !borrowed_) return;
   begin(kept.all().empty() ? make_draft("My system", 1, starter_system()) : kept.all().front());
@@ -109,7 +78,7 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
   if (open_ && running_) return;
   stage_ = {};
   stage_selection_ = {};
-  capacity_.set_open(false);  // The stage has the figures.
+  capacity.set_open(false);  // The stage has the figures.
   shows_sheet_ = !can_have_frames(run.run.header().nodes, run.lab.system);
   running_ = current_system(run);
   first_ = initial_system(run);
@@ -215,9 +184,9 @@ void SystemCanvas::analyze_draft() {
   if (troubles_.empty() && wrong_.empty()) troubles_ = diagnose_unused(draft);
   drops_steps_ = would_drop_lab_steps(draft);
   is_design_ = library::has_requirements(draft.source);
-  estimate_ = catalog::estimate_capacity(!is_design_ || running_ ? draft.system
-                                         : wrong_.empty()        ? system_at_peak(draft)
-                                                          : unfinished_system_at_peak(draft));
+  // A system that is running is tried with its own load, as on its stage.
+  const std::string text = wrong_.empty() ? lab_text(draft) : "";
+  capacity.try_design(running_ ? review::with_block(text, review::kRequirementsBlock, "") : text);
   restart_ = running_ && needs_restart(*running_, draft.system);
 }
 
@@ -430,10 +399,8 @@ void SystemCanvas::draw_with_sheet(const std::vector<guide::Lab>& labs, const Ru
 
 void SystemCanvas::draw_diagram(const RunView* run) {
   const auto required = is_design_ && !running_ ? requirements_of(draft) : std::nullopt;
-  diagram_.draw(
-      draft, troubles_,
-      box_summaries(draft.system, estimate_, required ? required->write_share : std::nullopt),
-      capacity_.required_height(draft.system));
+  diagram_.draw(draft, troubles_, box_summaries(draft.system, capacity.outcome(), required),
+                capacity.required_height(draft.system));
   analyze_draft();  // Input may have changed the draft.
   if (draft.system.groups.empty()) return window::empty(wrong_);
   draw_status_line();
@@ -446,9 +413,7 @@ void SystemCanvas::draw_diagram(const RunView* run) {
       shows_sheet_ = false;
   }
   ImGui::EndChild();
-  const bool ran = run != nullptr && (running_ || run->lab.text == lab_of_run_);
-  capacity_.draw(draft.system, estimate_,
-                 ran ? measure_capacity(*run, draft.system) : catalog::Capacity{});
+  capacity.draw(draft.system);
   if (!troubles_.empty()) draw_diagnostic();
 }
 

@@ -27,6 +27,7 @@ class SystemCanvas {
   std::function<void()> on_review = [] {};
   std::function<void()> draw_brief = [] {};  // Above the properties of the whole system.
   DraftStore kept;
+  CapacityCard capacity;
   std::string missing_kinds_note;  // Shown above the mechanisms while some are not built.
 
   // Call when families have been loaded.
@@ -88,7 +89,6 @@ class SystemCanvas {
   MechanismShelf shelf_;
   Diagram diagram_;
   PropertiesPanel properties_;
-  CapacityCard capacity_;
   UndoHistory edits_;
   bool open_ = false, begun_ = false;
   bool borrowed_ = false;       // The draft comes from a lab that is not the user's own.
@@ -118,7 +118,6 @@ class SystemCanvas {
   bool is_design_ = false;  // It has requirements.
   std::string wrong_;       // Why it cannot run.
   std::vector<Diagnostic> troubles_;
-  catalog::Capacity estimate_;
   float diagnostic_height_ = 0;  // Height of the error card in the previous frame.
 };
 

@@ -34,19 +34,19 @@ void SystemCanvas::draw_with_stage(const std::vector<guide::Lab>& labs, const Ru
 
 void SystemCanvas::draw_stage(const RunView& run, ActionQueue& actions) {
   const ImVec2 least = region_min(), greatest = region_max();
-  const float top = px(34), bottom = capacity_.required_height(draft.system);
+  const float top = px(34), bottom = capacity.required_height(draft.system);
   draw_status_line();
   if (begin_region("stage", {least.x, least.y + top},
                    {greatest.x - least.x, std::max(1.0f, greatest.y - least.y - top - bottom)},
                    theme().sunken, {0, 0}))
     diagram_.draw_on({stage_, run, stage_selection_, actions}, draft, troubles_,
-                     box_summaries(draft.system, estimate_, std::nullopt));
+                     box_summaries(draft.system, capacity.outcome()));
   ImGui::EndChild();
   analyze_draft();  // Input may have changed the draft.
   ImGui::SetCursorScreenPos({greatest.x - px(kRegionsButton - 12), least.y + px(6)});
   if (flat_button("Regions", "Choose where the nodes of each group are")) shows_sheet_ = true;
   if (draft.system.groups.empty()) return;
-  capacity_.draw(draft.system, estimate_, measure_capacity(run, draft.system));
+  capacity.draw(draft.system);
   if (!troubles_.empty()) draw_diagnostic();
 }
 

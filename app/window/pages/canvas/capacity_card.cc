@@ -3,9 +3,15 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/library/design_text.h"
+#include "app/window/pages/canvas/box_summaries.h"
 #include "app/window/pages/canvas/overlay_card.h"
+#include "app/window/pages/design/figures.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
+#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/stretch.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -13,38 +19,43 @@ namespace {
 
 constexpr float kRow = 21, kHead = 34, kMarginBelow = 16;
 
-std::string format_per_second(double rate) {
-  return strings::format_count(rate < 100 ? std::round(rate * 10) / 10 : std::round(rate)) + "/s";
-}
-
-Color utilization_color(double part) {
-  return part >= 1 ? theme().bad : part >= 0.7 ? theme().warn : theme().accent;
-}
-
-std::string format_load(const catalog::GroupLoad& load, bool own_pace) {
-  if (load.asks)
-    return own_pace           ? "wait for answers"
-           : load.offered > 0 ? "ask " + format_per_second(load.offered)
-                              : "off";
-  if (load.capacity <= 0) return "capacity unknown";
-  return (own_pace ? "max " : format_per_second(load.offered) + " of ") +
-         format_per_second(load.capacity);
+std::string group_load_text(const world::Group& group, const outcome::Outcome& run) {
+  if (review::is_users(group)) {
+    const outcome::Requests* const requests = run.requests_of(group.name);
+    return requests == nullptr ? "off"
+                               : review::wording::percent(1 - requests->failed_share()) + " served";
+  }
+  const review::Busiest busiest = review::busiest_in(run, group.name);
+  return core::text(busiest.resource) + " " + strings::format_percent(busiest.utilization, 0) +
+         " busy";
 }
 
 }  // namespace
 
-std::string capacity_verdict(const world::System& system, const catalog::Capacity& estimate) {
-  if (estimate.unknown && (!estimate.first || estimate.offered <= estimate.holds))
-    return (estimate.first ? "At most " + format_per_second(estimate.holds) : "Unknown") +
-           ". A review measures the limit of " + system.groups[*estimate.unknown].name;
-  if (!estimate.first) return "Unknown: the settings impose no limit";
-  const std::string& first = system.groups[*estimate.first].name;
-  if (estimate.offered > estimate.holds)
-    return "No, only " + format_per_second(estimate.holds) + ". Bottleneck: " + first;
-  const std::string cold =
-      estimate.holds_cold ? ", or " + format_per_second(*estimate.holds_cold) + " with cold caches"
-                          : "";
-  return "Up to " + format_per_second(estimate.holds) + cold + ". Bottleneck: " + first;
+void CapacityCard::try_design(const std::string& text) {
+  task_.reset();
+  if (text.empty()) return;
+  const auto run = [text](library::Task& task) {
+    return review::run_briefly(
+        review::read_draft("canvas", library::with_default_requirements(text)),
+        [&] { return !task.cancelled(); });
+  };
+  task_ = std::make_unique<library::BackgroundTask<review::ShortRun>>(run, wake);
+}
+
+const outcome::Outcome& CapacityCard::outcome() const {
+  static const outcome::Outcome kNone;
+  return task_ && task_->result() != nullptr ? task_->result()->outcome : kNone;
+}
+
+std::string CapacityCard::verdict(const world::System& system) const {
+  if (!task_) return "It cannot run yet";
+  if (!task_->done()) return "Running it\u2026";
+  const review::ShortRun* const run = task_->result();
+  if (run == nullptr) return task_->error();
+  if (!run->problem.empty()) return "No. " + run->problem;
+  return "It holds " + review::wording::rate(run->rate) +
+         " in a short run. Busiest: " + review::busiest_of(system, run->outcome).group;
 }
 
 float CapacityCard::required_height(const world::System& system) const {
@@ -54,8 +65,7 @@ float CapacityCard::required_height(const world::System& system) const {
   return std::min(px(kHead) + rows, std::max(px(kHead + 6), whole * 0.42f)) + px(kMarginBelow);
 }
 
-void CapacityCard::draw(const world::System& system, const catalog::Capacity& estimate,
-                        const catalog::Capacity& measured) {
+void CapacityCard::draw(const world::System& system) {
   const float covered = required_height(system);
   if (covered <= 0) return;
   const ImVec2 least = region_min(), greatest = region_max();
@@ -65,61 +75,45 @@ void CapacityCard::draw(const world::System& system, const catalog::Capacity& es
   const ImVec2 at = ImGui::GetCursorScreenPos();
   const float room = ImGui::GetContentRegionAvail().x;
   if (invisible_button("head", {room, px(20)})) open_ = !open_;
-  tooltip(open_ ? "Estimated from the settings. Queueing, retries and rate limits lower the real "
-                  "limit. Click to collapse."
-                : "Click to see each group.");
+  const std::string sentence = plain_sentence(verdict(system));
+  tooltip(sentence + "\nA review runs longer, and finds the limit. Click to " +
+          (open_ ? "collapse." : "see each group."));
   ImDrawList& list = *ImGui::GetWindowDrawList();
   const float title = text_size("Will it hold?", ui().fonts.strong).x;
   draw_text(list, at, "Will it hold?", theme().text, ui().fonts.strong);
-  const bool over = estimate.first && estimate.offered > estimate.holds;
-  std::string verdict = capacity_verdict(system, estimate);
-  if (measured.first)
-    verdict += ". Measured: " + format_per_second(measured.holds) + ", " +
-               system.groups[*measured.first].name;
-  add_test_probe("verdict:" + verdict, at, at);
-  verdict = ellipsize_to_width(verdict, room - title - px(20));
-  draw_text(list, {at.x + room, at.y}, verdict, over ? theme().bad : theme().muted, nullptr, 1);
+  const bool fails = task_ && task_->result() != nullptr && !task_->result()->problem.empty();
+  add_test_probe("verdict:" + sentence, at, at);
+  draw_text(list, {at.x + room, at.y}, ellipsize_to_width(sentence, room - title - px(20)),
+            fails ? theme().bad : theme().muted, nullptr, 1);
   add_test_probe("capacity", at, {at.x + room, at.y + px(20)});
-  if (open_) draw_rows(system, estimate, measured, room);
+  if (open_) draw_rows(system, room);
 }
 
-// Name, bar, estimate and measurement.
-void CapacityCard::draw_rows(const world::System& system, const catalog::Capacity& estimate,
-                             const catalog::Capacity& measured, float width) {
-  const Fonts& f = ui().fonts;
-  const float label_width = px(168), now = measured.groups.empty() || width < px(420) ? 0 : px(176),
-              name = std::min(px(150), width * 0.28f);
-  const float bar = width - name - label_width - now - px(24);
-  for (std::size_t i = 0; i < system.groups.size() && i < estimate.groups.size(); ++i) {
-    const catalog::GroupLoad& load = estimate.groups[i];
-    const world::Group& group = system.groups[i];
+// For each group its name, and the fullest resource of its busiest node.
+void CapacityCard::draw_rows(const world::System& system, float width) const {
+  const outcome::Outcome& run = outcome();
+  const float name = std::min(px(150), width * 0.28f), bar = std::max(0.0f, width - name - px(150));
+  const std::array inks{theme().accent, theme().warn, theme().bad};
+  for (const world::Group& group : system.groups) {
     const ImVec2 at = ImGui::GetCursorScreenPos();
     ImGui::Dummy({width, px(kRow) - ImGui::GetStyle().ItemSpacing.y});
     ImDrawList& list = *ImGui::GetWindowDrawList();
     const std::string count = group.count > 1 ? " \u00d7" + std::to_string(group.count) : "";
     draw_text(list, at, ellipsize_to_width(group.name + count, name - px(8)), theme().text);
-    if (const float y = at.y + px(9), left = at.x + name; bar > px(24)) {
+    if (const float y = at.y + px(9), left = at.x + name;
+        bar > px(24) && !review::is_users(group)) {
       list.AddRectFilled({left, y - px(4)}, {left + bar, y + px(4)}, theme().raised, px(2));
-      const double part = load.capacity > 0               ? load.offered / load.capacity
-                          : load.asks && load.offered > 0 ? 0.999
-                                                          : 0;
-      const float filled = bar * static_cast<float>(std::min(1.0, part));
-      const Color ink = load.asks ? theme().accent : utilization_color(part);
+      const double utilization = review::busiest_in(run, group.name).utilization;
+      const float filled = bar * static_cast<float>(utilization);
+      const Color ink = inks[static_cast<std::size_t>(health_at(utilization))];
       if (filled > 1) list.AddRectFilled({left, y - px(4)}, {left + filled, y + px(4)}, ink, px(2));
     }
-    const float left = at.x + name + std::max(0.0f, bar) + px(12);
-    const std::string load_text = format_load(load, estimate.own_pace);
-    const bool known = load.asks || load.capacity > 0;
-    draw_text(list, {left, at.y + px(1)},
-              ellipsize_to_width(load_text, at.x + width - now - left, f.small),
-              known ? theme().muted : theme().faint, f.small);
-    if (now <= 0 || measured.groups[i].offered < 0) continue;
-    const catalog::GroupLoad& real = measured.groups[i];
-    const std::string measured_text =
-        "measured " + format_per_second(real.offered) +
-        (real.capacity > 0 ? " of " + format_per_second(real.capacity) : "");
-    draw_text(list, {at.x + width, at.y + px(1)}, ellipsize_to_width(measured_text, now, f.small),
-              theme().text, f.small, 1);
+    if (run.nodes.empty()) continue;
+    const float left = at.x + name + bar + px(12);
+    draw_text(
+        list, {left, at.y + px(1)},
+        ellipsize_to_width(group_load_text(group, run), at.x + width - left, ui().fonts.small),
+        theme().muted, ui().fonts.small);
   }
 }
 

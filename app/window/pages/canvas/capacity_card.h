@@ -1,30 +1,35 @@
-// "Will it hold?": each group's load compared with its capacity, before and during a run.
+// "Will it hold?": a short run of the drawn system in the background, and how busy each group is in it.
+// It is the run with which a review begins.
 #pragma once
-#include <vector>
+#include <memory>
 
-#include "app/window/pages/canvas/draft.h"
-#include "labs/analysis/capacity/capacity.h"
+#include "app/library/background_task.h"
+#include "labs/analysis/review/review.h"
 
 namespace window {
 
 class CapacityCard {
  public:
-  // Draws over the bottom of the current region. `measured` has no groups before the system has
-  // run.
-  void draw(const world::System& system, const catalog::Capacity& estimate,
-            const catalog::Capacity& measured);
+  std::function<void()> wake;  // Called from another thread when a run has ended.
+
+  // Ends the last run, and starts one of this design or lab file. Empty: there is nothing to run.
+  void try_design(const std::string& text);
+  bool busy() const { return task_ && !task_->done(); }
+  // Empty while there is no result.
+  const outcome::Outcome& outcome() const;
+
+  // Draws over the bottom of the current region.
+  void draw(const world::System& system);
   void set_open(bool is_open) { open_ = is_open; }  // Closed, it shows only its verdict.
   // How much of the region it covers.
   float required_height(const world::System& system) const;
 
  private:
-  void draw_rows(const world::System& system, const catalog::Capacity& estimate,
-                 const catalog::Capacity& measured, float width);
+  std::string verdict(const world::System& system) const;
+  void draw_rows(const world::System& system, float width) const;
 
   bool open_ = true;
+  std::unique_ptr<library::BackgroundTask<review::ShortRun>> task_;
 };
-
-// A short summary of the estimate: "Up to 870/s. Bottleneck: store".
-std::string capacity_verdict(const world::System& system, const catalog::Capacity& estimate);
 
 }  // namespace window

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "app/window/shell/view.h"
-#include "labs/analysis/capacity/capacity.h"
 
 namespace window {
 
@@ -19,11 +18,6 @@ world::System with_initial_settings(world::System wanted, const world::System& f
                                     const world::System& now);
 // True if anything other than settings differs.
 bool needs_restart(const world::System& now, const world::System& wanted);
-
-// What catalog::estimate_capacity() estimates, measured in the last seconds of a run. By the
-// utilization law, a group's capacity is what it answers divided by how busy its workers are.
-// `offered` is below 0 for a group that doesn't count its requests.
-catalog::Capacity measure_capacity(const RunView& view, const world::System& system);
 
 // What a run was started from: its lab's text and its settings.
 std::string origin_of(const RunView& run);

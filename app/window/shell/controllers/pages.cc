@@ -26,6 +26,7 @@ Pages::Pages(const ShellContext& context, CurrentRun& run, LabList& labs,
     labs_.reload();
     return path;
   };
+  canvas.capacity.wake = context.platform.wake;
   connect_design_and_canvas();
 }
 
@@ -42,8 +43,9 @@ void Pages::poll() { design->work.poll(); }
 
 bool Pages::busy() const {
   return compare_.busy() || runs_page_.busy() || (page_ == Page::labs && gallery.busy()) ||
-         (page_ == Page::workbench && (run_.workbench.checks.busy() || desk_->busy() ||
-                                       (!editor_in_front() && run_.workbench.is_settling())));
+         (page_ == Page::workbench &&
+          (run_.workbench.checks.busy() || desk_->busy() || canvas.capacity.busy() ||
+           (!editor_in_front() && run_.workbench.is_settling())));
 }
 
 bool Pages::is_reviewing() const { return page_ == Page::design && design->work.busy(); }

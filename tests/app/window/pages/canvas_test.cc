@@ -401,27 +401,24 @@ TEST(Canvas, TheSelectedBoxIsConfiguredOnTheRight) {
       << "as by default: not written down";
 }
 
-TEST(Canvas, MeasurementsAreShownBesideTheEstimate) {
-  Playing playing("cache-stampede");
+TEST(Canvas, AShortRunTellsWhetherTheDrawingHoldsAfterEachChange) {
   Building b;
-  playing.run_to(3s);
-  // The store has four workers, and each request takes 20 ms.
-  const catalog::Capacity measured = measure_capacity(playing.view(), playing.view().lab.system);
-  EXPECT_NEAR(measured.groups[0].capacity, 200, 20);
-  EXPECT_NEAR(measured.groups[2].offered, 200, 30);
-  b.playing = &playing;
-  b.canvas.edit_running_system(playing.view(), core::kNobody, b.labs);
-  b.tester.frame(2);
-  EXPECT_NE(b.tester.all().find(". Measured: "), std::string::npos) << b.tester.all();
-  save_picture(b.stage, "canvas-measured");
-}
-
-TEST(Canvas, TheMeasuredLimitIsWhereTheSystemSaturates) {
-  Playing playing(lab_session("cache-stampede", {"users.rate=1", "writer.rate=100"}));
-  playing.run_to(5s);
-  const catalog::Capacity measured = measure_capacity(playing.view(), playing.view().lab.system);
-  EXPECT_EQ(measured.first, 0u);
-  EXPECT_NEAR(measured.holds, 200, 20);
+  const auto page_with_store_time = [&](const std::string& time) {
+    b.canvas.draft.system = catalog::system_from_template(
+        *std::ranges::find(catalog::templates(), "sharded-store", &catalog::Template::name));
+    for (world::Group& group : b.canvas.draft.system.groups)
+      if (group.kind->has_local_store) group.settings = {{"time", time}};
+    b.canvas.draft.spots.resize(b.canvas.draft.system.groups.size());
+    b.tester.frame();
+    EXPECT_TRUE(eventually([&] { return !b.canvas.capacity.busy(); }));
+    b.tester.frame(2);
+    return b.tester.all();
+  };
+  EXPECT_NE(page_with_store_time("1ms").find("verdict:It holds"), std::string::npos)
+      << b.tester.all();
+  EXPECT_NE(page_with_store_time("900ms").find("verdict:No. "), std::string::npos)
+      << b.tester.all();
+  EXPECT_NE(b.tester.all().find("100 % busy"), std::string::npos) << b.tester.all();
 }
 
 TEST(Canvas, ASettingThatIsChangedReachesTheLiveRun) {

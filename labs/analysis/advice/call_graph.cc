@@ -1,13 +1,15 @@
-#include "labs/analysis/capacity/call_graph.h"
+#include "labs/analysis/advice/call_graph.h"
 
 #include <algorithm>
 #include <map>
 
+#include "labs/analysis/review/runs/workload.h"
+#include "labs/engine/outcome/outcome.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
-namespace catalog {
+namespace advice {
 namespace {
 
 using SettingTable = std::map<std::string, std::string>;
@@ -49,27 +51,6 @@ std::string request_of(const handlers::Action& action, const world::Group& calle
   return std::string(reads ? handlers::kRead : handlers::kWrite);
 }
 
-// The share of each kind of request.
-std::map<std::string, double> request_mix(const world::Group& users, double read_share) {
-  std::map<std::string, double> mix;
-  for (const auto& [name, weight] : table_of(users, "request.")) core::parse(weight, mix[name]);
-  for (const core::Connection& connection : users.connections) {
-    if (!connection.calls) continue;
-    for (const std::string& endpoint : connection.offer.endpoints) mix.emplace(endpoint, 1);
-    if (connection.offer.is_topic()) mix.emplace(handlers::kPublish, 1);
-  }
-  if (mix.empty()) mix.emplace(core::kStoreRequests, 1);
-  if (const auto store = mix.extract(std::string(core::kStoreRequests))) {
-    mix.emplace(handlers::kRead, store.mapped() * read_share);
-    mix.emplace(handlers::kWrite, store.mapped() * (1 - read_share));
-  }
-  std::erase_if(mix, [](const auto& entry) { return entry.second <= 0; });
-  double total = 0;
-  for (const auto& [name, weight] : mix) total += weight;
-  for (auto& [name, weight] : mix) weight /= total;
-  return mix;
-}
-
 // The most specific one that takes the request; one without a group if none does.
 routes::Route route_for(const world::Group& group, const std::string& name, SettingTable headers) {
   headers.emplace("path", "/" + name + "/key");
@@ -92,8 +73,6 @@ routes::Route route_for(const world::Group& group, const std::string& name, Sett
 class CallTracer {
  public:
   explicit CallTracer(const world::System& system) : groups_(system.groups) {
-    for (const world::Group& group : groups_)
-      graph_.loads.push_back(group.kind->load_model(group.settings, group.shard_size()));
     for (std::size_t group = 0; group < groups_.size(); ++group) start_at(group);
   }
   CallGraph take() { return std::move(graph_); }
@@ -101,9 +80,6 @@ class CallTracer {
  private:
   using Visit = CallGraph::Visit;
   using Call = CallGraph::Call;
-  using CacheUse = CallGraph::CacheUse;
-  using CacheWrite = core::LoadModel::CacheWrite;
-  using Forwarding = core::LoadModel::Forwarding;
 
   void start_at(std::size_t group);
   std::optional<std::size_t> trace(std::size_t origin, std::size_t group,
@@ -113,7 +89,6 @@ class CallTracer {
   void deliver(Visit& visit);
   void pass_on(Visit& visit);
   std::vector<std::size_t> callees_of(const Visit& visit, const routes::Route& route) const;
-  std::size_t cache_index(const CallGraph::Cache& cache);
   std::optional<std::size_t> group_index(const std::string& name) const;
 
   const std::vector<world::Group>& groups_;
@@ -123,18 +98,14 @@ class CallTracer {
 };
 
 void CallTracer::start_at(std::size_t group) {
-  const auto first_visit = [&](const std::string& request) -> Visit& {
-    const std::size_t index = *trace(group, group, request);
-    return graph_.visits[index];
-  };
-  if (const auto& source = graph_.loads[group].source)
-    for (const auto& [request, share] : request_mix(groups_[group], source->read_share))
-      first_visit(request).user_share = share;
-  for (const auto& [name, steps] : table_of(groups_[group], handlers::kSettingPrefix))
-    if (const auto trigger = handlers::parse_trigger(name);
-        trigger && trigger->period > core::Duration{})
-      first_visit(name).timer_rate = static_cast<double>(groups_[group].count) /
-                                     std::chrono::duration<double>(trigger->period).count();
+  if (!groups_[group].kind->descriptor.generates_load()) return;
+  for (const auto& [endpoint, rate] : review::request_rates(groups_[group])) {
+    std::string request = endpoint;
+    if (endpoint == outcome::kReads) request = handlers::kRead;
+    if (endpoint == outcome::kWrites) request = handlers::kWrite;
+    const std::size_t visit = *trace(group, group, request);
+    graph_.visits[visit].is_from_users = true;
+  }
 }
 
 std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t group,
@@ -150,7 +121,7 @@ std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t gro
   } else if (groups_[group].kind->descriptor.provides.contains(core::Interface::topic) &&
              !groups_[group].kind->calls_interfaces()) {
     deliver(visit);
-  } else if (texts.empty() && graph_.loads[group].forwarding != Forwarding::none) {
+  } else if (texts.empty() && !groups_[group].contract.offer.is_side_cache) {
     pass_on(visit);
   }
   entry->second = graph_.visits.size();
@@ -170,22 +141,7 @@ void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Acti
   if (!callee) return;
   const std::string request = request_of(action, groups_[*callee], visit.request);
   Call call{.is_awaited = action.via != handlers::kOutbox, .step = step, .action = action};
-  if (action.scatters) call.share = static_cast<double>(groups_[*callee].shards);
-  const CacheWrite on_write = graph_.loads[visit.group].cache_write;
-  if (const auto cache = group_index(action.via); cache && graph_.loads[*cache].cache) {
-    call.cache = cache_index({.group = *cache, .model = *graph_.loads[*cache].cache});
-    const bool reads = is_cacheable(groups_[*callee], request);
-    if (reads || on_write != CacheWrite::keep)
-      add_call(visit, *cache, std::string(reads ? handlers::kRead : handlers::kWrite),
-               {.step = step});
-    if (reads) {
-      call.cache_use = CacheUse::fetch;
-      add_call(visit, *cache, std::string(handlers::kWrite),
-               {.is_awaited = false, .cache_use = CacheUse::fill, .cache = call.cache});
-    } else if (on_write == CacheWrite::invalidate) {
-      call.cache_use = CacheUse::drop;
-    }
-  }
+  call.is_cached = group_index(action.via) && is_cacheable(groups_[*callee], request);
   add_call(visit, *callee, request, std::move(call));
 }
 
@@ -208,24 +164,10 @@ void CallTracer::deliver(Visit& visit) {
 
 void CallTracer::pass_on(Visit& visit) {
   const world::Group& group = groups_[visit.group];
-  const core::LoadModel& load = graph_.loads[visit.group];
   const routes::Route route =
       route_for(group, public_name(visit.request), table_of(groups_[visit.origin], "header."));
-  Call call;
-  if (load.forwarding == Forwarding::misses && load.cache && !group.to.empty()) {
-    call.cache =
-        cache_index({.group = visit.group, .model = *load.cache, .is_partitioned = !load.source});
-    if (is_cacheable(group, visit.request) && (visit.request == handlers::kRead || !load.source))
-      call.cache_use = CacheUse::fetch;
-    if (visit.request == handlers::kWrite && load.cache_write == CacheWrite::invalidate)
-      call.cache_use = CacheUse::drop;
-  } else if (route.cache > core::Duration{} && visit.request != handlers::kWrite) {
-    call.cache = cache_index({.group = visit.group,
-                              .model = {.ttl = route.cache},
-                              .is_partitioned = false,
-                              .route = visit.request});
-    call.cache_use = CacheUse::fetch;
-  }
+  Call call{.is_cached = (group.contract.has_cache && is_cacheable(group, visit.request)) ||
+                         (route.cache > core::Duration{} && visit.request != handlers::kWrite)};
   // A subscriber without handlers sends its results at its own pace, however many messages come.
   const bool aggregates = std::ranges::any_of(group.connections, &core::Connection::subscribes);
   const std::string& request = route.endpoint.empty() ? visit.request : route.endpoint;
@@ -256,13 +198,6 @@ std::vector<std::size_t> CallTracer::callees_of(const Visit& visit,
   return serving.empty() ? connected : serving;
 }
 
-std::size_t CallTracer::cache_index(const CallGraph::Cache& cache) {
-  for (std::size_t i = 0; i < graph_.caches.size(); ++i)
-    if (graph_.caches[i].group == cache.group && graph_.caches[i].route == cache.route) return i;
-  graph_.caches.push_back(cache);
-  return graph_.caches.size() - 1;
-}
-
 std::optional<std::size_t> CallTracer::group_index(const std::string& name) const {
   const auto found = std::ranges::find(groups_, name, &world::Group::name);
   if (found == groups_.end()) return std::nullopt;
@@ -273,4 +208,4 @@ std::optional<std::size_t> CallTracer::group_index(const std::string& name) cons
 
 CallGraph trace_calls(const world::System& system) { return CallTracer(system).take(); }
 
-}  // namespace catalog
+}  // namespace advice
