@@ -165,6 +165,23 @@ Causes diagnose_data(const Design& design) {
   return causes;
 }
 
+Causes diagnose_dual_writes(const world::System& system) {
+  Causes causes;
+  for (const world::Group& group : system.groups) {
+    const bool publishes = std::ranges::any_of(group.connections, [](const core::Connection& to) {
+      return to.calls && to.offer.is_topic();
+    });
+    for (const core::Guarantee& guarantee : group.contract.offer.guarantees)
+      if (publishes && !is_users(group) && guarantee.property == core::Property::published &&
+          !guarantee.holds)
+        causes.push_back(
+            {.weakness = {Type::dual_write, group.name,
+                          "A row may never get its message, unless that goes `via outbox`" +
+                              wording::because(guarantee.reason)}});
+  }
+  return causes;
+}
+
 Cause diagnose_overload(const LoadResult& load) {
   const Busiest& busiest = load.busiest;
   const std::string at = load.occasion + ", ", name = wording::group(busiest.group);
@@ -219,7 +236,7 @@ Cause diagnose_latency(const LoadResult& load) {
       .suspects = {stores.begin(), stores.end()}};
 }
 
-Cause diagnose_staleness(const world::System& system, const ConsistencyResult& search) {
+Cause diagnose_staleness(const world::System& system, const Finding& search) {
   Cause cause{.weakness = {Type::stale_reads, search.cache.empty() ? search.store : search.cache,
                            search.sentence, search.run}};
   for (const world::Group& group : system.groups)

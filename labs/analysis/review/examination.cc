@@ -1,6 +1,7 @@
 #include "labs/analysis/review/examination.h"
 
 #include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/trials/effects.h"
 
 namespace review {
 
@@ -39,6 +40,17 @@ const AvailabilityResult& Examination::availability() {
       for (const Trial& trial : trials(type)) singles.emplace_back(trial.fault, trial.impact);
   availability_ = estimate_availability(runner_, baseline(), usual(), singles);
   return *availability_;
+}
+
+const Causes& Examination::wrong_effects() {
+  if (wrong_effects_) return *wrong_effects_;
+  Causes causes;
+  for (const auto& [type, search] :
+       {std::pair(Weakness::Type::lost_update, &search_lost_updates),
+        std::pair(Weakness::Type::doubled_effect, &search_doubled_effects)})
+    if (const Finding found = search(runner_, design_, is_thorough_); found.is_broken)
+      causes.push_back({.weakness = {type, found.store, found.sentence, found.run}});
+  return wrong_effects_.emplace(std::move(causes));
 }
 
 Cost Examination::cost() {

@@ -68,6 +68,7 @@ Handbook read_handbook() {
                     .more_writes = text_in(users["more_writes"]),
                     .no_more_writes = text_in(users["no_more_writes"]),
                     .contention = list_in(users["contention"], settings_in),
+                    .no_contention = settings_in(users["no_contention"]),
                     .statements = settings_in(users["statements"]),
                     .transactions = settings_in(users["transactions"])},
           .remedies = list_in(root["remedy"], remedy_in)};

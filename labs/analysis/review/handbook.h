@@ -47,7 +47,7 @@ struct Handbook {
     core::SettingValues steady, own_mix, connections, traceable, uncached;
     std::string more_writes, no_more_writes;  // Commands.
     std::vector<core::SettingValues> contention;
-    core::SettingValues statements, transactions;
+    core::SettingValues no_contention, statements, transactions;
   } users;
   std::vector<Remedy> remedies;
 };

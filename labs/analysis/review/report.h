@@ -110,7 +110,11 @@ struct Weakness {
     needs_cache,
     cascade,
     double_failure,
-    too_much_data
+    too_much_data,
+    doubled_effect,
+    lost_update,
+    dual_write,
+    broken_rule
   };
   Type type{};
   std::string group;  // Where it is.
@@ -118,13 +122,15 @@ struct Weakness {
   Evidence run{};
 };
 constexpr auto names(Weakness::Type) {
-  return std::array<std::string_view, 18>{
-      "bottleneck",    "hot spot",       "backlog",
-      "errors",        "slow path",      "single point of failure",
-      "slow failover", "no headroom",    "one zone",
-      "one region",    "needs a quorum", "lost writes",
-      "stale reads",   "retry storm",    "needs its cache",
-      "cascade",       "double failure", "too much data"};
+  return std::array<std::string_view, 22>{
+      "bottleneck",     "hot spot",       "backlog",
+      "errors",         "slow path",      "single point of failure",
+      "slow failover",  "no headroom",    "one zone",
+      "one region",     "needs a quorum", "lost writes",
+      "stale reads",    "retry storm",    "needs its cache",
+      "cascade",        "double failure", "too much data",
+      "doubled effect", "lost update",    "dual write",
+      "broken rule"};
 }
 
 // A change that was run.
@@ -140,10 +146,18 @@ struct Fix {
   Evidence run{};
 };
 
-enum class Topic : std::uint8_t { load, latency, availability, consistency, survival, budget };
+enum class Topic : std::uint8_t {
+  load,
+  latency,
+  availability,
+  consistency,
+  survival,
+  rules,
+  budget
+};
 constexpr auto names(Topic) {
-  return std::array<std::string_view, 6>{"load",        "latency", "availability",
-                                         "consistency", "survive", "budget"};
+  return std::array<std::string_view, 7>{"load",    "latency", "availability", "consistency",
+                                         "survive", "rules",   "budget"};
 }
 
 enum class Status : std::uint8_t { pending, met, missed, not_measured };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -53,10 +54,10 @@ class Phrase {
   void skip_words(std::string_view spellings) {
     while (take(spellings)) {}
   }
-  // Empty unless a letter comes next.
+  // Of an endpoint, a group or some keys. Empty if something else comes next.
   std::string name() {
-    if (rest_[0] < 'a' || rest_[0] > 'z') return "";
-    std::string word = rest_.substr(0, rest_.find_first_of(" <:`"));
+    if ((rest_[0] < 'a' || rest_[0] > 'z') && rest_[0] != '{' && rest_[0] != '*') return "";
+    std::string word = rest_.substr(0, rest_.find_first_of(" <>`;,"));
     skip(word.size());
     return word;
   }
@@ -116,6 +117,12 @@ class Phrase {
                     "a time in ms or s");
     if (seconds > 600) refuse("the time can be at most 10 minutes");
     return std::chrono::round<core::Duration>(std::chrono::duration<double>(seconds));
+  }
+  bool has_duration_next() const try {
+    Phrase(*this).duration();
+    return true;
+  } catch (const BadRequirement&) {
+    return false;
   }
   double percentage() {
     const double value = number();
@@ -227,6 +234,66 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   if (!survival.may_lose_writes) phrase.take("without data loss|with no data loss|no data loss");
 }
 
+std::int64_t parse_amount(Phrase& phrase) {
+  const int sign = phrase.take("-") ? -1 : 1;
+  const double amount = phrase.number();
+  if (amount != std::floor(amount) || amount > 1e12)
+    phrase.refuse("a store counts in whole numbers, up to a trillion");
+  return sign * static_cast<std::int64_t>(amount);
+}
+
+// `sold`, `sold:*` and `sold:{key}` are all prefixes.
+check::Rule rule_about(const Phrase& phrase, const std::string& keys, check::Rule rule) {
+  if (keys.empty()) phrase.expected("the keys that the rule is about");
+  rule.prefix = keys.substr(0, keys.find_first_of("*{"));
+  rule.is_per_key = rule.type == check::Rule::Type::exactly_once && keys == rule.prefix + "{key}";
+  return rule;
+}
+
+void parse_rule(Phrase& phrase, Requirements& into) {
+  using Form = check::Rule::Type;
+  const auto add = [&](const std::string& keys, const check::Rule& rule) {
+    into.rules.push_back(rule_about(phrase, keys, rule));
+  };
+  const auto take_bound = [&]() -> std::optional<Form> {
+    if (phrase.take("at most|no more than|never above|<=")) return Form::at_most;
+    if (phrase.take("at least|never below|>=")) return Form::at_least;
+    return std::nullopt;
+  };
+  phrase.skip_words("and|the|each|every");
+  if (phrase.take("sum of|total of")) {
+    add(phrase.name(), {.type = Form::constant_sum});
+    if (!phrase.take("is constant|stays constant|stays the same|never changes"))
+      phrase.expected("\"is constant\"");
+    return;
+  }
+  if (const auto type = take_bound()) {
+    const std::int64_t amount = parse_amount(phrase);
+    return add(phrase.name(), {.type = *type, .amount = amount});
+  }
+  const std::string subject = phrase.name();
+  phrase.take("is|stays|request");
+  if (phrase.take("never negative")) return add(subject, {.type = Form::at_least});
+  if (phrase.take("adds")) {
+    const std::int64_t amount = parse_amount(phrase);
+    if (amount == 0) phrase.refuse("adding 0 has no effect to count");
+    phrase.take("to");
+    add(phrase.name(), {.type = Form::exactly_once, .amount = amount, .endpoint = subject});
+    phrase.take("exactly once|once");
+    return;
+  }
+  const auto type = take_bound();
+  if (!type) phrase.expected("\"at most\", \"at least\" or \"adds\"");
+  if (type != Form::at_most || !phrase.has_duration_next())
+    return add(subject, {.type = *type, .amount = parse_amount(phrase)});
+  into.max_lags[subject] = phrase.duration();
+  phrase.take("behind");
+}
+
+void parse_rules(Phrase& phrase, Requirements& into) {
+  while (!phrase.at_end()) parse_rule(phrase, into);
+}
+
 void parse_budget(Phrase& phrase, Requirements& into) {
   phrase.take(kAbout);
   phrase.take(kAtMost);
@@ -275,8 +342,9 @@ void parse_data(Phrase& phrase, Requirements& into) {
 }
 
 // In the order of the fields.
-constexpr std::array kParsers{parse_load,     parse_latency, parse_availability, parse_consistency,
-                              parse_survival, parse_budget,  parse_users,        parse_data};
+constexpr std::array kParsers{parse_load,        parse_latency,  parse_availability,
+                              parse_consistency, parse_survival, parse_rules,
+                              parse_budget,      parse_users,    parse_data};
 
 void refuse_unknown_keys(const Entries& entries) {
   std::vector<std::string> keys;
@@ -306,6 +374,10 @@ std::span<const RequirementField> requirement_fields() {
        {"the loss of one zone", "a restart", "the loss of one node, within 5 s",
         "the loss of one node, without errors", "the loss of one region, may lose writes",
         "two nodes", "any partition"}},
+      {"rules",
+       "Business rules",
+       {"at most 10 sold", "balance:* is never negative", "the sum of balance:* is constant",
+        "each pay adds 1 to charged:{key}", "mail is at most 5 s behind"}},
       {"budget", "Budget", {"$6,000 a month"}},
       {"users", "Users are in", {"Virginia and Ireland", "us-east-1"}},
       {"data", "Data", {"500 GB"}},

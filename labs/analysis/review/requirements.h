@@ -5,6 +5,7 @@
 //   availability = "99.9 %"
 //   consistency = "read your own writes"
 //   survive = "the loss of one zone, within 5 s"
+//   rules = "at most 10 sold; each pay adds 1 to charged:{key}; mail is at most 5 s behind"
 //   budget = "$6,000 a month"
 //   users = "us-east-1, eu-west-1"
 //   data = "500 GB"
@@ -16,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/analysis/check/effects/rule.h"
 #include "labs/guide/system_toml.h"
 
 namespace review {
@@ -74,7 +76,9 @@ struct Requirements {
   std::optional<double> availability{};  // The share of requests that are served.
   std::optional<Consistency> consistency{};
   std::optional<Survival> survival{};
-  std::optional<double> budget{};  // Dollars a month.
+  std::vector<check::Rule> rules{};
+  std::map<std::string, core::Duration> max_lags{};  // By subscriber, in lower case.
+  std::optional<double> budget{};                    // Dollars a month.
 };
 
 // The lines of a block, by key. An empty text is the same as none.

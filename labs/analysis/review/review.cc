@@ -92,6 +92,8 @@ class Reviewer {
     if (options_.is_thorough) add_knee();
     begin("Searching for stale reads", 0.2);
     judge_if_required(Topic::consistency);
+    begin("Trying to break the rules", 0.25);
+    judge_if_required(Topic::rules);
     begin("Losing what it must survive", 0.35);
     judge_if_required(Topic::survival);
     begin("Drawing random faults", 0.55);
@@ -134,10 +136,10 @@ class Reviewer {
       if (verdict.status == Status::met) met.push_back(verdict.topic);
     for (Verdict& verdict : report_.verdicts) {
       if (verdict.status == Status::met) continue;
-      if (verdict.status == Status::not_measured && judgments_[verdict.topic].causes.empty())
+      const bool is_budget = verdict.topic == Topic::budget;
+      if (is_budget ? verdict.status != Status::missed : judgments_[verdict.topic].causes.empty())
         continue;
       begin("Trying fixes: " + verdict.title, 0.8);
-      const bool is_budget = verdict.topic == Topic::budget;
       verdict.fix = is_budget ? find_saving(examination_, met)
                               : find_fix(examination_, judgments_[verdict.topic], met);
       if (!verdict.fix && verdict.status == Status::missed)
@@ -162,6 +164,9 @@ class Reviewer {
 
   // What no requirement has asked for.
   void explore() {
+    begin("Searching for doubled and lost updates", 0.81);
+    add_weaknesses(examination_.wrong_effects());
+    add_weaknesses(diagnose_dual_writes(examination_.design().system));
     if (!examination_.usual().point.holds) return;
     begin("Trying ten times the load", 0.82);
     const Spike spike = try_spike(examination_.baseline());

@@ -5,6 +5,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -100,12 +101,12 @@ Judgment judge_latency(Examination& examination) {
   return missed;
 }
 
+// No fault is tried, and no remedy: that for the load comes first.
 Judgment judge_without_baseline(Examination& examination) {
   return {
-      .verdict = verdict_of(
-          Status::not_measured, "",
-          "No fault was tried, since it does not hold the usual load without one. Fix that first.",
-          examination.usual().point.run),
+      .verdict = verdict_of(Status::missed, "fails without a fault",
+                            "It does not hold the usual load even without a fault. Fix that first.",
+                            examination.usual().point.load_run),
       .shortfall = kFarOff};
 }
 
@@ -178,8 +179,12 @@ bool needs_long_search(const Design& design) {
 
 Judgment judge_consistency(Examination& examination) {
   const Design& design = examination.design();
+  // To its user, a request is one operation, which takes effect at one moment.
+  if (design.requirements.consistency >= Consistency::linearizable)
+    if (const Causes& wrong = examination.wrong_effects(); !wrong.empty())
+      return missed_for(wrong, core::text(wrong.front().weakness.type), 1);
   const std::string doubt = declared_doubt(design);
-  ConsistencyResult search =
+  Finding search =
       search_consistency(examination.runner(), design,
                          design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1),
                          examination.is_thorough());
@@ -284,6 +289,63 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
   return describe_survival(examination, types);
 }
 
+Judgment judge_rule(Examination& examination, const check::Rule& rule) {
+  const Design& design = examination.design();
+  const Finding found =
+      search_broken_rule(examination.runner(), design, rule, examination.is_thorough());
+  if (found.is_broken)
+    return missed_for(
+        {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
+        "broken", 1);
+  const std::string keys = wording::group(rule.prefix + "*");
+  if (2 * found.runs > design.assumptions.search_runs)
+    return {.verdict =
+                verdict_of(Status::met, "kept",
+                           "The rule for " + keys + " holds in " +
+                               strings::format_integer(found.runs, "run") + " with random faults.",
+                           found.run)};
+  const std::string gap =
+      rule.type < check::Rule::Type::constant_sum
+          ? "No value of " + keys + " came near " + std::to_string(rule.amount) +
+                ". Check the keys, or use a bound that a hundred requests can reach, in the "
+                "handler too."
+          : "No numbers could be read from " + keys +
+                ". Name keys that an endpoint changes, in a store that its service calls directly.";
+  return {.verdict = verdict_of(Status::not_measured, "", gap, found.run)};
+}
+
+Judgment judge_lag(Examination& examination, const std::string& subscriber, core::Duration limit) {
+  const LoadResult& load = examination.peak();
+  const Evidence& run = load.point.load_run;
+  if (!load.point.holds) return missed_for({overload_at(examination, load)}, "overloaded", kFarOff);
+  for (const auto& [group, lag] : load.lags) {
+    if (strings::to_lower(group) != subscriber) continue;
+    const std::string sentence = load.occasion + ", " + wording::group(group) + " is up to " +
+                                 wording::time(lag) + " behind.";
+    if (lag <= limit) return {.verdict = verdict_of(Status::met, "kept", sentence, run)};
+    return missed_for({{.weakness = {Weakness::Type::backlog, group, sentence, run}}},
+                      wording::time(lag) + " behind", seconds(lag));
+  }
+  return {.verdict = verdict_of(
+              Status::not_measured, "",
+              "No group " + wording::group(subscriber) + " gets any messages. Name a subscriber.",
+              run)};
+}
+
+Judgment judge_rules(Examination& examination) {
+  const Requirements& required = examination.design().requirements;
+  std::vector<Judgment> each;
+  for (const check::Rule& rule : required.rules) each.push_back(judge_rule(examination, rule));
+  for (const auto& [subscriber, limit] : required.max_lags)
+    each.push_back(judge_lag(examination, subscriber, limit));
+  std::ranges::stable_sort(each, {}, [](const Judgment& one) {
+    return std::pair(one.verdict.status != Status::missed, one.verdict.status == Status::met);
+  });
+  for (std::size_t i = 1; i < each.size(); ++i)
+    each[0].verdict.sentence += " " + each[i].verdict.sentence;
+  return each[0];
+}
+
 Judgment judge_budget(Examination& examination) {
   const Cost cost = examination.cost();
   const double excess = cost.total() - *examination.design().requirements.budget;
@@ -298,14 +360,36 @@ Judgment judge_budget(Examination& examination) {
           .shortfall = std::max(0.0, excess)};
 }
 
+Judgment judge_runs(Examination& examination, Topic topic, const Judgment& before) {
+  switch (topic) {
+    case Topic::load:
+      return judge_load(examination);
+    case Topic::latency:
+      return judge_latency(examination);
+    case Topic::availability:
+      return judge_availability(examination);
+    case Topic::consistency:
+      return judge_consistency(examination);
+    case Topic::survival:
+      return judge_survival(examination, before.disasters_survived);
+    case Topic::rules:
+      return judge_rules(examination);
+    case Topic::budget:
+      break;
+  }
+  return judge_budget(examination);
+}
+
 // What the runs have left out that could overturn this verdict, and what to do. Empty if nothing.
 std::string gap_in_trials(Examination& examination, Topic topic) {
   const Design& design = examination.design();
   for (const BadRequirement& bad : design.unread)
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
       return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
-  if (topic == Topic::consistency) return "";
-  const bool is_at_peak = topic == Topic::load || topic == Topic::latency;
+  if (topic == Topic::consistency ||
+      (topic == Topic::rules && design.requirements.max_lags.empty()))
+    return "";
+  const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
   const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
   const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
   if (required > design.assumptions.simulated_rate)
@@ -348,6 +432,7 @@ std::vector<Verdict> pending_verdicts(const Design& design) {
                             required.availability.has_value(),
                             required.consistency.has_value(),
                             required.survival.has_value(),
+                            !required.rules.empty() || !required.max_lags.empty(),
                             required.budget.has_value()};
   std::vector<Verdict> verdicts;
   for (std::size_t i = 0; i < is_given.size(); ++i) {
@@ -364,13 +449,7 @@ std::vector<Verdict> pending_verdicts(const Design& design) {
 }
 
 Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
-  Judgment result = topic == Topic::load           ? judge_load(examination)
-                    : topic == Topic::latency      ? judge_latency(examination)
-                    : topic == Topic::availability ? judge_availability(examination)
-                    : topic == Topic::consistency  ? judge_consistency(examination)
-                    : topic == Topic::survival
-                        ? judge_survival(examination, before.disasters_survived)
-                        : judge_budget(examination);
+  Judgment result = judge_runs(examination, topic, before);
   if (const std::string gap =
           result.verdict.status == Status::met ? gap_in_trials(examination, topic) : "";
       !gap.empty()) {

@@ -127,6 +127,18 @@ void change_actions(world::Group& group, const std::function<void(handlers::Acti
   }
 }
 
+bool has_only_gets_and_puts(world::System system) {
+  bool is_plain = true;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      core::Function function{};
+      if (action.each || (core::parse(action.operation, function) && !action.limit &&
+                          !core::kBasicOperations.contains(function)))
+        is_plain = false;
+    });
+  return is_plain;
+}
+
 world::MachineSpec machine_to_buy(const world::MachineSpec& machine) {
   if (machine.cores > 0) return machine;
   core::SettingValues kept = machine.changes();

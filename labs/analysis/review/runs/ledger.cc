@@ -46,17 +46,19 @@ void trace_values(Accesses& accesses) {
     if (!access.is_read() || !access.is_ok() || !access.result.value) continue;
     const auto source = stores.find({access.key, *access.result.value});
     if (source != stores.end() && !access.cache.empty()) access.store = source->second;
-    if (source == stores.end() && !computed.contains(access.key)) access.store.clear();
+    if (source == stores.end() && !computed.contains(access.key) && access.call.initial.empty())
+      access.store.clear();
   }
   std::erase_if(accesses, [](const Access& access) { return access.store.empty(); });
 }
 
 }  // namespace
 
-world::System with_visible_accesses(world::System system) {
+world::System with_visible_accesses(const Design& design, double rate) {
+  world::System system = system_under_load(design, rate);
   const bool is_audited = has_named_endpoints(system);
   for (world::Group& group : system.groups) {
-    group.preload = 0;
+    if (has_only_gets_and_puts(system)) group.preload = 0;
     if (is_users(group)) change_settings(group, handbook().users.traceable);
     for (const core::Connection& to : group.connections)
       if (to.offer.is_topic() ? to.calls : is_audited && needs_audit(group) && to.offer.is_store())
@@ -122,9 +124,9 @@ void Ledger::continue_session(Access& access) {
 
 // A write counts only from the user's answer: until then, the service may still be invalidating a cache.
 void Ledger::attribute_to_user(Access& access) const {
-  const auto parent = parents_.find(access.call.id);
-  if (parent == parents_.end() || !indexes_.contains(parent->second)) return;
-  const Access& request = calls_[indexes_.at(parent->second)];
+  if (parents_.contains(access.call.id)) access.trace = parents_.at(access.call.id);
+  if (request_of(access) == nullptr) return;
+  const Access& request = *request_of(access);
   if (!access.is_ok() || access.last_event > request.last_event) return;
   if (!request.is_ok()) {
     access.result = {.id = access.call.id, .outcome = core::Outcome::unknown};
@@ -159,6 +161,33 @@ Accesses Ledger::accesses() const {
   }
   trace_values(result);
   return result;
+}
+
+const Access* Ledger::request_of(const Access& access) const {
+  const auto index = indexes_.find(access.trace);
+  return index == indexes_.end() ? nullptr : &calls_[index->second];
+}
+
+Accesses Ledger::accesses_as_promised() const {
+  Accesses all = accesses();
+  std::set<std::pair<std::string, std::string>> visible;
+  for (const Access& read : all)
+    if (const Access* const request = request_of(read);
+        request != nullptr && read.is_read() && read.last_event < request->last_event)
+      visible.emplace(read.store, read.key);
+  for (Access& write : all) {
+    const Access* const request = request_of(write);
+    if (request == nullptr || !request->is_ok() || write.is_read() || !write.is_ok() ||
+        write.last_event <= request->last_event || !visible.contains({write.store, write.key}))
+      continue;
+    write.call.process = request->call.process;
+    write.began = request->began;
+    write.ended = request->ended;
+    write.first_event = request->first_event;
+    write.last_event = request->last_event;
+  }
+  std::ranges::stable_sort(all, {}, &Access::first_event);
+  return all;
 }
 
 // A subscriber reports each message that it gets as a child of its own trace.
@@ -218,6 +247,8 @@ check::History history_of(const Accesses& accesses, std::optional<std::uint64_t>
     }
     core::Invocation call = access->call;
     call.key = access->store + "/" + access->key;
+    if (call.initial.contains(access->call.key))
+      call.initial = {{call.key, call.initial[access->call.key]}};
     // A process does one thing at a time, but a handler may do several.
     if (busy_until[call.process] > event) call.process = call.id;
     busy_until[call.process] = access->last_event;

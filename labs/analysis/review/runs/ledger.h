@@ -23,6 +23,7 @@ struct Access {
   std::uint64_t first_event = 0, last_event = ~std::uint64_t{0};
   std::string store{}, key{};  // Two accesses with the same of both are about the same thing.
   std::string cache{};         // That served it, if known.
+  std::uint64_t trace = 0;     // The request that has caused an audited call.
 
   bool is_ok() const { return result.outcome == core::Outcome::ok; }
   bool is_read() const { return core::is_read(call.function); }
@@ -38,8 +39,8 @@ struct Deliveries {
   std::size_t arrived = 0, missing = 0;
 };
 
-// With audits where they are needed, and with stores that begin empty.
-world::System with_visible_accesses(world::System system);
+// With audits where they are needed, and with no initial keys but those that handlers may count on.
+world::System with_visible_accesses(const Design& design, double rate);
 
 // Which writes a ledger cannot see, as a clause. Empty if it sees all.
 std::string unseen_writes(const world::System& system);
@@ -51,7 +52,11 @@ class Ledger : public record::Listener {
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView body) override;
 
-  Accesses accesses() const;                             // In the order in which they began.
+  Accesses accesses() const;  // In the order in which they began.
+  // A user who has an answer takes the write as done, even if a subscriber makes it later. If users read
+  // that key, such a write counts from the request's beginning to its answer.
+  Accesses accesses_as_promised() const;
+  const Access* request_of(const Access& access) const;  // Null if no user has caused it.
   std::map<std::string, Deliveries> deliveries() const;  // By topic, for those that anybody reads.
   const std::string& violation() const { return violation_; }  // Of an invariant.
 

@@ -1,13 +1,9 @@
 #include "labs/analysis/review/trials/consistency.h"
 
-#include <numeric>
-
-#include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/review/handbook.h"
+#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/ledger.h"
-#include "labs/analysis/review/runs/workload.h"
-#include "labs/analysis/review/trials/faults.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
 
@@ -21,26 +17,12 @@ constexpr std::array kPromises{Promise::convergent,       Promise::monotonic_rea
                                Promise::read_your_writes, Promise::causal,
                                Promise::linearizable,     Promise::serializable};
 
-struct Episode {
-  core::Duration begins, ends;
-  std::string fault, repair;
-  std::string words;
-};
-
 // Throws guide::BadLab if transactions are needed, and the system has none.
-world::System contended_system(const Design& design, std::uint64_t seed) {
+world::System system_for_checker(const Design& design, std::uint64_t seed) {
   const auto& known = handbook().users;
-  world::System system = with_visible_accesses(system_under_load(design, 1));
-  system.judge = design.system.judge;
+  world::System system = contended_system(design, seed);
   for (world::Group& users : system.groups) {
-    if (!is_active(users)) continue;
-    change_settings(users, {{std::string(users.kind->descriptor.load.rate), "0"}});
-    change_settings(users, known.own_mix);
-    change_settings(users,
-                    known.contention[core::derive_seed(seed, "users") % known.contention.size()]);
-    for (auto& [setting, weight] : users.settings)
-      if (setting.starts_with(known.weights) && weight != "0") weight = "1";
-    if (design.requirements.consistency != Consistency::serializable) continue;
+    if (!is_active(users) || design.requirements.consistency != Consistency::serializable) continue;
     const bool has_statements =
         std::ranges::any_of(users.connections, [](const core::Connection& to) {
           return to.offer.operations.contains(core::Function::statements);
@@ -48,68 +30,6 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
     change_settings(users, has_statements ? known.statements : known.transactions);
   }
   return system;
-}
-
-void add_episode(const world::World& world, const Fault& role, std::uint64_t type,
-                 core::Duration length, core::Rng& rng, std::vector<Episode>& episodes) {
-  const Nodes victim{role.alike[rng.below(role.alike.size())]};
-  const std::string node = selector_of(world, victim);
-  const std::string from_peers = cut_from_peers_command(world, victim);
-  const std::array<std::array<std::string, 3>, 6> faults{
-      {{"crash " + node, "restart " + node, " crashed"},
-       {cut_off_command(world, victim), "heal", " was cut off"},
-       {from_peers, "heal", " lost its peers"},
-       {"loss " + node + " 30%", "loss " + node + " off", " lost messages"},
-       {"jitter " + node + " 80ms", "jitter " + node + " off", " lagged"},
-       {"pause " + node, "resume " + node, " paused"}}};
-  const auto& [fault, repair, words] = faults[type % faults.size()];
-  const core::Duration begins = length / 100 * static_cast<int>(10 + rng.below(40));
-  const core::Duration ends = begins + length / 100 * static_cast<int>(10 + rng.below(30));
-  episodes.push_back({begins, ends, fault, repair, node + words});
-  // The node that has fallen behind may then be the only one left.
-  Nodes peers = nodes_of(world.system(), role.target);
-  std::erase(peers, victim.front());
-  if (const std::string others = selector_of(world, peers);
-      fault == from_peers && !peers.empty() && rng.chance(0.6))
-    episodes.push_back({begins + length / 12, ends + length / 5, "crash " + others,
-                        "restart " + others, "the peers of " + node + " crashed"});
-  // As in lost_writes.h, its last messages may get lost.
-  if (fault == faults[0][0])
-    episodes.push_back({begins - length / 40, begins, from_peers, "heal", node + faults[2][2]});
-}
-
-// The seeds go through every type of fault for each role that holds data, and add up to three at random.
-// More would mostly keep the users waiting.
-std::vector<Episode> draw_episodes(const world::World& world, core::Duration length,
-                                   std::uint64_t seed) {
-  core::Rng rng(core::derive_seed(seed, "consistency"));
-  const std::vector<Fault> roles = faults_of(world, FaultType::node_dies);
-  std::vector<Fault> holders = roles;
-  std::erase_if(holders,
-                [&](const Fault& role) { return !holds_data(*world.system().find(role.target)); });
-  if (holders.empty()) return {};
-  std::vector<Episode> episodes;
-  add_episode(world, holders[seed % holders.size()], (seed - 2) / holders.size(), length, rng,
-              episodes);
-  for (std::uint64_t more = rng.below(4); more > 0; --more) {
-    const std::vector<Fault>& choices = rng.chance(0.7) ? holders : roles;
-    const Fault& role = choices[rng.below(choices.size())];
-    add_episode(world, role, rng.next(), length, rng, episodes);
-  }
-  std::ranges::stable_sort(episodes, {}, &Episode::begins);
-  return episodes;
-}
-
-void play(Experiment& experiment, const std::vector<Episode>& episodes, core::Duration length) {
-  std::multimap<core::Duration, std::string> script{{length, "load off"}};
-  for (const Episode& episode : episodes)
-    script.insert({{episode.begins, episode.fault}, {episode.ends, episode.repair}});
-  const core::Time start = experiment.now();
-  experiment.start_users();
-  for (const auto& [at, command] : script) {
-    experiment.run_for(start + at - experiment.now());
-    experiment.give(command);
-  }
 }
 
 // Several readers ask for the last keys at once. Returns the last event before the final round: an
@@ -208,14 +128,13 @@ check::Verdict check_history(const check::History& history, Promise promise) {
   return verdict;
 }
 
-ConsistencyResult try_episodes(Experiment experiment, Promise promise,
-                               const std::vector<Episode>& episodes, core::Duration length) {
+Finding try_episodes(Experiment& experiment, Promise promise,
+                     const std::vector<Episode>& episodes) {
   Ledger ledger(experiment);
-  play(experiment, episodes, length);
+  play(experiment, episodes);
   std::optional<std::uint64_t> quiet;
   if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
-  ConsistencyResult result{.run =
-                               experiment.evidence("A search for stale reads", experiment.now())};
+  Finding result{.run = experiment.evidence("A search for stale reads", experiment.now())};
   if (!ledger.violation().empty())
     return {.is_broken = true,
             .sentence = "An invariant is violated: " + ledger.violation() + ".",
@@ -226,7 +145,7 @@ ConsistencyResult try_episodes(Experiment experiment, Promise promise,
     return {.is_broken = true,
             .sentence = "Transactions are refused" + wording::because(requests.reason),
             .run = result.run};
-  Accesses accesses = ledger.accesses();
+  Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
   keep_read_keys(accesses);
   const check::Verdict verdict = check_history(history_of(accesses, quiet), promise);
   if (verdict.answer == check::Verdict::Answer::unknown)
@@ -254,50 +173,19 @@ ConsistencyResult try_episodes(Experiment experiment, Promise promise,
   return result;
 }
 
-// The first seed has no faults.
-ConsistencyResult try_seed(Runner& runner, const Design& design, std::uint64_t seed, bool shrinks) {
-  const Experiment start(runner, contended_system(design, seed), seed);
-  const Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
-  const core::Duration length = spans_regions(start.system()) ? 16s : 5s;
-  const std::vector<Episode> episodes =
-      seed == 1 ? std::vector<Episode>() : draw_episodes(start.world(), length, seed);
-  ConsistencyResult result = try_episodes(start, promise, episodes, length);
-  if (!result.is_broken || !shrinks) return result;
-  const std::vector<std::size_t> needed =
-      check::delta_debug(episodes.size(), [&](const std::vector<std::size_t>& kept) {
-        std::vector<Episode> fewer;
-        for (const std::size_t i : kept) fewer.push_back(episodes[i]);
-        const ConsistencyResult smaller = try_episodes(start, promise, fewer, length);
-        if (smaller.is_broken) result = smaller;
-        return smaller.is_broken;
-      });
-  std::vector<std::string> story;
-  for (const std::size_t i : needed) story.push_back(episodes[i].words);
-  result.sentence +=
-      story.empty() ? " It took no fault." : " Before that, " + strings::join_list(story) + ".";
-  return result;
-}
-
 }  // namespace
 
-ConsistencyResult search_consistency(Runner& runner, const Design& design, std::size_t runs,
-                                     bool shrinks) try {
-  ConsistencyResult total;
-  // Batches grow, since most anomalies show early.
-  for (std::uint64_t first = 1; first <= runs; first = 2 * first + 1) {
-    std::vector<std::uint64_t> seeds(std::min(first + 1, runs - first + 1));
-    std::iota(seeds.begin(), seeds.end(), first);
-    for (const ConsistencyResult& result : runner.map(
-             seeds, [&](std::uint64_t seed) { return try_seed(runner, design, seed, false); })) {
-      if (result.is_broken)
-        return shrinks ? try_seed(runner, design, result.run.seed, true) : result;
-      total.runs += result.runs;
-      total.reads += result.reads;
-      total.run = result.run;
-      if (!result.sentence.empty()) total.sentence = result.sentence;
-    }
-  }
-  return total;
+Finding search_consistency(Runner& runner, const Design& design, std::size_t runs,
+                           bool shrinks) try {
+  const Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
+  const auto judge = [&](Experiment& experiment, const std::vector<Episode>& episodes) {
+    return try_episodes(experiment, promise, episodes);
+  };
+  return run_search(runner,
+                    {.system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
+                     .judge = judge,
+                     .runs = runs,
+                     .shrinks = shrinks});
 } catch (const guide::BadLab& bad) {
   const bool needs_transactions = design.requirements.consistency == Consistency::serializable;
   return {.sentence =

@@ -92,6 +92,9 @@ void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   stretch.point.rate = all.point.rate;
   stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
   stretch.usage = all.usage;
+  for (const auto& [subscriber, lag] : stretch.lags)
+    all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+  stretch.lags = all.lags;
   if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
     all = std::move(stretch);
 }
@@ -122,13 +125,11 @@ void add_rare_requests(const Experiment& warm, const Design& design, LoadResult&
     rare.depends_on_rate = false;
   }
   rare.occasion = all.occasion;
-  if (design.requirements.latency && rare.point.holds && all.tail.samples < rare.tail.samples) {
-    // The steady state has timed too few of them for its figure to count.
-    if (rare.tail.ms > all.tail.ms || !all.tail.is_certain || rare.tail.name != all.tail.name)
-      all.set_tail(rare);
-  } else {
-    add_stretch(all, std::move(rare), design);
-  }
+  // The steady state has timed too few of them for its figure to count.
+  if (design.requirements.latency && rare.point.holds &&
+      (rare.tail.ms > all.tail.ms || !all.tail.is_certain))
+    all.set_tail(rare);
+  add_stretch(all, std::move(rare), design);
 }
 
 // Under the full load, for one period or else for as long as the longest job takes.
@@ -225,6 +226,12 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
+  for (const outcome::Subscription& messages : load.outcome.subscriptions)
+    for (const outcome::Backlog& backlog : experiment.account().backlog_series(
+             messages, from, outcome::kTick, length / outcome::kTick))
+      if (messages.published > 0)
+        load.lags[messages.subscriber] =
+            std::max(load.lags[messages.subscriber], backlog.oldest_age);
   load.point = {.rate = experiment.rate(),
                 .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
                 .median_ms = load.tail.median_ms,

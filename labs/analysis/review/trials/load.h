@@ -17,6 +17,8 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
+  std::map<std::string, core::Duration>
+      lags{};  // By subscriber: the longest that a message has waited.
   Usage usage{};
   world::System system{};       // As it ran.
   bool depends_on_rate = true;  // Otherwise it would fail under a light load too.

@@ -146,7 +146,7 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
                             const Fault& fault, const Impact& impact) {
   constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
   const double rate = std::min(design.requirements.load, design.assumptions.simulated_rate);
-  Experiment experiment(runner, with_visible_accesses(system_under_load(design, rate)));
+  Experiment experiment(runner, with_visible_accesses(design, rate));
   experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
   Ledger ledger(experiment);
   experiment.start_users();

@@ -20,10 +20,29 @@ Design with_its_requirements(std::string_view sound, std::string_view system) {
 
 TEST(SoundSystems, RaiseNoAlarm) {
   for (const std::string_view sound : {kCachedStore, kOrders, kShards}) {
-    const Report report = run_review(with_its_requirements(sound, sound));
+    const std::string with_outbox =
+        strings::replace_all(std::string(sound), "publish sold", "publish sold via outbox");
+    const Report report = run_review(with_its_requirements(sound, with_outbox));
     EXPECT_TRUE(report.passes()) << summary_of(report);
     EXPECT_TRUE(report.weaknesses.empty()) << summary_of(report);
   }
+}
+
+TEST(UnaskedWeakness, DoubledEffectsLostUpdatesAndDualWritesAreNamed) {
+  std::string system = edited(kOrders, "work 5ms", "db.add sent 1; work 5ms");
+  system = edited(system, "\"db.put\"", "\"db.get n:{key}; db.put n:{key} {result}x\"");
+  const Report report =
+      run_review(design_of(system, {{"load", "20/s"}}, {{"simulated_rate", "200"}}));
+  for (const auto& expected : {std::pair{Type::doubled_effect, "mail"},
+                               {Type::lost_update, "api"},
+                               {Type::dual_write, "api"}})
+    EXPECT_TRUE(std::ranges::any_of(report.weaknesses,
+                                    [&](const Weakness& found) {
+                                      return found.type == expected.first &&
+                                             found.group == expected.second;
+                                    }))
+        << core::text(expected.first) << "\n"
+        << summary_of(report);
 }
 
 struct Plant {

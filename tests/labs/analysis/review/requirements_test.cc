@@ -31,6 +31,32 @@ TEST(Requirements, AreReadAsPeopleWriteThem) {
   EXPECT_DOUBLE_EQ(read.data_bytes, 1.5e12);
 }
 
+TEST(Requirements, MayBeInEverydayWords) {
+  const auto read = [](const std::string& key, const std::string& text) {
+    return parse_requirements({{key, text}, {"load", "1/s"}});
+  };
+  EXPECT_DOUBLE_EQ(read("load", "10,000 a day").load, 10'000 / 86'400.0);
+  EXPECT_DOUBLE_EQ(read("load", "about 300 TPS on average, peaks of 3x").peak, 900);
+  EXPECT_EQ(read("budget", "$5000").budget, 5000);
+  EXPECT_EQ(read("budget", "under $60k/yr.").budget, 5000);
+  EXPECT_EQ(read("availability", "four nines").availability,
+            read("availability", "99.99% uptime").availability);
+  EXPECT_EQ(read("consistency", "eventually consistent").consistency, Consistency::eventual);
+  EXPECT_EQ(read("latency", "p95 latency of Checkout less than 1 sec").latency->endpoint,
+            "checkout");
+  for (const char* text :
+       {"any single node failure", "a server crash, no data loss", "two nodes"}) {
+    EXPECT_EQ(read("survive", text).survival->disaster, Disaster::node) << text;
+    EXPECT_EQ(read("survive", text).survival->is_of_two_nodes, text[0] == 't');
+  }
+  const Requirements shop =
+      read("rules", "at most 10 sold, stock:* >= -2 and mail is at most 2 min behind");
+  ASSERT_EQ(shop.rules.size(), 2u);
+  EXPECT_EQ(std::pair(shop.rules[1].prefix, shop.rules[1].amount),
+            std::pair(std::string("stock:"), std::int64_t{-2}));
+  EXPECT_EQ(shop.max_lags.at("mail"), 2min);
+}
+
 TEST(Requirements, EveryExampleIsValid) {
   for (const RequirementField& field : requirement_fields())
     for (const std::string_view example : field.examples)
@@ -57,7 +83,13 @@ TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
                                                        {"consistency", "good"},
                                                        {"survive", "two zones"},
                                                        {"survive", "a zone, quickly"},
-                                                       {"budget", "$6000"},
+                                                       {"budget", "6000"},
+                                                       {"budget", "$6000 a"},
+                                                       {"rules", "sold"},
+                                                       {"rules", "at most 10"},
+                                                       {"rules", "each pay adds 0 to x"},
+                                                       {"rules", "?"},
+                                                       {"data", "5000 PB"},
                                                        {"budget", "6000 euros a month"},
                                                        {"users", "Mars"},
                                                        {"data", "500"},

@@ -161,8 +161,9 @@ TEST(Review, TheHandbookNamesOnlyWhatExists) {
   }
   const auto& [metrics, users, remedies] = handbook();
   std::vector<core::SettingValues> settings = users.contention;
-  settings.insert(settings.end(), {users.steady, users.own_mix, users.connections, users.traceable,
-                                   users.uncached, users.statements, users.transactions});
+  settings.insert(settings.end(),
+                  {users.steady, users.own_mix, users.connections, users.traceable, users.uncached,
+                   users.no_contention, users.statements, users.transactions});
   std::vector<std::vector<std::string>> names{
       {users.read_share, users.key_count, users.value_size}};
   for (const Remedy& remedy : remedies) {

@@ -1,0 +1,38 @@
+// Searches for a run in which something goes wrong: a few users contend for a few keys, while nodes
+// crash, pause, lag and are cut off. A run that is found keeps only the faults that it needs.
+#pragma once
+#include "labs/analysis/review/runs/experiment.h"
+
+namespace review {
+
+struct Episode {
+  core::Duration begins, ends;
+  std::string fault, repair;
+  std::string words;
+};
+
+struct Finding {
+  bool is_broken = false;
+  std::size_t runs = 0, reads = 0;  // That could be judged.
+  std::string sentence{};           // What broke. Or why nothing could be judged, if that is known.
+  std::string store{}, cache{};     // Where it broke.
+  Evidence run{};
+};
+
+struct Search {
+  std::function<world::System(std::uint64_t seed)> system;
+  // Gets a run that is ready, and must play() these episodes in it.
+  std::function<Finding(Experiment&, const std::vector<Episode>&)> judge;
+  bool prefers_stores = true;  // As victims.
+  std::size_t runs = 0;        // The first has no faults.
+  bool shrinks = false;
+};
+
+// Its users wait for each answer, and send each kind of request equally often.
+world::System contended_system(const Design& design, std::uint64_t seed);
+// In the end, all is repaired and the users have stopped.
+void play(Experiment& experiment, const std::vector<Episode>& episodes);
+// The first broken run, or else the sum of all. Throws guide::BadLab.
+Finding run_search(Runner& runner, const Search& search);
+
+}  // namespace review
