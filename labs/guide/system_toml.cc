@@ -217,7 +217,11 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
     fail_at(name != nullptr ? *name : table, first_line, "a group's name must be one short word");
   group.shards = parse_count(table, "shards", first_line);
   group.cells = parse_count(table, "cells", first_line, 1, world::kMaxCells);
-  group.count = parse_count(table, "count", first_line) * group.cluster_count();
+  // One replicated node would survive nothing.
+  const bool needs_usual_size = !table.contains("count") && table["replicated"].value_or(false);
+  group.count =
+      (needs_usual_size ? group.kind->descriptor.nodes : parse_count(table, "count", first_line)) *
+      group.cluster_count();
   if (const auto* place = table.get("place")) group.place = parse_places(*place, first_line);
   group.machine = parse_machine(table, first_line);
   if (const auto* data = table.get("data"))

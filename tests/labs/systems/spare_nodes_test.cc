@@ -99,6 +99,13 @@ TEST(AServiceThatChecksTokens, IsAvailableOnlyIfItsAuthorizationServerIs) {
   }
 }
 
+TEST(ReplicatedQueue, HasThreeNodesUnlessItSaysOtherwise) {
+  const world::System system =
+      parse(users("'jobs'") + group("workers", "service", 1) +
+            "[[group]]\nname = 'jobs'\nkind = 'queue'\nreplicated = true\nto = ['workers']\n");
+  EXPECT_EQ(system.find("jobs")->count, 3u);
+}
+
 TEST(SeveralNodesWithoutReplication, AreRefusedWithTheRemedy) {
   for (const char* kind : {"queue", "auth-server", "key-service"})
     EXPECT_NE(refusal(group("box", kind, 3)).find("`replicated = true`"), std::string::npos)
