@@ -481,6 +481,8 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
   } else {
     sample(step, metrics_->failed, 1, call.last_target);
     reply.reason = reason_for(reply);
+    // A store that was built anew counts its versions from the start, so nothing that it says seems newer.
+    if (reply.status == Status::moved && call.gathering == 0) table_.shards.clear();
   }
   const auto entry = calls_.remove(it->first);
   const Call& done = entry->second;
