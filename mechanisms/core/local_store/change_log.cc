@@ -9,6 +9,7 @@ namespace {
 
 // Changes collect for this long, so that many share one message and one sync.
 constexpr core::Duration kLinger = std::chrono::milliseconds(20);
+constexpr core::Duration kMaxClockError = std::chrono::days(3650);
 constexpr std::size_t kMaxBatchEntries = 4096, kMaxBatchBytes = 1 << 20;
 
 }  // namespace
@@ -82,6 +83,7 @@ void ChangeLog::on_read(core::Step& step, core::NodeId from, const ReadChanges& 
   if (!readers_.contains(from) && readers_.size() >= reader_count_) return;
   Reader& reader = readers_[from];
   reader.request = m;
+  reader.ahead = std::clamp(m.sent_at, step.now, step.now + kMaxClockError) - step.now;
   reader.saved = m.saved.log == state_.log ? m.saved.number : 0;
   const bool has_missed_entries = !is_in_log(m.after) && state_.trimmed > 0;
   if (!std::exchange(reader.has_copy, has_missed_entries) && has_missed_entries)
@@ -111,8 +113,9 @@ void ChangeLog::answer_readers(core::Step& step) {
   step.gauge(kFeedBacklog, static_cast<double>(state_.entries.size()));
   for (auto& [node, reader] : readers_) {
     if (!reader.request) continue;
-    const ChangeBatch batch = next_batch(*reader.request);
+    ChangeBatch batch = next_batch(*reader.request);
     if (batch.end == batch.after) continue;
+    for (FeedEntry& entry : batch.entries) entry.at += reader.ahead;
     step.send(node, batch);
     reader.request.reset();
   }

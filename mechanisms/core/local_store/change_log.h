@@ -65,6 +65,8 @@ class ChangeLog {
   struct Reader {
     std::optional<ReadChanges> request{};  // Not answered yet.
     std::uint64_t saved = 0;
+    core::Duration
+        ahead{};  // Its clock is at least this far ahead, which its entries' times make up for.
     bool has_copy = false;  // It has lost its place, and all keys were appended for it.
   };
 

@@ -23,7 +23,8 @@ struct ReadChanges {
   FeedCursor after{};
   FeedCursor saved{};  // The reader will never again ask for anything before this.
   std::optional<FeedCursor> until{};
-  FIELDS(ReadChanges, after, saved, until)
+  core::Time sent_at{};  // By the reader's clock.
+  FIELDS(ReadChanges, after, saved, until, sent_at)
 };
 struct ChangeBatch {
   FeedCursor after{};  // As in the request.

@@ -49,10 +49,13 @@ struct RestorePoint {
   core::Time at{};
   FIELDS(RestorePoint, name, at)
 };
-// What a restore has to write. It starts over after a crash. Empty: it is done.
+// What a restore has to write. It starts over after a crash. Without rows, it is done.
 struct RestorePlan {
   Changes rows{};
-  FIELDS(RestorePlan, rows)
+  // These stay, since changes from before it began may still be on their way.
+  core::Time began{}, moment{};
+  std::string prefix{};
+  FIELDS(RestorePlan, rows, began, moment, prefix)
 };
 
 // What a recovery was made from.

@@ -1,6 +1,7 @@
 // Point-in-time recovery: finds what the data was, and writes it back to the store.
 #include <algorithm>
 
+#include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/storage/backup/server.h"
@@ -8,7 +9,8 @@
 namespace backup {
 namespace {
 
-constexpr std::size_t kRowsInFlight = 8;
+// Large rows that were sent together would time out together.
+constexpr std::size_t kRowsInFlight = 8, kBytesInFlight = 1 << 20;
 
 std::optional<core::Time> parse_moment(const Archive& archive, const std::string& text,
                                        core::Time now) {
@@ -33,15 +35,11 @@ std::string recovery_error(const Archive& archive, const RecoverySources& source
   return cause + ". Take a new one now with `snapshot`, and raise `keep` to hold more of them";
 }
 
-// Rows that seem unchanged are written too, since the store may have lost its disks.
-RestorePlan plan_restore(const Archive& archive, const Changes& wanted, const std::string& prefix) {
-  RestorePlan plan{.rows = wanted};
-  for (const auto& [key, value] : archive.current) {
-    const std::string* const initial = archive.initial.find(key);
-    plan.rows.try_emplace(key, initial != nullptr ? std::optional(*initial) : std::nullopt);
-  }
-  std::erase_if(plan.rows, [&](const auto& row) { return !row.first.starts_with(prefix); });
-  return plan;
+std::optional<std::string> value_in(const Changes& data, const Archive& archive,
+                                    const std::string& key) {
+  if (const auto row = data.find(key); row != data.end()) return row->second;
+  const std::string* const initial = archive.initial.find(key);
+  return initial != nullptr ? std::optional(*initial) : std::nullopt;
 }
 
 }  // namespace
@@ -63,21 +61,55 @@ std::string Server::begin_restore(Step& step, const std::string& when, const std
   if (sources.used.empty()) return recovery_error(archive_, sources);
   step.log("restores to " + when + " from snapshot " + std::to_string(*sources.used.rbegin()) +
            " and " + core::counted(sources.replayed, "write") + " of the log");
-  RestorePlan plan = plan_restore(archive_, data, prefix);
-  if (!upstreams_.connections()[0].offer.operations.contains(core::Function::del))
-    if (const auto newer = std::erase_if(plan.rows, [](const auto& row) { return !row.second; }))
-      step.refuse("the store cannot delete, so it keeps " + core::counted(newer, "newer key"));
-  archive_.save(step, plan);
-  unrestored_ = archive_.plan.rows;
-  if (unrestored_.empty()) finish_restore(step);
-  continue_restore(step);
+  // Rows that seem unchanged are written too, since the store may have lost its disks.
+  Changes rows = data;
+  for (const auto& [key, value] : archive_.current) rows[key] = value_in(data, archive_, key);
+  std::erase_if(rows, [&](const auto& row) { return !row.first.starts_with(prefix); });
+  add_to_plan(step, {.began = now, .moment = *moment, .prefix = prefix}, std::move(rows));
+  if (!is_restoring()) finish_restore(step);
   drain_results(step);
   return "";
 }
 
+// The plan was made without these changes, and would leave the store in a state that it never had.
+void Server::restore_late_changes(Step& step, const std::vector<LogEntry>& entries) {
+  const RestorePlan& plan = archive_.plan;
+  Changes rows;
+  for (const LogEntry& entry : entries)
+    if (entry.at < plan.began && entry.key.starts_with(plan.prefix)) rows[entry.key];
+  if (rows.empty()) return;
+  const Recovery recovery = archive_.recover(plan.moment, settings_.flaws);
+  if (recovery.sources.used.empty())
+    return step.refuse("the last restore has missed " + core::counted(rows.size(), "key") +
+                       ", and its snapshots are gone");
+  for (auto& [key, value] : rows) value = value_in(recovery.data, archive_, key);
+  step.log("also restores " + core::counted(rows.size(), "key") +
+           " whose changes have only now arrived");
+  add_to_plan(step, plan, std::move(rows));
+  drain_results(step);
+}
+
+void Server::add_to_plan(Step& step, RestorePlan plan, Changes rows) {
+  if (!upstreams_.connections()[0].offer.operations.contains(core::Function::del))
+    if (const auto newer = std::erase_if(rows, [](const auto& row) { return !row.second; }))
+      step.refuse("the store cannot delete, so it keeps " + core::counted(newer, "newer key"));
+  for (const auto& [key, value] : rows) plan.rows[key] = unrestored_[key] = value;
+  archive_.save(step, plan);
+  continue_restore(step);
+}
+
 // Its writes join the run's history. The checkers would otherwise take old values for stale reads.
 void Server::continue_restore(Step& step) {
-  while (restoring_.size() < kRowsInFlight && !unrestored_.empty()) {
+  // Two writes of one key could overtake each other.
+  const auto can_send = [&](const std::string& key) {
+    std::uint64_t bytes = 0;
+    for (const auto& [operation, open] : restoring_) {
+      if (open.key == key) return false;
+      if (open.value) bytes += core::full_size(*open.value);
+    }
+    return restoring_.size() < kRowsInFlight && bytes < kBytesInFlight;
+  };
+  while (!unrestored_.empty() && can_send(unrestored_.begin()->first)) {
     const auto row = unrestored_.extract(unrestored_.begin());
     serving::Request request;
     request.operation = std::uint64_t{self_} << 40 | step.numbers->take();
@@ -90,14 +122,14 @@ void Server::continue_restore(Step& step) {
                  .key = request.key,
                  .value = request.value,
                  .expected = {}});
-    restoring_[request.operation] = request.key;
+    restoring_[request.operation] = {.key = row.key(), .value = row.mapped()};
     upstreams_[0].call(step, request.operation, request, {});
   }
 }
 
 void Server::on_row_restored(Step& step, const serving::UpstreamClient::Result& result) {
-  const std::string key = restoring_.extract(result.tag).mapped();
-  const std::optional<std::string>& value = archive_.plan.rows.at(key);
+  const LogEntry row = restoring_.extract(result.tag).mapped();
+  const auto& [at, key, value] = row;
   core::Completion completion =
       serving::to_completion(value ? core::Function::put : core::Function::del, result.reply);
   completion.id = result.tag;
@@ -106,8 +138,8 @@ void Server::on_row_restored(Step& step, const serving::UpstreamClient::Result& 
     step.refuse("cannot restore " + key + ": " + result.reply.value);
   } else if (!serving::is_answered(result.reply.status)) {
     // Not sent again at once: that would spin while the store is down.
-    unrestored_[key] = value;
-    return;
+    unrestored_.try_emplace(key, value);
+    return step.log("will try " + key + " again: " + result.reply.reason);
   }
   continue_restore(step);
   if (restoring_.empty()) finish_restore(step);
@@ -115,7 +147,8 @@ void Server::on_row_restored(Step& step, const serving::UpstreamClient::Result& 
 
 void Server::finish_restore(Step& step) {
   step.log("has restored " + core::counted(archive_.plan.rows.size(), "key"));
-  archive_.save(step, RestorePlan{});
+  archive_.plan.rows.clear();
+  step.persist(archive_.plan);
   step.count(kRestores);
   report_metrics(step);
 }

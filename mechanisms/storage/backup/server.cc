@@ -50,6 +50,7 @@ void Server::on_message(Step& step, core::NodeId from, const storage::ChangeBatc
                              .value = std::move(entry.change.value)});
   }
   if (!write.entries.empty()) archive_.save(step, write);
+  restore_late_changes(step, write.entries);
   reader_.save(step, news->progress);
   report_metrics(step);
 }

@@ -5,9 +5,9 @@
 // and the restore can itself be undone.
 //
 // Guarantees
-//   1. A restore returns the data as it was at that moment by the store's clocks, for any moment since
+//   1. A restore returns the data as it was at that moment, for any moment since
 //      the oldest intact full snapshot. That includes moments at which this node was down, as far as
-//      the feed has kept them.
+//      the feed has kept them. If it is behind, it restores the other keys when their changes arrive.
 //   2. A damaged snapshot is never restored. An earlier one and more of the log replace it.
 //   3. A restore finishes despite crashes. It does not stop the store's callers, and may overwrite
 //      what they write meanwhile.
@@ -82,6 +82,8 @@ class Server {
   // restore.cc
   bool is_restoring() const { return !archive_.plan.rows.empty(); }
   std::string begin_restore(Step& step, const std::string& when, const std::string& prefix);
+  void restore_late_changes(Step& step, const std::vector<LogEntry>& entries);
+  void add_to_plan(Step& step, RestorePlan plan, Changes rows);
   void continue_restore(Step& step);
   void on_row_restored(Step& step, const serving::UpstreamClient::Result& result);
   void finish_restore(Step& step);
@@ -92,7 +94,7 @@ class Server {
   feed::FeedReader reader_;
   Archive archive_;     // Without its `feed`, which the reader has.
   Changes unrestored_;  // The rows of the plan that have yet to be sent, or sent again.
-  std::map<std::uint64_t, std::string> restoring_;  // The keys that are on their way, by operation.
+  std::map<std::uint64_t, LogEntry> restoring_;  // The rows that are on their way, by operation.
   std::uint64_t snapshot_changes_ = 0;
   Insides shown_;
 };

@@ -29,6 +29,11 @@ std::string store_error(std::span<const core::Connection> connections) {
     if (connection.offer.is_store() && !connection.offer.has_local_store)
       return "`" + connection.group + "` has no change feed. Connect it to the store behind `" +
              connection.group + "` instead";
+    if (connection.offer.operations.contains(core::Function::statements) &&
+        !connection.offer.is_store())
+      return "`" + connection.group +
+             "` only runs transfers among its own accounts, and has no keys to read or restore. "
+             "Keep the data in a database";
     stores += connection.offer.has_local_store;
   }
   return stores == 1 ? "" : "it reads the change feed of one store. Connect it to exactly one";
@@ -53,7 +58,8 @@ void FeedReader::ask(core::Step& step, core::NodeId source) {
   if (limits_ && !limits_->contains(source))
     return step.cancel_timer(ReaderTimer::ask_again, source);
   storage::ReadChanges request{.after = cursor_of(state_.cursors(), source),
-                               .saved = saved_.at(source)};
+                               .saved = saved_.at(source),
+                               .sent_at = step.now};
   if (limits_) request.until = limits_->at(source);
   step.send(source, request);
   step.set_timer(ReaderTimer::ask_again, source, kAskAgain);

@@ -73,6 +73,45 @@ TEST(Backup, RestoresAMomentAtWhichItWasDown) {
   EXPECT_EQ(value_of(run, "x"), "2");
 }
 
+TEST(Backup, ThatIsBehindRestoresTheChangesThatArriveLater) {
+  SystemRun run(backed_up("raft"));
+  play(run, {"send users put a 1", "partition backup | db", "send users put a 2",
+             "send backup mark good", "send users put a 3", "send users put b 3",
+             "send backup restore good", "heal"});
+  run.run_for(3s);
+  EXPECT_EQ(value_of(run, "a"), "2");
+  EXPECT_EQ(value_of(run, "b"), "none");
+}
+
+TEST(Backup, RestoresToItsMarkWhateverTheClockOfTheStoreSays) {
+  for (const std::string skew : {"-5s", "5s"}) {
+    SystemRun run(backed_up("raft"));
+    play(run, {"skew db " + skew, "send users put a good", "send backup mark good",
+               "send users put a bad", "send backup restore good"});
+    EXPECT_EQ(value_of(run, "a"), "good") << skew;
+    EXPECT_EQ(run.metric("backup", "backup_restores_total"), 1);
+  }
+}
+
+TEST(Backup, RestoresLargeValuesOneAtATime) {
+  SystemRun run(backed_up("database"));
+  for (int i = 0; i < 16; ++i)
+    play(run, {"send users put v" + std::to_string(i) + " x<50000000B>"});
+  play(run, {"send backup mark good", "send backup restore good"});
+  run.run_for(15s);
+  EXPECT_EQ(run.metric("backup", "backup_restores_total"), 1);
+}
+
+TEST(Backup, RefillsRangesThatTheirCallersThenFindAgain) {
+  SystemRun run(idle_users("db") + group("backup", "backup", 1, "to = ['db']") +
+                group("db", "ranges", 3));
+  play(run, {"mark ready", "send users put a 1", "send backup mark good", "crash db",
+             "restart db wipe", "send backup restore good"});
+  run.run_for(15s);
+  value_of(run, "a");  // It may still go by the old table.
+  EXPECT_EQ(value_of(run, "a"), "1");
+}
+
 TEST(Backup, IsCompleteAgainAfterItHasLostItsDisk) {
   SystemRun run(backed_up("raft"));
   play(run, {"send users put x 1", "send users put y 1", "send users get y", "crash backup",
