@@ -56,6 +56,9 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
                        .connection = *action.call.connection,
                        .cache = action.cache,
                        .until = queue_.find(ticket)->until};
+  // A partial answer is of no use once the caller has given up.
+  if (action.source.scatters && action.source.fallback && job.until)
+    *job.until -= (*job.until - step.now) / 5;
   if (is_dry_run(ticket)) job.cache.reset();  // A miss would take a lease, and fill the cache.
   if (action.call.function == Function::acquire) {
     open.awaited_lock = job.request.key;

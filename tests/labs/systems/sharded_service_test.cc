@@ -63,7 +63,6 @@ TEST(Scatter, FailsWithoutAShardUnlessItMayGoOnWithTheOthers) {
   for (const auto& [step, expected] :
        {std::pair("index.query scatter", ""), std::pair("index.query scatter or ?", "1 ? 3")}) {
     SystemRun run(search(step));
-    run.apply("set front.to.index.timeout=100ms");
     run.apply("crash index-3 index-4");
     EXPECT_EQ(result_of(run, "call find"), expected);
   }
