@@ -173,7 +173,12 @@ void Database::handle(Step& step, core::NodeId from, const AccessReply& m) {
 void Database::begin_commit(Step& step, TransactionId id) {
   const ActiveTransaction& t = running_.at(id);
   if (t.voting) return;
-  if (t.places.empty()) {
+  // A scan by itself asks each database as of its own moment, and has nothing to commit.
+  const bool is_lone_scan = settings_.control == ConcurrencyControl::mvcc && t.places.size() > 1 &&
+                            t.accesses.size() == 1 && t.accesses[0].does == Op::between;
+  if (t.places.empty() || is_lone_scan) {
+    for (const auto& [place, accesses] : t.places)
+      send_to(step, place, Decision{.id = id, .commit = false});
     reply_to_client(step, t, {t.session, t.serial, TransactionStatus::committed, t.seen, "", 0});
     running_.erase(id);
     return step.cancel_timer(TimerKind::patience, id);
