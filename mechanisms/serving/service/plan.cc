@@ -240,6 +240,13 @@ class Planner {
     const std::string name = in_ticks(write.source.group);
     if (write.source.each)
       return need + in_ticks(handlers::format_action(write.source)) + " cannot have `each`";
+    const bool uses_result =
+        handlers::format_action(action.source).find("{result}") != std::string::npos;
+    if (uses_result && write.call.function != Function::put &&
+        write.call.function != Function::del && write.call.function != Function::create)
+      return need +
+             "the message cannot depend on that update's result. Subscribe to the changes of " +
+             name + " instead";
     if (!write.call.connection) return need + "that must be in a store. A crash empties `memory`";
     if (!store.has_local_store)
       return need + "that must go to the store itself, and " + name +
