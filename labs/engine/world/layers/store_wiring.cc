@@ -83,8 +83,12 @@ void add_relay(System& system, const Group& store, std::vector<std::string> brok
     if (is_relay_of(group, store))
       for (const std::string& served : group.to) std::erase(brokers, served);
   if (brokers.empty()) return;
+  // One that is given without lines only chooses its size and its settings.
+  const auto given = std::ranges::find(system.groups, store.name + "-relay", &Group::name);
   Group* const relay =
-      add_group_beside(system, store, store.name + "-relay", find_kind(kRelayKind));
+      given != system.groups.end() && given->kind->name == kRelayKind && given->to.empty()
+          ? &*given
+          : add_group_beside(system, store, store.name + "-relay", find_kind(kRelayKind));
   if (relay == nullptr) return;
   relay->to = {store.name};
   for (const std::string& broker : brokers) add_line(*relay, broker);
