@@ -2,10 +2,15 @@
 
 #include <algorithm>
 
+#include "mechanisms/core/containers/sized_value.h"
+
 namespace feed {
 namespace {
 
 constexpr core::Duration kTick = std::chrono::milliseconds(200);
+// A broker could not take a larger one in time, and it would hold up all later messages for ever. It is
+// replaced by a claim check (Hohpe and Woolf, Enterprise Integration Patterns, 2003).
+constexpr std::uint64_t kMaxMessageBytes = 16'000'000;
 
 }  // namespace
 
@@ -97,6 +102,10 @@ void Relay::add_outbox_message(Step& step, const storage::OutboxMessage& saved) 
 }
 
 void Relay::add_message(Step& step, std::size_t connection, serving::Request message) {
+  if (const std::uint64_t bytes = core::full_size(message.value); bytes > kMaxMessageBytes) {
+    step.log("publishes " + message.key + " without its value, which is too large for a message");
+    message.value = "too-large:" + std::to_string(bytes);
+  }
   message.function = core::Function::send;
   message.operation = std::uint64_t{self_} << 40 | step.numbers->take();
   publishers_[connection].add(++last_number_, std::move(message));

@@ -179,6 +179,11 @@ TEST_P(EveryStore, ScansInOrderUnlessItPlacesKeysByTheirHash) {
   }
 }
 
+TEST(Scan, AsksEachOfSeveralDatabases) {
+  StoreRun run(app("on.all = 'db.scan k'") + group("db", "database", 2, "preload = 4"));
+  EXPECT_EQ(run.ask("callers", "call all"), "k0 k1 k2 k3");
+}
+
 // --- Initial data.
 
 TEST_P(EveryStore, StartsWithAnyNumberOfKeysThatHaveTheGivenValue) {
@@ -259,6 +264,20 @@ TEST_P(EveryStore, PublishesItsChangesToEachKindOfBroker) {
     run.play({"send users put x 1"}, 1s);
     EXPECT_EQ(run.ask("callers", "call peek x"), "1");
   }
+}
+
+TEST(ChangeFeed, IsNotHeldUpByAValueThatIsTooLargeForAMessage) {
+  StoreRun run(users("users", "db") + group("db", "replica", 1) + mirror());
+  run.play({"send users put video x<200000000B>"}, 5s);
+  EXPECT_EQ(run.ask("callers", "call peek video").substr(0, 13), "too-large:200");
+  EXPECT_EQ(run.metric("db-relay", "relay_unpublished"), 0);
+}
+
+TEST(ChangeFeed, TakesARelayThatIsGivenByItsName) {
+  StoreRun run(users("users", "db") + group("db", "raft", 1) + mirror() +
+               group("db-relay", "change-relay", 3));
+  run.play({"crash db-relay-1 db-relay-2", "send users put x 1"}, 3s);
+  EXPECT_EQ(run.ask("callers", "call peek x"), "1");
 }
 
 // --- Backups.
@@ -342,6 +361,16 @@ TEST_P(EveryStore, CommitsAnOutboxMessageWithAnyUpdateUnlessItHasNoTransactions)
     const bool has_condition = function == Function::create || function == Function::del;
     EXPECT_EQ(run.metric("mail", "service_messages_total"), has_condition ? 1 : 2);
   }
+}
+
+TEST(OutboxMessage, CannotUseTheResultOfItsUpdate) {
+  const auto publishing = [](const std::string& rest) {
+    return app("on.change = 'db.add n 1; events.publish changed " + rest + "'") +
+           group("db", "raft", 1) + group("events", "queue", 1) +
+           group("mail", "service", 1, "on.'events.changed' = 'work 1ms'");
+  };
+  EXPECT_EQ(refusal(publishing("{key} {value} via outbox")), "");
+  EXPECT_NE(refusal(publishing("{key} {result} via outbox")).find("result"), std::string::npos);
 }
 
 }  // namespace
