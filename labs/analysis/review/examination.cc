@@ -25,7 +25,8 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
   const Baseline& start = baseline();
   const auto run_trial = [&](const Fault& fault) {
     Trial trial{.fault = fault, .impact = try_fault(start, fault, is_thorough_)};
-    if (start.write_rate > 0 && endangers_data(start.warm->system(), fault))
+    if ((is_thorough_ || design_.requirements.survival) && start.write_rate > 0 &&
+        endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);
     return trial;
   };

@@ -127,16 +127,8 @@ void change_actions(world::Group& group, const std::function<void(handlers::Acti
   }
 }
 
-bool has_only_gets_and_puts(world::System system) {
-  bool is_plain = true;
-  for (world::Group& group : system.groups)
-    change_actions(group, [&](const handlers::Action& action) {
-      core::Function function{};
-      if (action.each || (core::parse(action.operation, function) && !action.limit &&
-                          !core::kBasicOperations.contains(function)))
-        is_plain = false;
-    });
-  return is_plain;
+std::string key_of(const handlers::Action& action) {
+  return action.arguments.empty() ? "{key}" : action.arguments[0];
 }
 
 world::MachineSpec machine_to_buy(const world::MachineSpec& machine) {

@@ -39,7 +39,6 @@ core::Duration service_time(const world::Group& group);
 bool change_settings(world::Group& group, const core::SettingValues& settings,
                      const std::string& prefix = "");
 void change_actions(world::Group& group, const std::function<void(handlers::Action&)>& change);
-// In its handlers. To a counter or a condition, it matters what a key holds at the start.
-bool has_only_gets_and_puts(world::System system);
+std::string key_of(const handlers::Action& action);  // With its placeholders.
 
 }  // namespace review

@@ -31,6 +31,17 @@ bool needs_audit(const world::Group& group) {
          });
 }
 
+bool is_also_stored(const world::System& system, const handlers::Action& cached) {
+  bool is_stored = false;
+  for (world::Group group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      const world::Group* const store = system.find(action.group);
+      if (store != nullptr && store->kind->has_local_store && key_of(action) == key_of(cached))
+        is_stored = true;
+    });
+  return is_stored;
+}
+
 // A hit in a cache becomes a read of the store that its value was written to. A read of a value that no
 // access has written tells nothing: a transaction or a stream job may have.
 void trace_values(Accesses& accesses) {
@@ -58,10 +69,10 @@ world::System with_visible_accesses(const Design& design, double rate) {
   world::System system = system_under_load(design, rate);
   const bool is_audited = has_named_endpoints(system);
   for (world::Group& group : system.groups) {
-    if (has_only_gets_and_puts(system)) group.preload = 0;
+    group.preload = design.system.find(group.name)->preload;
     if (is_users(group)) change_settings(group, handbook().users.traceable);
     for (const core::Connection& to : group.connections)
-      if (to.offer.is_topic() ? to.calls : is_audited && needs_audit(group) && to.offer.is_store())
+      if (to.calls && is_audited && needs_audit(group) && to.offer.is_store())
         change_settings(group, {{std::string(interfaces::kAuditSetting), "on"}},
                         world::connection_prefix(to.group));
   }
@@ -78,6 +89,29 @@ std::string unseen_writes(const world::System& system) {
         clause = "`" + group.name + "` keeps data in its memory, where it cannot be checked";
       if (action.operation == core::name_of(core::Function::txn))
         clause = "the transactions of `" + group.name + "` cannot be checked";
+      const world::Group* const store = system.find(action.group);
+      core::Function function{};
+      if (store == nullptr || !holds_data(*store) || !core::parse(action.operation, function) ||
+          !core::is_store_function(function) || core::is_read(function) || action.limit)
+        return;
+      if (!store->contract.offer.is_side_cache && action.fallback)
+        clause =
+            "`" + group.name + "` reports success even if its write to `" + store->name + "` fails";
+      if (store->contract.offer.is_side_cache && function != core::Function::del &&
+          !is_also_stored(system, action))
+        clause = "`" + group.name + "` keeps data only in the cache `" + store->name + "`";
+    });
+  return clause;
+}
+
+std::string unseen_reads(const world::System& system) {
+  std::string clause;
+  for (world::Group group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      const world::Group* const store = system.find(action.group);
+      if (store != nullptr && action.fallback && store->kind->has_local_store &&
+          action.operation == core::name_of(core::Function::get))
+        clause = "`" + group.name + "` makes up a value if `" + store->name + "` does not answer";
     });
   return clause;
 }
@@ -188,23 +222,6 @@ Accesses Ledger::accesses_as_promised() const {
   }
   std::ranges::stable_sort(all, {}, &Access::first_event);
   return all;
-}
-
-// A subscriber reports each message that it gets as a child of its own trace.
-std::map<std::string, Deliveries> Ledger::deliveries() const {
-  const auto has_arrived = [&](std::uint64_t trace) {
-    return parents_.contains(trace) && parents_.at(trace) == trace;
-  };
-  std::map<std::string, Deliveries> topics;
-  for (const Access& send : calls_) {
-    const bool is_audit = send.call.process == send.call.id && parents_.contains(send.call.id);
-    if (send.call.function != core::Function::send || !send.is_ok() || !is_audit) continue;
-    Deliveries& topic = topics[send.call.key.substr(0, send.call.key.rfind('/'))];
-    topic.group = send.call.key.substr(0, send.call.key.find('/'));
-    ++(has_arrived(parents_.at(send.call.id)) ? topic.arrived : topic.missing);
-  }
-  std::erase_if(topics, [](const auto& entry) { return entry.second.arrived == 0; });
-  return topics;
 }
 
 void Ledger::empty_caches() {

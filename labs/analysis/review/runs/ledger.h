@@ -33,17 +33,13 @@ struct Access {
 };
 using Accesses = std::vector<Access>;
 
-// Of the messages that a topic has acknowledged.
-struct Deliveries {
-  std::string group;
-  std::size_t arrived = 0, missing = 0;
-};
-
-// With audits where they are needed, and with no initial keys but those that handlers may count on.
+// With audits where they are needed, and with no initial keys but those of the design.
 world::System with_visible_accesses(const Design& design, double rate);
 
 // Which writes a ledger cannot see, as a clause. Empty if it sees all.
 std::string unseen_writes(const world::System& system);
+// Likewise, for reads.
+std::string unseen_reads(const world::System& system);
 
 class Ledger : public record::Listener {
  public:
@@ -56,8 +52,7 @@ class Ledger : public record::Listener {
   // A user who has an answer takes the write as done, even if a subscriber makes it later. If users read
   // that key, such a write counts from the request's beginning to its answer.
   Accesses accesses_as_promised() const;
-  const Access* request_of(const Access& access) const;  // Null if no user has caused it.
-  std::map<std::string, Deliveries> deliveries() const;  // By topic, for those that anybody reads.
+  const Access* request_of(const Access& access) const;        // Null if no user has caused it.
   const std::string& violation() const { return violation_; }  // Of an invariant.
 
   // So that read_again() gets what the stores have.

@@ -13,6 +13,19 @@
 namespace review {
 namespace {
 
+// To a counter or a condition, it matters what a key holds at the start.
+bool has_only_gets_and_puts(world::System system) {
+  bool is_plain = true;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      core::Function function{};
+      if (action.each || (core::parse(action.operation, function) && !action.limit &&
+                          !core::kBasicOperations.contains(function)))
+        is_plain = false;
+    });
+  return is_plain;
+}
+
 // A real store has data. An empty one gives a cache nothing to keep, and a network nothing to carry.
 void preload_stores(world::System& system) {
   double keys = 0, bytes = 0;

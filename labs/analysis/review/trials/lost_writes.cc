@@ -25,6 +25,7 @@ bool is_lost(const Access& write, const Accesses& writes, const Access& read) {
             : other.call.function != write.call.function || other.call.value.starts_with('-');
     if (may_be_later && explains) return false;
   }
+  if (write.call.function == Function::del) return read.result.value.has_value();
   if (!read.result.value || sets_value(write.call.function)) return true;
   if (write.call.function != Function::add)
     return read.result.siblings.empty() &&
@@ -35,8 +36,7 @@ bool is_lost(const Access& write, const Accesses& writes, const Access& read) {
 }
 
 bool can_be_lost(const Access& access) {
-  return access.is_ok() && !access.is_read() && access.call.function != core::Function::del &&
-         access.call.function != core::Function::txn;
+  return access.is_ok() && !access.is_read() && access.call.function != core::Function::txn;
 }
 
 struct WrittenKey {
@@ -46,11 +46,13 @@ struct WrittenKey {
 };
 using WrittenKeys = std::map<std::pair<std::string, std::string>, WrittenKey>;
 
-WrittenKeys last_written_keys(const Accesses& accesses) {
+// Of each store, since a busy one must not crowd out the one that the fault has hit.
+WrittenKeys last_written_keys(const Accesses& accesses, core::Time until) {
   WrittenKeys keys;
-  for (auto access = accesses.rbegin(); access != accesses.rend() && keys.size() < kMaxKeysRead;
-       ++access)
-    if (can_be_lost(*access)) keys[{access->store, access->key}];
+  std::map<std::string, std::size_t> counts;
+  for (auto access = accesses.rbegin(); access != accesses.rend(); ++access)
+    if (can_be_lost(*access) && access->began <= until && counts[access->store] < kMaxKeysRead)
+      counts[access->store] += keys.try_emplace({access->store, access->key}).second;
   for (const Access& access : accesses)
     if (const auto key = keys.find({access.store, access.key});
         key != keys.end() && !access.is_read())
@@ -87,20 +89,25 @@ bool is_topic(const world::Group& group) {
 }
 
 // A message is lost if no subscriber gets it, although they are all back and have had time to catch up.
-void add_lost_messages(Experiment& experiment, const Ledger& ledger, Nodes victims,
-                       WriteLoss& loss) {
+void add_lost_messages(Experiment& experiment, Nodes victims, WriteLoss& loss) {
   const auto is_broker = [&](core::NodeId node) {
     return is_topic(group_of(experiment.system(), node));
   };
   if (std::erase_if(victims, is_broker) == 0) return;
   if (!victims.empty()) experiment.give("restart " + selector_of(experiment.world(), victims));
-  const auto misses_any = [](const auto& entry) { return entry.second.missing > 0; };
-  for (int round = 0; round < 20 && std::ranges::any_of(ledger.deliveries(), misses_any); ++round)
+  const auto subscriptions = [&] {
+    return experiment.account().subscriptions(core::kStart, experiment.now());
+  };
+  // A timer may have published a message just now.
+  const auto missing = [](const outcome::Subscription& messages) {
+    return messages.lost + (messages.oldest_age > outcome::kLongWait ? messages.waiting : 0);
+  };
+  for (int round = 0; round < 35 && std::ranges::any_of(subscriptions(), missing); ++round)
     experiment.run_for(2s);
-  for (const auto& [topic, messages] : ledger.deliveries()) {
-    loss.checked += messages.arrived + messages.missing;
-    loss.lost += messages.missing;
-    if (messages.missing > 0) loss.store = messages.group;
+  for (const outcome::Subscription& messages : subscriptions()) {
+    loss.checked += messages.published;
+    loss.lost += missing(messages);
+    if (missing(messages) > 0) loss.store = messages.broker;
   }
 }
 
@@ -118,7 +125,8 @@ Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
   return fault;
 }
 
-void strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
+// Returns when the users stopped.
+core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
   if (has_few_writes) tell_users(experiment, handbook().users.more_writes);
   experiment.run_for(100ms);
@@ -126,10 +134,12 @@ void strike_during_writes(Experiment& experiment, const Fault& fault, bool has_f
                          : cut_from_peers_command(experiment.world(), fault.victims));
   experiment.run_for(is_cut ? 1500ms : 200ms);
   if (has_few_writes) tell_users(experiment, handbook().users.no_more_writes);
+  const core::Time stopped = experiment.now();
   experiment.give("load off");
   if (!is_cut) experiment.give(fault.command);
   experiment.run_for(1s);
   experiment.give("heal");
+  return stopped;
 }
 
 }  // namespace
@@ -152,12 +162,12 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
   experiment.start_users();
   experiment.run_for(baseline.quiet / 2);
   const Fault strike = same_fault_in(experiment, fault);
-  strike_during_writes(experiment, strike, baseline.write_rate < 100);
+  const core::Time struck = strike_during_writes(experiment, strike, baseline.write_rate < 100);
   if (!impact.recovery || fault.type == FaultType::restart) experiment.give(strike.repair);
   experiment.run_for(2s + impact.recovery.value_or(3s));
 
   ledger.empty_caches();
-  WrittenKeys keys = last_written_keys(ledger.accesses());
+  WrittenKeys keys = last_written_keys(ledger.accesses(), struck);
   for (int round = 0; round < 5 && read_keys(experiment, ledger, keys); ++round) {}
   WriteLoss loss;
   core::Time shown = experiment.now();
@@ -169,7 +179,7 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
     loss.store = name.first;
     shown = std::min(shown, key.read_at);
   }
-  add_lost_messages(experiment, ledger, strike.victims, loss);
+  add_lost_messages(experiment, strike.victims, loss);
   loss.run = experiment.evidence(fault.title + ", and the last writes are read back", shown);
   return loss;
 }
