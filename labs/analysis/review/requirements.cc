@@ -286,7 +286,8 @@ void parse_rule(Phrase& phrase, Requirements& into) {
   if (!type) phrase.expected("\"at most\", \"at least\" or \"adds\"");
   if (type != Form::at_most || !phrase.has_duration_next())
     return add(subject, {.type = *type, .amount = parse_amount(phrase)});
-  into.max_lags[subject] = phrase.duration();
+  if (!into.max_lags.emplace(subject, phrase.duration()).second)
+    phrase.refuse("a subscriber can have only one limit");
   phrase.take("behind");
 }
 

@@ -44,8 +44,7 @@ void AdviceView::draw(DesignFrame& frame) {
   const advice::Advice& answer = task.latest() != nullptr ? *task.latest() : nothing;
   paragraph(advice_headline(answer, task.is_running()), theme().text, ui().fonts.title);
   if (!task.is_running())
-    paragraph(
-        "Every figure opens the run that shows it. * marks an estimate from a scaled-down run.");
+    paragraph("Every figure opens the run that shows it. * marks an estimate from a lighter load.");
   else if (draw_review_progress(answer.progress, "Sizing and reviewing each candidate"))
     task.cancel();
   gap();

@@ -13,8 +13,9 @@ namespace {
 using review::Status;
 
 constexpr float kVerdictPadding = 12, kVerdictIcon = 42;
-constexpr std::array kRunLinks{"Load test", "Peak run",  "Worst fault",
-                               "History",   "Fault run", "Usual load"};
+constexpr std::array kRunLinks{"Load test", "Peak run",   "Worst fault", "History",
+                               "Fault run", "Rule check", "Usual load"};
+static_assert(kRunLinks.size() == names(review::Topic{}).size());
 
 std::string verdict_sentence(const review::Verdict& verdict) {
   if (verdict.status == Status::pending) return "Measuring\u2026";
@@ -144,7 +145,7 @@ void draw_review_status(ReviewTask& task, bool has_estimates, DesignFrame& frame
     if (flat_button("Review again")) frame.later(&DesignWork::restart_tasks);
   } else {
     paragraph("Measured in " + runs + ". Every figure opens the run that shows it." +
-              (has_estimates ? " * marks an estimate from a scaled-down run." : ""));
+              (has_estimates ? " * marks an estimate from a lighter load." : ""));
   }
   ImGui::SetCursorPosY(std::max(bottom, ImGui::GetCursorPosY()));
 }

@@ -65,12 +65,12 @@ void RuleChecker::check_bound(Value& value, std::int64_t before) {
 }
 
 void RuleChecker::check_doubling(Value& value) {
-  const std::int64_t times = (value.latest - value.initial) / rule_.amount;
-  if (times <= value.times) return;
+  const std::int64_t added = toward_effect(value.latest - value.initial);
+  if (added <= value.added) return;
   Tally& tally = tallies_[tally_name(value.key)];
-  tally.effects += times - std::exchange(value.times, times);
-  if (tally.effects > tally.offered)
-    report(keys_text(tally_name(value.key)) + " has counted " + std::to_string(tally.effects) +
+  const std::int64_t total = tally.added[value.store] += added - std::exchange(value.added, added);
+  if (total > tally.offered * std::abs(rule_.amount))
+    report(keys_text(tally_name(value.key)) + " has counted " + std::to_string(total) +
            " for only " +
            strings::format_integer(tally.offered, "`" + rule_.endpoint + "` request") + ".");
 }
@@ -104,15 +104,18 @@ std::vector<std::pair<std::string, std::string>> RuleChecker::await_final_values
 void RuleChecker::check_final_values() {
   if (rule_.type < Rule::Type::constant_sum || values_.empty() || !await_final_values().empty())
     return;
-  is_exercised_ = true;
+  is_exercised_ =
+      rule_.type == Rule::Type::constant_sum ||
+      std::ranges::any_of(tallies_, [](const auto& entry) { return entry.second.served > 0; });
   std::map<std::string, std::int64_t> changes;
   for (const auto& [name, value] : values_)
     changes[tally_name(value.key)] += *value.final - value.initial;
   if (rule_.type == Rule::Type::constant_sum && changes[""] != 0)
     report("The sum of " + keys_text("") + " has changed by " + std::to_string(changes[""]) + ".");
   for (const auto& [name, tally] : tallies_)
-    if (const std::int64_t effects = changes[name] / rule_.amount; effects < tally.served)
-      report(keys_text(name) + " has counted only " + std::to_string(effects) + " of " +
+    if (const std::int64_t effects = toward_effect(changes[name]);
+        effects < tally.served * std::abs(rule_.amount))
+      report(keys_text(name) + " has counted only " + std::to_string(effects) + " for " +
              strings::format_integer(tally.served, "successful `" + rule_.endpoint + "` request") +
              ".");
 }

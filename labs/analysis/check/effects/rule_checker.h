@@ -34,15 +34,19 @@ class RuleChecker : public record::Listener {
     std::string store, key;
     std::int64_t initial = 0, latest = 0;
     std::int64_t step = 0;   // For a bound: the size of its first change.
-    std::int64_t times = 0;  // For exactly_once: the most effects that any copy has shown.
+    std::int64_t added = 0;  // For exactly_once: the most that any copy has shown.
     std::optional<std::int64_t> final{};
   };
   struct Tally {
-    std::int64_t offered = 0, served = 0, effects = 0;
+    std::int64_t offered = 0, served = 0;
+    std::map<std::string, std::int64_t> added{};  // By store.
   };
 
   void on_stored(const world::Group& store, const std::string& key, const std::string& text);
   void check_bound(Value& value, std::int64_t before);
+  std::int64_t toward_effect(std::int64_t change) const {
+    return rule_.amount > 0 ? change : -change;
+  }
   void check_doubling(Value& value);
   void on_invocation(const core::Invocation& call);
   void on_completion(const core::Completion& result);

@@ -185,7 +185,8 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
                     {.system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
                      .judge = judge,
                      .runs = runs,
-                     .shrinks = shrinks});
+                     .shrinks = shrinks,
+                     .longest_wait = design.assumptions.longest_run});
 } catch (const guide::BadLab& bad) {
   const bool needs_transactions = design.requirements.consistency == Consistency::serializable;
   return {.sentence =

@@ -20,10 +20,6 @@ struct WriteSite {
 };
 using WriteSites = std::vector<WriteSite>;
 
-std::string key_of(const handlers::Action& action) {
-  return action.arguments.empty() ? "{key}" : action.arguments[0];
-}
-
 // `is_suspect` also gets the actions before this one.
 template <class Test>
 WriteSites find_sites(const world::System& system, const Test& is_suspect) {
@@ -118,7 +114,7 @@ std::optional<Flaw> find_lost_update(const Ledger& ledger, const world::System& 
     const auto [other_read, other] =
         std::exchange(updates[{access.store, access.key}], {read, &access});
     if (other != nullptr && other->trace != access.trace &&
-        other_read->result.value == read->result.value && read->last_event < other->first_event)
+        other_read->result.value == read->result.value && read->first_event < other->first_event)
       return Flaw{
           access,
           "Two requests read the same " + wording::group(access.key) + ", and " +
@@ -162,7 +158,8 @@ Finding search_flaw(Runner& runner, const Design& design, const WriteSites& site
                      .judge = judge,
                      .prefers_stores = false,
                      .runs = sites.empty() ? 0 : design.assumptions.search_runs,
-                     .shrinks = shrinks});
+                     .shrinks = shrinks,
+                     .longest_wait = design.assumptions.longest_run});
 }
 
 void read_final_values(Experiment& experiment, check::RuleChecker& checker) {
@@ -202,17 +199,23 @@ Finding search_lost_updates(Runner& runner, const Design& design, bool shrinks) 
              return other.group == action.group && key_of(other) == key_of(action);
            });
   };
-  return search_flaw(runner, design, find_sites(design.system, rests_on_read), find_lost_update,
-                     shrinks);
+  WriteSites sites = find_sites(design.system, rests_on_read);
+  // Where such a step calls an endpoint, the write is that of the service behind it.
+  for (const WriteSite& call : WriteSites(sites))
+    for (const Function write : {Function::put, Function::add})
+      sites.push_back({call.key_prefix.substr(0, call.key_prefix.find('/')),
+                       std::string(core::name_of(write)), ""});
+  return search_flaw(runner, design, sites, find_lost_update, shrinks);
 }
 
 Finding search_broken_rule(Runner& runner, const Design& design, const check::Rule& rule,
                            bool shrinks) {
-  // Where requests share a key, one that failed without effect hides one that counted twice.
+  // Where requests share a key, one that failed without effect hides one that counted twice. A
+  // handler may also treat some keys differently.
   const auto system_for = [&](std::uint64_t seed) {
     world::System system = contended_system(design, seed);
     for (world::Group& users : system.groups)
-      if (is_users(users) && rule.is_per_key && seed % 4 != 1)
+      if (is_users(users) && (rule.is_per_key ? seed % 4 != 1 : seed % 4 == 3))
         change_settings(users, handbook().users.no_contention);
     return system;
   };
@@ -233,7 +236,8 @@ Finding search_broken_rule(Runner& runner, const Design& design, const check::Ru
                              .judge = judge,
                              .prefers_stores = false,
                              .runs = 2 * design.assumptions.search_runs,
-                             .shrinks = shrinks});
+                             .shrinks = shrinks,
+                             .longest_wait = design.assumptions.longest_run});
 }
 
 }  // namespace review

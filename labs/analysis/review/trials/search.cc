@@ -72,7 +72,14 @@ std::vector<Episode> draw_episodes(const world::World& world, std::uint64_t seed
 }
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
-  const Experiment start(runner, search.system(seed), seed);
+  Experiment start(runner, search.system(seed), seed);
+  // The first runs each meet a timer.
+  if (const std::vector<Period> timers = timers_of(start.system());
+      !timers.empty() && seed <= 4 * timers.size()) {
+    const core::Duration period = timers[seed % timers.size()].length;
+    const core::Time middle = start.now() + search_length(start.system()) / 2;
+    if (period <= search.longest_wait) start.run_for(period - (middle - core::kStart) % period);
+  }
   const auto judge = [&](const std::vector<Episode>& episodes) {
     Experiment experiment = start;
     return search.judge(experiment, episodes);

@@ -26,6 +26,7 @@ struct Search {
   bool prefers_stores = true;  // As victims.
   std::size_t runs = 0;        // The first has no faults.
   bool shrinks = false;
+  core::Duration longest_wait{};  // For a timer.
 };
 
 // Its users wait for each answer, and send each kind of request equally often.
