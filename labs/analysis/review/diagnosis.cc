@@ -33,18 +33,19 @@ std::vector<std::string> all_groups(const world::System& system) {
 // Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
 const world::Group& slowest_hop(const LoadResult& load, const world::Group& start) {
   const auto badness = [](const outcome::Connection& calls) {
-    return std::pair(calls.failed_share() >= kMaxFailedShare, calls.mean_answer_ms().value_or(1e9));
+    return std::pair(calls.failed_share() >= kMaxFailedShare ? calls.failed : 0,
+                     calls.mean_answer_ms().value_or(1e9));
   };
   std::set<std::string> visited{start.name};
   const world::Group* hop = &start;
-  for (std::pair least(false, 0.0);;) {
+  for (std::pair<std::uint64_t, double> least;;) {
     const outcome::Connection* worst = nullptr;
     for (const outcome::Connection& calls : load.outcome.connections)
       if (calls.caller == hop->name && calls.calls > 0 && !visited.contains(calls.callee) &&
           badness(calls) > (worst != nullptr ? badness(*worst) : least))
         worst = &calls;
     if (worst == nullptr) return *hop;
-    least = {false, badness(*worst).second / 2};
+    least = {0, badness(*worst).second / 2};
     visited.insert(worst->callee);
     hop = load.system.find(worst->callee);
   }
@@ -77,13 +78,18 @@ Cause diagnose_backlog(const LoadResult& load) {
                          ", and are processed at " + wording::rate(processed) + ".";
   const world::Group& hop = slowest_hop(load, subscriber);
   std::string group = subscriber.name;
-  if (load.busiest.utilization >= kNearlyFull) {
-    group = load.busiest.group;
-    sentence += " " + strings::capitalize(full_resource(load.busiest, wording::group(group))) + ".";
+  const Busiest own = busiest_in(load.outcome, group), callee = busiest_in(load.outcome, hop.name);
+  if (const Busiest& full = callee.utilization >= kNearlyFull ? callee : own;
+      full.utilization >= kNearlyFull) {
+    group = full.group;
+    sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
   } else if (behind.always_fails()) {
     sentence += " Every attempt fails.";
-  } else if (&hop != &subscriber && busiest_in(load.outcome, group).utilization < 0.05) {
+  } else if (&hop != &subscriber && own.utilization < 0.05) {
     sentence += " Each waits for " + awaited(hop) + ".";
+  } else {
+    sentence +=
+        " No node is saturated, so look for a hot key, too few partitions, or a low `concurrency`.";
   }
   return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
@@ -190,8 +196,7 @@ Cause diagnose_overload(const LoadResult& load) {
   if (!load.over_limit.empty())
     return {.weakness = {Type::errors, load.over_limit,
                          at + wording::group(load.over_limit) + " is over its rate limit.", run}};
-  if (load.queue.subscription && load.queue.direction >= QueueTrend::Direction::rising &&
-      !load.failures.are_too_many())
+  if (load.queue.subscription && load.queue.rises() && !load.failures.are_too_many())
     return diagnose_backlog(load);
   if (busiest.utilization < kNearlyFull) {
     const world::Group& hop = slowest_hop(load, slowest_users(load));
@@ -215,7 +220,10 @@ Cause diagnose_overload(const LoadResult& load) {
 }
 
 Cause diagnose_latency(const LoadResult& load) {
-  if (!load.point.holds || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
+  // No user waits for a subscriber.
+  const bool is_overloaded =
+      !load.point.holds && (!load.queue.subscription || load.failures.are_too_many());
+  if (is_overloaded || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
   const LoadPoint& point = load.point;
   // Between regions, a queue must be long to matter.
   if (point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable))

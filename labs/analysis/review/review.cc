@@ -125,7 +125,7 @@ class Reviewer {
                test.knee >= examination_.design().requirements.peak) {
       verdict.sentence = holds + (test.saturates.empty()
                                       ? ""
-                                      : " " + wording::group(test.saturates) + " saturates first.");
+                                      : " " + wording::group(test.saturates) + " gives way first.");
       verdict.run = knee->load_run;
     }
   }

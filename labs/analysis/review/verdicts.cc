@@ -61,8 +61,7 @@ Judgment judge_load(Examination& examination) {
 }
 
 bool waits_grow(const LoadResult& load) {
-  return (load.queue.direction >= QueueTrend::Direction::rising && !load.queue.subscription) ||
-         !load.over_limit.empty();
+  return (load.queue.rises() && !load.queue.subscription) || !load.over_limit.empty();
 }
 
 Judgment judge_latency(Examination& examination) {
@@ -95,7 +94,9 @@ Judgment judge_latency(Examination& examination) {
             .causes = {diagnose_latency(load)},
             .shortfall = tail_ms};
   Judgment missed = missed_for(
-      {load.point.holds ? diagnose_latency(load) : overload_at(examination, load)}, figure,
+      {load.point.holds || load.queue.subscription ? diagnose_latency(load)
+                                                   : overload_at(examination, load)},
+      figure,
       std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
   if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
   return missed;
@@ -161,6 +162,8 @@ Judgment judge_availability(Examination& examination) {
 // Why the system's own parts do not promise the required consistency. Empty if they do, or do not say.
 std::string declared_doubt(const Design& design) {
   if (std::string unseen = unseen_writes(design.system); !unseen.empty()) return unseen;
+  if (design.requirements.consistency == Consistency::eventual) return "";
+  if (std::string unseen = unseen_reads(design.system); !unseen.empty()) return unseen;
   if (design.requirements.consistency != Consistency::linearizable) return "";
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)
@@ -255,7 +258,8 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                    : "No request fails.";
   const std::string unseen = unseen_writes(examination.design().system);
   const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
-  if (examination.baseline().write_rate > 0 && !is_checked && !required.may_lose_writes)
+  if ((examination.baseline().write_rate > 0 || !unseen.empty()) && !is_checked &&
+      !required.may_lose_writes)
     return {
         .verdict = verdict_of(Status::not_measured, figure,
                               recovery + " But " +
@@ -380,6 +384,13 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
   return judge_budget(examination);
 }
 
+std::string gap_in_time(const Period& period, const Assumptions& assumed) {
+  if (period.length <= assumed.longest_run) return "";
+  return "But no run has outlasted " + wording::group(period.group + "." + period.setting) +
+         ". Shorten it, or raise the assumption `longest_run` above " +
+         wording::time(period.length) + ".";
+}
+
 // What the runs have left out that could overturn this verdict, and what to do. Empty if nothing.
 std::string gap_in_trials(Examination& examination, Topic topic) {
   const Design& design = examination.design();
@@ -387,8 +398,10 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
       return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
   if (topic == Topic::consistency ||
-      (topic == Topic::rules && design.requirements.max_lags.empty()))
-    return "";
+      (topic == Topic::rules && design.requirements.max_lags.empty())) {
+    const std::vector<Period> timers = timers_of(design.system);
+    return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
+  }
   const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
   const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
   const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
@@ -398,17 +411,20 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
            wording::percent(load.point.utilization * required / load.point.rate) +
            " busy. Raise the assumption `simulated_rate`, or review one cell with its share of the "
            "load.";
+  if (const double share = load.write_rate / load.point.rate;
+      std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
+    return "But the users send " + wording::percent(share) +
+           " writes. Set the rate of each group of users, and leave the share out of the load.";
   if (topic == Topic::budget)
     return load.outcome.all.failed_share() < 0.1
                ? ""
                : "But failed requests cause less traffic. Make it hold the load first.";
+  if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
+    return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
   if (!diagnose_data(design).empty())
     return "But that was with disks of any size. Make the data fit first.";
-  if (const Period horizon = horizon_of(load.system);
-      horizon.length > design.assumptions.longest_run)
-    return "But no run has outlasted " + wording::group(horizon.group + "." + horizon.setting) +
-           ". Shorten it, or raise the assumption `longest_run` above " +
-           wording::time(horizon.length) + ".";
+  if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())
+    return gap;
   if (!is_at_peak &&
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "

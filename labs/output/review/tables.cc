@@ -123,7 +123,10 @@ Table load_table(const Reviewed& reviewed) {
          figure(wording::milliseconds(point.median_ms), point.run),
          figure(wording::milliseconds(point.tail_ms), point.run),
          point.busiest.empty() ? Cell{} : figure(busiest, point.load_run),
-         point.holds ? Cell{"holds", Tone::good} : Cell{"does not hold", Tone::bad}});
+         point.holds
+             ? Cell{"holds", Tone::good}
+             : Cell{point.behind.empty() ? "does not hold" : "`" + point.behind + "` falls behind",
+                    Tone::bad}});
   }
   return table;
 }

@@ -97,6 +97,15 @@ double Experiment::rarest_rate() const {
   return all.empty() ? 0 : std::ranges::min(all);
 }
 
+double Experiment::write_rate() const {
+  double total = 0;
+  for (const std::string& name : users_)
+    for (const auto& [endpoint, own] : request_rates(*system().find(name)))
+      if (endpoint == outcome::kWrites || is_writing_endpoint(*system().find(name), endpoint))
+        total += own;
+  return total;
+}
+
 bool Experiment::give(const std::string& command) try {
   run_for({});  // As in a replay, what is due now comes first.
   world_.apply(command);

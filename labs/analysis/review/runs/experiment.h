@@ -65,6 +65,7 @@ class Experiment {
   // Requests per second at that pace: of all kinds together, and of the rarest one.
   double rate() const;
   double rarest_rate() const;
+  double write_rate() const;  // Of the system's own load, whatever the pace.
   const world::World& world() const { return world_; }
   const world::System& system() const { return world_.system(); }
   const outcome::Account& account() const { return account_; }

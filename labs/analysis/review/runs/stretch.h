@@ -44,6 +44,7 @@ struct QueueTrend {
   Direction direction{};  // Only the last is beyond chance.
   std::optional<outcome::Subscription> subscription{};
 
+  bool rises() const { return direction >= Direction::rising; }
   bool grows() const { return direction == Direction::growing; }
 };
 QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome);

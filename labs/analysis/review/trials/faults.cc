@@ -114,6 +114,13 @@ std::vector<Fault> partition_faults(const world::World& world) {
   return faults;
 }
 
+// Callers balance over the nodes of a service, and a leader's followers all have the same data.
+bool nodes_differ(const world::Group& group) {
+  if (group.kind->calls_interfaces()) return is_cache(group);
+  return group.kind->leading_role.empty() ||
+         group.copies() < static_cast<double>(group.shard_size());
+}
+
 std::vector<Fault> pair_faults(const world::World& world) {
   const std::vector<Fault> singles = faults_of(world, FaultType::node_dies);
   std::vector<Fault> pairs;
@@ -125,16 +132,6 @@ std::vector<Fault> pair_faults(const world::World& world) {
       pairs.push_back(overlap(world, *first, *second));
   }
   return pairs;
-}
-
-double write_rate_of(const world::System& system) {
-  double total = 0;
-  for (const world::Group& users : system.groups) {
-    if (!is_users(users)) continue;
-    for (const auto& [endpoint, rate] : request_rates(users))
-      if (endpoint == outcome::kWrites || is_writing_endpoint(users, endpoint)) total += rate;
-  }
-  return total;
 }
 
 std::optional<core::Duration> detection_time(const Experiment& experiment, const Fault& fault,
@@ -219,7 +216,7 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
     load = measure_until_stable(experiment, baseline.design, kBriefEffort);
   }
   if (load.point.holds) return;
-  const bool piles_up = load.queue.direction >= QueueTrend::Direction::rising;
+  const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;
   if (is_worse(load.outcome, baseline.calm.outcome)) {
     set_lasting(impact, baseline, load.outcome);
@@ -278,13 +275,19 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type) {
   std::vector<Fault> faults;
   for (const Fault& fault : faults_of(world, type)) {
     faults.push_back(fault);
-    if (type != FaultType::node_dies) continue;
-    const world::Kind& kind = *world.system().find(fault.target)->kind;
-    // Callers balance over the nodes of a service, and a leader's followers all have the same data.
-    if (!kind.leading_role.empty() && kind.descriptor.copies_setting.empty()) continue;
-    if (kind.calls_interfaces() && !is_cache(*world.system().find(fault.target))) continue;
-    for (std::size_t i = 1; i < std::min(fault.alike.size(), kMaxAlike); ++i)
-      faults.push_back(with_victim(world, fault, fault.alike[i]));
+    if (type != FaultType::node_dies && type != FaultType::restart) continue;
+    const world::Group& group = *world.system().find(fault.target);
+    const core::NodeId first = nodes_of(world.system(), group.name).front();
+    const auto shard_of = [&](core::NodeId node) { return (node - first) / group.shard_size(); };
+    for (std::size_t i = 1, added = 1; i < fault.alike.size() && added < kMaxAlike; ++i) {
+      // A shard with spares stands for the others. One without may just have none of the keys in use.
+      const std::size_t shard = shard_of(fault.alike[i]);
+      const bool differs = shard == 0
+                               ? nodes_differ(group)
+                               : group.shard_size() < 3 && shard != shard_of(fault.alike[i - 1]);
+      if (differs) faults.push_back(with_victim(world, fault, fault.alike[i]));
+      added += differs;
+    }
   }
   return faults;
 }
@@ -342,7 +345,7 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usu
         calm.point.utilization <= std::max(0.2, usual.point.utilization + 0.05);
     if (is_real_mix || is_faithful) break;
   }
-  write_rate = write_rate_of(warm->system());
+  write_rate = warm->write_rate();
   const double enough = std::max(300 / warm->rate(), 30 / warm->rarest_rate());
   quiet = std::chrono::seconds(static_cast<int>(std::clamp(enough, 2.0, 120.0)));
   const core::Duration within =

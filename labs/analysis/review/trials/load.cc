@@ -213,6 +213,7 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
   const Usage before = experiment.usage();
   experiment.run_for(length);
   LoadResult load{.occasion = "At " + wording::rate(experiment.rate()),
+                  .write_rate = experiment.write_rate(),
                   .usage = experiment.usage().since(before),
                   .system = experiment.system()};
   while (experiment.account().settled_until() < until) experiment.run_for(50ms);
@@ -237,18 +238,19 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
                 .median_ms = load.tail.median_ms,
                 .tail_ms = load.tail.ms,
                 .holds = !load.failures.are_too_many() && load.over_limit.empty() &&
-                         load.busiest.utilization < kSaturated &&
-                         load.queue.direction < QueueTrend::Direction::rising,
+                         load.busiest.utilization < kSaturated && !load.queue.rises(),
                 .busiest = load.busiest.group,
                 .utilization = load.busiest.utilization,
                 .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
   load.point.load_run = load.point.run;
+  if (load.queue.subscription && load.queue.rises())
+    load.point.behind = load.queue.subscription->subscriber;
   return load;
 }
 
 LoadResult measure_until_stable(Experiment& experiment, const Design& design,
                                 const Effort& effort) {
-  const std::uint64_t last_event = experiment.world().event_count() + effort.events;
+  const std::uint64_t first_event = experiment.world().event_count();
   core::Duration length = std::max(first_window(experiment, effort.requests), effort.shortest);
   std::optional<LoadResult> before;
   for (;;) {
@@ -261,7 +263,10 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
       return now;
     const bool is_flawless = is_good(now.point, design) && now.outcome.all.failed == 0;
     if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
-    if (before && (experiment.world().event_count() > last_event ||
+    // A precise tail takes far more requests than anything else.
+    const std::uint64_t budget =
+        now.point.holds && effort.is_precise ? 8 * effort.events : effort.events;
+    if (before && (experiment.world().event_count() - first_event > budget ||
                    length > 8 * design.assumptions.longest_run))
       return now;
     if (!fails || (before && may_warm)) length *= 2;
@@ -271,18 +276,23 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
 
 void warm_up(Experiment& experiment, const Design& design) {
   experiment.start_users();
+  const Pace full = experiment.pace();
+  // Clients take a while to find a distant leader, under any load.
+  if (spans_regions(experiment.system())) {
+    slow_down_for(experiment, 2s);
+    experiment.run_for(2s);
+    experiment.set_pace(full);
+  }
   // The full load on an empty cache could bring the store down for good.
   if (has_caches(experiment.system())) {
-    const Pace full = experiment.pace();
     const core::Duration stage = from_seconds(std::clamp(4000 / experiment.rate(), 0.5, 3.0));
     for (const double share : {0.25, 0.5, 1.0}) {
       experiment.set_pace({.factor = share * full.factor, .floor = share * full.floor});
       experiment.run_for(stage);
     }
   }
-  experiment.run_for(
-      design.assumptions.warm_up + (spans_regions(experiment.system()) ? 2s : 0s) +
-      std::min(3 * longest_work(experiment.system()), 10 * affordable_time(experiment)));
+  experiment.run_for(design.assumptions.warm_up + std::min(3 * longest_work(experiment.system()),
+                                                           10 * affordable_time(experiment)));
 }
 
 void slow_down_for(Experiment& experiment, core::Duration length) {
@@ -295,7 +305,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   Experiment experiment(runner, design, rate);
   LoadResult all = measure_with_timers(experiment, design,
                                        {.requests = requests_for(design, 20),
-                                        .events = 40'000'000,
+                                        .events = 4'000'000,
                                         .is_precise = design.requirements.latency.has_value()});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   if (all.point.holds) add_rare_requests(experiment, design, all);
@@ -340,6 +350,8 @@ void find_knee(Runner& runner, const Design& design, LoadTest& test) {
     const LoadPoint* const good = first_bad == curve.begin() ? nullptr : &first_bad[-1];
     test.knee = good != nullptr ? good->rate : 0;
     test.saturates = bad != nullptr && bad->utilization >= 0.85 ? bad->busiest : "";
+    if (bad != nullptr && !bad->behind.empty() && bad->utilization < kSaturated)
+      test.saturates = bad->behind;
     const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
     if (round == 7 || is_broken || !add(next_rates(good, bad), 0.02)) break;
   }

@@ -18,7 +18,8 @@ struct LoadResult {
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
   std::map<std::string, core::Duration>
-      lags{};  // By subscriber: the longest that a message has waited.
+      lags{};             // By subscriber: the longest that a message has waited.
+  double write_rate = 0;  // Per second, as the users are set.
   Usage usage{};
   world::System system{};       // As it ran.
   bool depends_on_rate = true;  // Otherwise it would fail under a light load too.
@@ -33,7 +34,7 @@ struct Effort {
   bool is_precise = false;    // The tail must be known within about a tenth.
   core::Duration shortest{};  // For the first window.
 };
-inline constexpr Effort kBriefEffort{.requests = 500, .events = 2'000'000};
+inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};
 
 // Runs for that long, and then waits for the answers.
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length);
