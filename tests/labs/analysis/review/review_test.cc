@@ -85,9 +85,10 @@ TEST(Review, AFigureComesBackWhenItsRunIsShown) {
   world.add_listener(&played);
   EXPECT_TRUE(guide::run_lab(lab, world, stats, {}).passed());
 
+  const auto crash = std::ranges::find_if(
+      fault.run.commands, [](const auto& given) { return given.second.starts_with("crash"); });
   for (const outcome::Account* account : {&replayed, &played})
-    EXPECT_EQ(account->requests(core::kStart, recipe.end).last_failure.value() -
-                  fault.run.commands.back().first,
+    EXPECT_EQ(account->requests(core::kStart, recipe.end).last_failure.value() - crash->first,
               fault.recovery);
 }
 

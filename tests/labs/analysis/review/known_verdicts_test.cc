@@ -1,0 +1,263 @@
+// Designs whose right verdict is known: those in designs/, and others of their classes.
+#include "tests/labs/analysis/review/designs.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
+
+namespace review {
+namespace {
+
+Design design_in(const std::string& file) {
+  return read_design(
+      "known", program::text_of(source_path("tests/labs/analysis/review/designs/" + file + ".md")));
+}
+
+struct KnownDesign {
+  std::string file, missed, cause;  // A sound design has no cause.
+  friend void PrintTo(const KnownDesign& known, std::ostream* out) {
+    *out << strings::replace_all(known.file, "-", "_");
+  }
+};
+class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
+
+TEST_P(KnownVerdict, IsGivenForTheRightReason) {
+  const auto& [file, expected, cause] = GetParam();
+  const Report report = quick_review(design_in((cause.empty() ? "sound/" : "unsound/") + file));
+  std::vector<std::string> missed;
+  for (const Verdict& verdict : report.verdicts)
+    if (verdict.status == Status::missed) missed.push_back(core::text(verdict.topic));
+  EXPECT_EQ(strings::join(missed, " "), expected) << summary_of(report);
+  EXPECT_EQ(report.passes(), cause.empty()) << summary_of(report);
+  EXPECT_TRUE(program::has(summary_of(report), cause)) << summary_of(report);
+}
+const KnownDesign kKnownDesigns[] = {
+    {"hedge-ignored", "", ""},
+    {"insufficient-funds", "", ""},
+    {"short-timeout-raft", "", ""},
+    {"slow-requests", "", ""},
+    {"async-read-model", "consistency", "an old post:"},
+    {"backlog-log", "load", "`provider`"},
+    {"big-values", "load latency budget", "for traffic"},
+    {"checkout-always-fails", "load latency survive", "100 % of the `checkout`"},
+    {"cron-every-minute", "load latency", "`db-api`"},
+    {"data-500tb", "load", "does not fit"},
+    {"double-charge", "consistency", "`payment`"},
+    {"mm1-overloaded", "load latency", "workers of `x`"},
+    {"only-consumer", "survive", "backlog of `billing`"},
+    {"oversell", "consistency", "`sold:"},
+    {"scaled-lock", "load latency", "a lock at `locks`"},
+    {"scaled-tls", "load latency", "CPU of `web`"},
+    {"crowded-read-back", "survive", "`ses`"},
+    {"two-topics", "survive", "lost"},
+    {"update-over-two-calls", "consistency", "`dao`"},
+    {"last-shard", "survive", "`idx`"},
+    {"timer-breaks-sum", "rules", "has changed"},
+    {"lost-delete", "survive", "lost"},
+    {"some-keys-break-sum", "rules", "has changed"},
+    {"overcharge", "rules", "for only"},
+    {"write-share-of-groups", "", "1 % writes"},
+    {"only-in-a-cache", "", "only in the cache"},
+    {"optional-write", "", "even if its write"},
+    {"optional-read", "", "makes up"}};
+INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
+                         testing::PrintToStringParamName());
+
+// The users call `api`.
+Design small_design(const std::string& users, const std::string& groups, Entries requirements,
+                    Entries assumptions = {}) {
+  requirements.emplace("load", "100/s");
+  assumptions.emplace("search_runs", "8");
+  return design_of(
+      "group = [{ kind = 'users', to = ['api'], settings = { " + users + " } }, " + groups + "]",
+      requirements, assumptions);
+}
+std::string api(const std::string& more) {
+  return "{ name = 'api', kind = 'service', count = 2, " + more + " }, ";
+}
+
+testing::AssertionResult ends_as(Status status, const std::string& reason, const Design& design) {
+  const Report report = quick_review(design);
+  if (report.verdicts.back().status == status &&
+      program::has(report.verdicts.back().sentence, reason))
+    return testing::AssertionSuccess();
+  return testing::AssertionFailure() << core::text(report.verdicts.back().status) << "\n"
+                                     << summary_of(report);
+}
+
+TEST(RareEndpoint, IsJudgedByItselfForErrorsLatencyAndFaults) {
+  const auto with_bank = [](const std::string& bank, const Entries& required) {
+    return small_design("request = { view = 1000000, pay = 1 }",
+                        api("on.view = 'work 1ms', on.pay = 'bank.pay'") +
+                            "{ name = 'bank', kind = 'service', " + bank + " }",
+                        required);
+  };
+  const std::string slow = "on.pay = 'wait 200ms'";
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank("settings.errors = 0.3, " + slow, {})));
+  EXPECT_TRUE(
+      ends_as(Status::missed, "`pay`", with_bank(slow, {{"latency", "99 % under 100 ms"}})));
+  EXPECT_TRUE(
+      ends_as(Status::met, "`view`", with_bank(slow, {{"latency", "99 % of view under 100 ms"}})));
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank(slow, {{"survive", "one node"}})));
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank(slow, {{"availability", "99.95 %"}})));
+  EXPECT_TRUE(
+      ends_as(Status::met, "", with_bank("settings.workers = 1, on.pay = 'wait 450ms'", {})));
+  EXPECT_THROW(quick_review(with_bank(slow, {{"latency", "99 % of pai under 1 s"}})),
+               BadRequirement);
+}
+
+TEST(LongTrial, OutlastsCertificatesAndCachedValues) {
+  const auto with_authority = [](const std::string& more, const Entries& required) {
+    return small_design("", api("on.view = 'work 1ms'") + "{ kind = 'ca', " + more + " }",
+                        required);
+  };
+  const Entries survive{{"survive", "one node"}};
+  EXPECT_TRUE(ends_as(Status::missed, "`ca` dies", with_authority("count = 1", survive)));
+  EXPECT_TRUE(ends_as(Status::met, "", with_authority("count = 2", survive)));
+  EXPECT_TRUE(ends_as(Status::missed, "",
+                      with_authority("settings = { rotate = false, lifetime = '10m' }", {})));
+  EXPECT_TRUE(ends_as(Status::not_measured, "`ca.lifetime`",
+                      with_authority("settings.lifetime = '24h'", {})));
+  EXPECT_TRUE(ends_as(
+      Status::missed, "`raft` dies, and after",
+      small_design("keys.count = 5, mix.reads = 1",
+                   "{ name = 'api', kind = 'cache', count = 2, to = ['raft'] }, { kind = 'raft' }",
+                   survive)));
+}
+
+TEST(LongTrial, MeetsAnHourlyJobUnderTheFullLoad) {
+  const auto with_job = [](const std::string& time) {
+    return small_design(
+        "", api("settings.workers = 2, on.view = 'work 10ms', on.every-1h = 'work " + time + "'"),
+        {{"load", "240/s"}, {"latency", "99 % under 200 ms"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "every-1h", with_job("60s")));
+  EXPECT_TRUE(ends_as(Status::met, "", with_job("20ms")));
+}
+
+// The p99 of the response time in an M/M/c queue with 10 ms of service.
+TEST(LongTrial, TimesAQueueWithinFifteenPercent) {
+  for (const auto& [workers, rate, p99] : {std::tuple{"1", "80/s", 230.0},
+                                           {"1", "95/s", 921.0},
+                                           {"4", "320/s", 69.0},
+                                           {"10", "900/s", 62.5}}) {
+    Design design = design_in("unsound/mm1-overloaded");
+    design.requirements = parse_requirements({{"load", rate}, {"latency", "99 % under 5 s"}});
+    guide::apply_settings(design.system,
+                          {std::string("x.workers=") + workers, "x.machine.cores=16"});
+    const Report report = quick_review(design);
+    EXPECT_TRUE(report.passes()) << summary_of(report);
+    EXPECT_NEAR(report.load.curve[0].tail_ms, p99, 0.15 * p99) << rate;
+  }
+}
+
+TEST(RealLoad, IsRunInFullAtAHundredThousandASecond) {
+  const Report report = quick_review(small_design(
+      "", api("settings.time = '50us', on.view = 'work 10us'"), {{"load", "100,000/s"}}));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+  EXPECT_FALSE(report.verdicts[0].run.is_estimate());
+  EXPECT_NEAR(report.load.curve[0].utilization, 0.41, 0.05);
+}
+
+TEST(RealLoad, BeyondWhatIsRunNothingIsMet) {
+  const Report report = quick_review(small_design(
+      "", api("on.view = 'work 1ms'"),
+      {{"load", "400/s"}, {"latency", "p99 < 1 s"}, {"survive", "one node"}, {"budget", "$9000"}},
+      {{"simulated_rate", "100"}}));
+  EXPECT_EQ(report.count(Status::not_measured), 4u) << summary_of(report);
+}
+
+TEST(RealLoad, HasOneLimitOnTheCanvasAndInTheReview) {
+  Design design = design_in("video-site");
+  design.requirements = parse_requirements({{"load", "100/s"}});
+  const Report report = run_review(design, {.tries_fixes = false});
+  EXPECT_TRUE(program::has(report.load.tenfold, "`transcoders`") &&
+              program::has(report.load.tenfold, "grows"))
+      << summary_of(report);
+  for (const double factor : {0.85, 1.3}) {
+    design.requirements.peak = factor * report.load.knee;
+    EXPECT_EQ(run_briefly(design, [] { return true; }).problem.empty(), factor < 1)
+        << summary_of(report);
+  }
+}
+
+TEST(OverlappingFaults, CountAgainstTwoNodesAndAgainstAvailability) {
+  const Entries two{{"survive", "two nodes"}};
+  EXPECT_TRUE(ends_as(Status::missed, "Two nodes",
+                      small_design("", "{ name = 'api', kind = 'raft', count = 3 }", two)));
+  EXPECT_TRUE(ends_as(Status::met, "",
+                      small_design("", "{ name = 'api', kind = 'raft', count = 5 }", two)));
+  const Entries only_nodes{
+      {"zone_failures", "0"}, {"region_failures", "0"}, {"repair_time", "24h"}};
+  EXPECT_TRUE(ends_as(Status::missed, "`api-monitor` dies, then",
+                      small_design("", "{ name = 'api', kind = 'replica', count = 5 }",
+                                   {{"availability", "99.99 %"}}, only_nodes)));
+  EXPECT_TRUE(ends_as(
+      Status::not_measured, "cannot vouch",
+      small_design("", api("on.view = 'work 1ms'"), {{"availability", "99.999999 %"}},
+                   {{"zone_failures", "0"}, {"region_failures", "0"}, {"node_failures", "0"}})));
+}
+
+TEST(ReviewedFix, SaysThatItBreaksTheBudget) {
+  const Report report = quick_review(
+      design_of(kOneServer, {{"load", "50/s"}, {"survive", "one node"}, {"budget", "$300"}}), true);
+  const Fix& fix = report.verdicts[1].fix.value();
+  EXPECT_FALSE(fix.is_enough);
+  EXPECT_TRUE(program::has(fix.effect, "Budget")) << summary_of(report);
+}
+
+const std::string kAccounts =
+    "{ name = 'db', kind = 'database', preload = 1000, preload_value = '20' }, ";
+
+TEST(BusinessRule, ABoundNeedsItsCheckAndItsUpdateInOneTransaction) {
+  const auto selling = [](const std::string& steps, const std::string& rule) {
+    return small_design("", api("on.buy = '" + steps + "'") + kAccounts, {{"rules", rule}});
+  };
+  const std::string racy = "db.get; work 5ms; db.add {key} -1 above 0",
+                    atomic = "db.txn get {key} require 1 add {key} -1";
+  EXPECT_TRUE(ends_as(Status::missed, "reaches -1", selling(racy, "k* is never negative")));
+  EXPECT_TRUE(ends_as(Status::met, "", selling(atomic, "k* is never negative")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "came near",
+                      selling("db.add sold 1", "at most 1,000,000 sold")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "came near", selling(racy, "seats at least 0")));
+}
+
+TEST(BusinessRule, ASumNeedsBothHalvesOfATransfer) {
+  const auto moving = [](const std::string& steps) {
+    return small_design("", api("on.move = '" + steps + "'") + kAccounts,
+                        {{"rules", "the sum of k* is constant"}});
+  };
+  EXPECT_TRUE(
+      ends_as(Status::missed, "has changed", moving("db.add {key} -5; work 5ms; db.add k999 5")));
+  EXPECT_TRUE(ends_as(Status::met, "", moving("db.txn add {key} -5 add k999 5")));
+}
+
+TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
+  const auto billing = [](const std::string& steps) {
+    return small_design("",
+                        api("on.pay = 'jobs.publish paid'") + kAccounts +
+                            "{ name = 'jobs', kind = 'queue' }, "
+                            "{ name = 'billing', kind = 'service', on.'jobs.paid' = '" +
+                            steps + "' }",
+                        {{"rules", "each pay adds 1 to charged:{key}"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "for only", billing("db.add charged:{key} 1; work 5ms")));
+  EXPECT_TRUE(ends_as(Status::missed, "counted only",
+                      billing("db.create done:{id} 1; work 5ms; db.add charged:{key} 1")));
+  EXPECT_TRUE(ends_as(Status::met, "",
+                      billing("db.txn expect done:{id} \"\" put done:{id} 1 add charged:{key} 1")));
+}
+
+TEST(BusinessRule, ASubscriberMustBeFresh) {
+  const auto within = [](const std::string& rule) {
+    return small_design("",
+                        api("on.pay = 'jobs.publish paid'") +
+                            "{ name = 'jobs', kind = 'queue' }, "
+                            "{ name = 'mail', kind = 'service', on.'jobs.paid' = 'wait 600ms' }",
+                        {{"load", "3/s"}, {"rules", rule}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "behind", within("mail is at most 500 ms behind")));
+  EXPECT_TRUE(ends_as(Status::met, "behind", within("mail is at most 5 s behind")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "subscriber", within("api is at most 5 s behind")));
+}
+
+}  // namespace
+}  // namespace review
