@@ -62,26 +62,48 @@ std::vector<std::string> counts_for_peak(const world::System& system, const Need
   return counts;
 }
 
-// How many groups of its size the store needs for the peak, and for its data.
+// A node does nothing else while it reads a page. Unless that would take only a small part of its time,
+// it needs memory for all its data, and some more for what is written.
+double memory_for(double bytes, double rate) {
+  constexpr double kReadingShare = 0.25;
+  const double always_reading = rate * core::to_ms(world::MachineSpec{}.page_read.mean()) / 1000;
+  return always_reading > kReadingShare ? 1.1 * bytes : 0;
+}
+
+// How many groups of its size the store needs for the peak, and for its data on the largest machines.
 std::size_t groups_for(const Blueprint& blueprint, const Needs& needs) {
   const double microseconds =
       (1 - needs.write_share) * blueprint.read_cpu + needs.write_share * blueprint.write_cpu;
-  const world::MachineSpec machine;
+  const world::MachineSpec largest = world::MachineSpec::of_size(world::MachineSize::huge);
   const double peak = needs.requirements.peak, data = needs.requirements.data_bytes;
-  const std::size_t nodes = needs.places(blueprint.layout).size() * blueprint.nodes_per_place;
-  const auto fullest_resource = [&](double groups) {
-    const double uncached = 1 - static_cast<double>(machine.memory) * groups / std::max(data, 1.0);
-    return std::max({peak * microseconds / 1e6 / machine.cores,
-                     // A node does nothing else while it reads a page, so it needs time to spare.
-                     2 * peak * uncached * core::to_ms(machine.page_read.mean()) / 1000,
-                     data / static_cast<double>(machine.disk)}) /
-           groups;
+  const std::size_t most =
+      kMaxStoreNodes / (needs.places(blueprint.layout).size() * blueprint.nodes_per_place);
+  const auto lacks_memory = [&](double groups) {
+    return memory_for(data / groups, peak / groups) > static_cast<double>(largest.memory);
   };
-  std::size_t groups = 1;
-  while (groups < kMaxStoreNodes / nodes &&
-         fullest_resource(static_cast<double>(groups)) > kTargetUtilization)
-    ++groups;
-  return groups;
+  std::size_t groups = units_for(std::max(peak * microseconds / 1e6 / world::MachineSpec{}.cores,
+                                          data / static_cast<double>(largest.disk)));
+  while (groups < most && lacks_memory(static_cast<double>(groups))) ++groups;
+  return std::min(groups, most);
+}
+
+// More memory and a larger disk are cheaper and simpler than more shards.
+void fit_machines_to_data(world::System& system, const Needs& needs) {
+  const world::MachineSpec usual, largest = world::MachineSpec::of_size(world::MachineSize::huge);
+  for (world::Group& store : system.groups) {
+    if (!store.kind->has_local_store) continue;
+    const double share = store.copies() / static_cast<double>(store.count);
+    const double bytes = share * needs.requirements.data_bytes;
+    const auto enlarge = [&](const std::string& setting, auto member, double needed) {
+      std::uint64_t size = usual.*member;
+      while (static_cast<double>(size) < needed && size < largest.*member) size *= 2;
+      if (size > usual.*member)
+        store.change_machine(setting, std::to_string(size / 1'000'000'000) + "GB");
+    };
+    enlarge("memory", &world::MachineSpec::memory,
+            memory_for(bytes, share * needs.requirements.peak));
+    enlarge("disk", &world::MachineSpec::disk, bytes / kTargetUtilization);
+  }
 }
 
 }  // namespace
@@ -130,6 +152,7 @@ std::string build_system(const Blueprint& blueprint, const Needs& needs) {
     settings.push_back(fill_in(setting, blueprint, needs));
   guide::apply_settings(system, settings);
   guide::apply_settings(system, counts_for_peak(system, needs));
+  fit_machines_to_data(system, needs);
   return guide::format_system_toml(std::move(system));
 }
 
