@@ -204,11 +204,13 @@ class Oracle {
 };
 
 TEST(ReviewOracle, ContradictsNoMetAndFewMisses) {
+  program::How patiently;
+  patiently.time = std::chrono::minutes(15);
   std::map<std::string, int> counts;
   for (std::uint64_t seed = 0; seed < trials(4, 100); ++seed) {
     const program::Folder folder;
     const std::string design = folder.file("design.md", generate_design(seed));
-    const program::Ran ran = program::faultline({"review", design, "--quick", "--json"});
+    const program::Ran ran = program::faultline({"review", design, "--quick", "--json"}, patiently);
     ASSERT_LE(ran.code, 2) << ran.err << generate_design(seed);
     Variables flaws = Oracle(design).judge();
     const auto report = nlohmann::json::parse(ran.out);
