@@ -124,7 +124,13 @@ class FramePainter {
     if (const std::string& value = frame_.figures.front().value;
         width_of(line, Font::small) > right_ - left_ && value.find(' ') != value.npos)
       line = value;
-    write(offset, line, color_of(frame_.figures.front().health, theme_.text, theme_));
+    const charts::Color color = color_of(frame_.figures.front().health, theme_.text, theme_);
+    // A number that is cut off says nothing, so it may use the padding, as a tag's name does.
+    if (const float width = width_of(line, Font::small);
+        line == frame_.figures.front().value && width > right_ - left_ &&
+        width <= frame_.box.width() - painter_.px(4))
+      return painter_.text({frame_.box.center().x, top(offset)}, line, color, Font::small, 0.5f);
+    write(offset, line, color);
   }
 
   charts::Painter& painter_;
