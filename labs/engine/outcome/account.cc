@@ -184,7 +184,7 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   if (meaning == Meaning::utilization) {
     nodes.set_utilization(event.node, metric->resource, event.value / 100, now, totals);
   } else if (meaning == Meaning::response_time) {
-    nodes.on_answer(event.node, event.value, samples, totals);
+    nodes.on_answer(event.node, samples, totals);
   } else if (meaning == Meaning::lost_writes) {
     const double before = std::exchange(lost_writes[{event.node, event.type}], event.value);
     totals[lost_writes_column] += bounded_count(event.value - (event.value < before ? 0 : before));
@@ -253,7 +253,7 @@ void Account::on_name(record::NameId id, std::string_view name) {
   impl_->names[id] = strings::truncate(name, kMaxNameBytes);
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr || metric->meaning == Meaning::none ||
-      metric->meaning == Meaning::lock_wait)
+      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job)
     return;
   // What a part reports of its node is also in the node's own metric.
   const bool is_about_node =

@@ -27,16 +27,13 @@ struct Backlog {
 // What the nodes have done since the start of the run or, with since(), in a period.
 struct Usage {
   struct Node {
-    std::array<double, core::kResourceCount> busy_seconds{};  // With all of each resource.
-    double calls = 0, retries = 0;                            // Messages sent to it.
-    double answers = 0, answer_ms = 0;
+    double calls = 0, retries = 0;  // Messages sent to it.
   };
   core::Duration length{};
   std::vector<Node> nodes{};  // By ID.
   double zone_bytes = 0, region_bytes = 0, user_bytes = 0;
 
   Usage since(const Usage& earlier) const;
-  double utilization(core::NodeId node) const;  // Of its fullest resource.
 };
 
 // The requests that the users of one group, in one region, have made to one endpoint.

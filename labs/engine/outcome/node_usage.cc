@@ -29,18 +29,10 @@ Usage Usage::since(const Usage& earlier) const {
                .user_bytes = user_bytes - earlier.user_bytes};
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const Node &now = nodes[i], &then = earlier.nodes[i];
-    period.nodes.push_back({.calls = now.calls - then.calls,
-                            .retries = now.retries - then.retries,
-                            .answers = now.answers - then.answers,
-                            .answer_ms = now.answer_ms - then.answer_ms});
-    for (std::size_t r = 0; r < core::kResourceCount; ++r)
-      period.nodes[i].busy_seconds[r] = now.busy_seconds[r] - then.busy_seconds[r];
+    period.nodes.push_back(
+        {.calls = now.calls - then.calls, .retries = now.retries - then.retries});
   }
   return period;
-}
-
-double Usage::utilization(core::NodeId node) const {
-  return std::min(1.0, std::ranges::max(nodes[node].busy_seconds) / in_seconds(length));
 }
 
 NodeUsage::NodeUsage(const Members& members, Totals& totals)
@@ -59,12 +51,6 @@ void NodeUsage::on_send(const record::Event& event, std::size_t bytes, const Mem
   if (to.generates_load) user_bytes_ += size;
   else if (from.location.region != to.location.region) region_bytes_ += size;
   else if (from.location.zone != to.location.zone) zone_bytes_ += size;
-}
-
-void NodeUsage::on_answer(core::NodeId node, double ms, double count, Totals& totals) const {
-  if (!std::isfinite(ms)) return;
-  totals[column(node, kAnswers)] += count;
-  totals[column(node, kAnswerMs)] += count * ms;
 }
 
 void NodeUsage::set_utilization(core::NodeId node, core::Resource resource, double share,
@@ -98,13 +84,8 @@ Usage NodeUsage::usage(core::Time now, const Totals& totals) const {
               .region_bytes = region_bytes_,
               .user_bytes = user_bytes_};
   for (std::size_t id = 0; id < nodes_.size(); ++id) {
-    total.nodes.push_back({.calls = totals[column(id, kCalls)],
-                           .retries = totals[column(id, kRetries)],
-                           .answers = totals[column(id, kAnswers)],
-                           .answer_ms = totals[column(id, kAnswerMs)]});
-    for (std::size_t r = 0; r < core::kResourceCount; ++r)
-      total.nodes[id].busy_seconds[r] = totals[column(id, kBusySeconds) + r] +
-                                        nodes_[id].shares[r] * in_seconds(now - nodes_[id].counted);
+    total.nodes.push_back(
+        {.calls = totals[column(id, kCalls)], .retries = totals[column(id, kRetries)]});
   }
   return total;
 }

@@ -14,7 +14,9 @@ class NodeUsage {
   // The events are of valid nodes.
   void on_send(const record::Event& event, std::size_t bytes, const Members& members,
                Totals& totals);
-  void on_answer(core::NodeId node, double ms, double count, Totals& totals) const;
+  void on_answer(core::NodeId node, double count, Totals& totals) const {
+    totals[column(node, kAnswers)] += count;
+  }
   void on_shed(core::NodeId node, double count, Totals& totals) const {
     totals[column(node, kShed)] += count;
   }
@@ -35,7 +37,6 @@ class NodeUsage {
     kCalls = core::kResourceCount,
     kRetries,
     kAnswers,
-    kAnswerMs,
     kShed,
     kColumns
   };
