@@ -109,7 +109,10 @@ TransitResult Links::transmit_slow_path(core::NodeId from, Link& link, std::size
   };
 
   TransitResult passage;
-  passage.arrival = transmission_end(link, bandwidth, bytes, now) + travel();
+  const core::Time free = std::max(link.busy_until, now);
+  passage.sent = transmission_end(link, bandwidth, bytes, now);
+  if (bandwidth > 0) passage.occupies = passage.sent - free;
+  passage.arrival = passage.sent + travel();
   if (link.rng.chance(faults.reorder)) {
     // To be overtaken, a reordered message is delayed by up to its travel time again.
     passage.arrival += link.rng.between(

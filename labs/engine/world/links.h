@@ -72,6 +72,9 @@ struct TransitResult {
   Outcome fate = Outcome::arrives;
   core::Time arrival{};    // When it arrives, or would have; if held, the earliest possible time.
   core::Time duplicate{};  // A second copy's arrival; kStart: there is none.
+  // On a link with a bandwidth: how long the message occupies it, and until when.
+  core::Duration occupies{};
+  core::Time sent{};
 };
 
 class Links {

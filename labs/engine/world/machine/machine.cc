@@ -62,6 +62,7 @@ void Machine::arrange_cores(core::Time now) {
   slowdown_ = spec_.slowdown * (core_count_ == 0 ? cpu_divisor_ : core_count_ / left);
   steps_ = work_ = Cores(core_count_);
   used_ = {};
+  links_.clear();
   measured_ = now;
   const bool has_limit = core_count_ > 0 || spec_.disk_bandwidth > 0 || ns_per_byte_ > 0;
   next_measurement_ = has_limit ? now + kMeasured : core::Time::max();
@@ -124,6 +125,11 @@ std::optional<core::Time> Machine::stream(core::Time now, std::uint64_t bytes, M
   return std::max(sent, receiver->in_.pass_large(now, length));
 }
 
+void Machine::use_link(core::NodeId from, core::NodeId to, core::Duration length, core::Time end) {
+  LinkUsage& link = links_[{from, to}];
+  link = {.used = from_ns(ns_of(link.used + length)), .end = end};
+}
+
 std::optional<Machine::Loads> Machine::measure(core::Time now) {
   constexpr core::Duration kLongest = std::chrono::seconds(1);
   constexpr double kIdle = 1;  // Percent.
@@ -137,8 +143,8 @@ std::optional<Machine::Loads> Machine::measure(core::Time now) {
                    .receiving = in_.backlog(now)};
   const double period = ns_of(now - measured_);
   const double cpu = core_count_ == 0 ? 0 : ns_of(used_.cpu - left.cpu) / core_count_;
-  const core::Duration network =
-      std::max(used_.sending - left.sending, used_.receiving - left.receiving);
+  core::Duration network = std::max(used_.sending - left.sending, used_.receiving - left.receiving);
+  for (const auto& [ends, link] : links_) network = std::max(network, link.used - link.left(now));
   const Loads loads{rounded_percent(cpu / period, 1e-5),
                     rounded_percent(ns_of(used_.disk) / period, 0.1),
                     rounded_percent(ns_of(network) / period, 0.1),
@@ -148,6 +154,7 @@ std::optional<Machine::Loads> Machine::measure(core::Time now) {
   if (is_idle && was_idle_ && now - measured_ < kLongest) return std::nullopt;
   was_idle_ = is_idle;
   used_ = left;
+  for (auto& [ends, link] : links_) link.used = link.left(now);
   measured_ = now;
   return loads;
 }

@@ -6,6 +6,7 @@
 // wait for work: they interrupt it, and the work behind it begins that much later.
 #pragma once
 #include <array>
+#include <map>
 #include <optional>
 
 #include "labs/engine/world/machine/cores.h"
@@ -21,9 +22,9 @@ inline constexpr core::Metric kCpuBusy = core::utilization_of(
     core::Resource::cpu, "machine_cpu_percent", "Share of its cores' time that is in use.");
 inline constexpr core::Metric kDiskBusy = core::utilization_of(
     core::Resource::disk, "machine_disk_percent", "Share of its disk's capacity that is in use.");
-inline constexpr core::Metric kNetworkBusy =
-    core::utilization_of(core::Resource::network, "machine_network_percent",
-                         "Share of its network card's bandwidth that is in use.");
+inline constexpr core::Metric kNetworkBusy = core::utilization_of(
+    core::Resource::network, "machine_network_percent",
+    "Share of the bandwidth that is in use, on its network card or on its fullest link.");
 inline constexpr core::Metric kMemoryUsed{"machine_memory_percent", core::Metric::Kind::gauge,
                                           "percent",
                                           "Share of its memory that the data on its disk takes."};
@@ -107,6 +108,8 @@ class Machine {
   // What a message leaves out of its values (sized_value.h) passes both cards at once. Returns when
   // it has, or nothing if either has too much to do. `receiver` is null if the link is cut.
   std::optional<core::Time> stream(core::Time now, std::uint64_t bytes, Machine* receiver);
+  // One of its links has a bandwidth of its own, and carries a message for `length`, until `end`.
+  void use_link(core::NodeId from, core::NodeId to, core::Duration length, core::Time end);
 
   // --- How busy it is.
 
@@ -126,6 +129,14 @@ class Machine {
   // Totals since the last result of measure(), which include what is still to be done.
   struct Usage {
     core::Duration cpu{}, disk{}, sending{}, receiving{};
+  };
+
+  struct LinkUsage {
+    core::Duration used{};  // As in Usage.
+    core::Time end{};
+    core::Duration left(core::Time now) const {
+      return std::clamp<core::Duration>(end - now, {}, used);
+    }
   };
 
   core::Duration transfer_time(std::uint64_t bytes, core::Duration& used) const {
@@ -155,6 +166,7 @@ class Machine {
   double misses_ = 0;  // The fraction of a page that earlier requests have left over.
   double cpu_divisor_ = 1;
   MachineSpec spec_;
+  std::map<std::pair<core::NodeId, core::NodeId>, LinkUsage> links_;
 };
 
 }  // namespace world
