@@ -1,65 +1,69 @@
-#include "labs/analysis/review/runs/groups.h"
+#include "labs/engine/world/groups/groups.h"
 
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
-namespace review {
+namespace world {
 namespace {
 
 bool leads_to_store(const core::Connection& to) {
-  return to.calls && to.offer.is_store() && !to.offer.is_side_cache;
+  return to.calls && to.offer.has_keys() && !to.offer.is_side_cache;
 }
 
 }  // namespace
 
-bool is_active(const world::Group& group) {
+bool is_active(const Group& group) {
   bool active = false;
   return core::parse(setting_of(group, group.kind->descriptor.load.active), active) && active;
 }
 
-bool is_cache(const world::Group& group) { return !is_users(group) && group.contract.has_cache; }
+bool is_weight(const Group& users, std::string_view setting) {
+  return !controls_of(users).weights.empty() && setting.starts_with(controls_of(users).weights);
+}
 
-bool holds_data(const world::Group& group) {
-  return group.contract.offer.is_store() &&
+bool is_cache(const Group& group) { return !is_users(group) && group.contract.has_cache; }
+
+bool holds_data(const Group& group) {
+  return group.contract.offer.has_keys() &&
          group.kind->descriptor.provides.contains(core::Interface::store) &&
          (is_cache(group) || std::ranges::none_of(group.connections, leads_to_store));
 }
 
-bool is_writing_endpoint(const world::Group& users, const std::string& endpoint) {
+bool is_writing_endpoint(const Group& users, const std::string& endpoint) {
   return std::ranges::any_of(
       users.contract.offer.guarantees, [&](const core::Guarantee& guarantee) {
         return guarantee.endpoint == endpoint && guarantee.property == core::Property::durable;
       });
 }
 
-const world::Group& group_of(const world::System& system, core::NodeId node) {
+const Group& group_of(const System& system, core::NodeId node) {
   std::size_t last = 0;
-  for (const world::Group& group : system.groups) {
+  for (const Group& group : system.groups) {
     last += group.count;
     if (node <= last) return group;
   }
   return system.groups.back();
 }
 
-Nodes nodes_of(const world::System& system, const std::string& group) {
+Nodes nodes_of(const System& system, const std::string& group) {
   Nodes nodes;
   core::NodeId node = 1;
-  for (const world::Group& other : system.groups)
+  for (const Group& other : system.groups)
     for (std::size_t i = 0; i < other.count; ++i, ++node)
       if (other.name == group) nodes.push_back(node);
   return nodes;
 }
 
-Nodes servers_of(const world::System& system) {
+Nodes servers_of(const System& system) {
   Nodes servers;
-  for (const world::Group& group : system.groups)
+  for (const Group& group : system.groups)
     if (!is_users(group))
       std::ranges::copy(nodes_of(system, group.name), std::back_inserter(servers));
   return servers;
 }
 
-std::string selector_of(const world::World& world, const Nodes& nodes) {
+std::string selector_of(const World& world, const Nodes& nodes) {
   const auto name_at = [&](std::size_t i) { return world.nodes()[nodes[i] - 1].name; };
   std::vector<std::string> ranges;
   for (std::size_t first = 0, last = 0; first < nodes.size(); first = ++last) {
@@ -69,10 +73,10 @@ std::string selector_of(const world::World& world, const Nodes& nodes) {
   return strings::join(ranges, " ");
 }
 
-std::set<std::string> stores_behind(const world::System& system, const world::Group& group) {
+std::set<std::string> stores_behind(const System& system, const Group& group) {
   std::set<std::string> stores, visited{group.name};
-  for (std::vector<const world::Group*> open{&group}; !open.empty();) {
-    const world::Group& next = *open.back();
+  for (std::vector<const Group*> open{&group}; !open.empty();) {
+    const Group& next = *open.back();
     open.pop_back();
     if (holds_data(next) && !is_cache(next)) stores.insert(next.name);
     for (const core::Connection& to : next.connections)
@@ -81,14 +85,14 @@ std::set<std::string> stores_behind(const world::System& system, const world::Gr
   return stores;
 }
 
-std::string setting_of(const world::Group& group, std::string_view setting) {
+std::string setting_of(const Group& group, std::string_view setting) {
   for (auto entry = group.settings.rbegin(); entry != group.settings.rend(); ++entry)
     if (entry->first == setting) return entry->second;
   const auto info = std::ranges::find(group.kind->settings, setting, &core::SettingInfo::name);
   return info == group.kind->settings.end() ? "" : info->initial;
 }
 
-double number_of(const world::Group& group, std::string_view setting) {
+double number_of(const Group& group, std::string_view setting) {
   const std::string text = setting_of(group, setting);
   if (std::uint64_t count = 0; core::parse(text, count)) return static_cast<double>(count);  // 5MB
   double number = 0;
@@ -96,14 +100,13 @@ double number_of(const world::Group& group, std::string_view setting) {
   return number;
 }
 
-core::Duration service_time(const world::Group& group) {
+core::Duration service_time(const Group& group) {
   core::Distribution time;
   core::parse(setting_of(group, group.kind->descriptor.workers.time), time);
   return time.mean();
 }
 
-bool change_settings(world::Group& group, const core::SettingValues& settings,
-                     const std::string& prefix) {
+bool change_settings(Group& group, const core::SettingValues& settings, const std::string& prefix) {
   bool has_changed = false;
   for (const auto& [name, value] : settings) {
     const std::string setting = prefix + name;
@@ -116,7 +119,13 @@ bool change_settings(world::Group& group, const core::SettingValues& settings,
   return has_changed;
 }
 
-void change_actions(world::Group& group, const std::function<void(handlers::Action&)>& change) {
+void apply_setting_list(Group& group, std::string_view list, const std::string& prefix) {
+  for (const std::string& word : strings::split_nonempty<std::string>(list, ' '))
+    change_settings(group, {{word.substr(0, word.find('=')), word.substr(word.find('=') + 1)}},
+                    prefix);
+}
+
+void change_actions(Group& group, const std::function<void(handlers::Action&)>& change) {
   for (auto& [name, text] : group.settings) {
     handlers::Handler handler;
     if (!handlers::without_version(name).starts_with(handlers::kSettingPrefix) ||
@@ -131,12 +140,16 @@ std::string key_of(const handlers::Action& action) {
   return action.arguments.empty() ? "{key}" : action.arguments[0];
 }
 
-world::MachineSpec machine_to_buy(const world::MachineSpec& machine) {
+std::string key_stem(const handlers::Action& action) {
+  return key_of(action).substr(0, key_of(action).find('{'));
+}
+
+MachineSpec machine_to_buy(const MachineSpec& machine) {
   if (machine.cores > 0) return machine;
   core::SettingValues kept = machine.changes();
   std::erase_if(
       kept, [](const auto& change) { return change.first == "size" || change.first == "cores"; });
-  return world::MachineSpec{}.with(kept);
+  return MachineSpec{}.with(kept);
 }
 
-}  // namespace review
+}  // namespace world
