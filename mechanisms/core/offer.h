@@ -93,6 +93,8 @@ struct Offer {
   std::vector<Guarantee> guarantees{};
 
   bool is_store() const { return operations.contains(Function::get); }
+  // Services with sagas take transactions, and no get or put.
+  bool has_keys() const { return is_store() || operations.contains(Function::statements); }
   bool is_topic() const { return operations.contains(Function::send); }
   bool is_lock() const { return operations.contains(Function::acquire); }
   bool has_endpoint(std::string_view name) const {

@@ -2,6 +2,7 @@
 // setting `audit` adds its own calls to the history, so that the checkers can judge those too:
 //
 //   a call to a store   has the key GROUP/KEY
+//   a transaction       has the key GROUP/, and its own keys in its steps
 //   a message           is a `send` with the key GROUP/TOPIC/TRACE
 //   a row's put         has in `expected` the key of the message that must follow it
 #pragma once

@@ -4,6 +4,7 @@
 
 #include "mechanisms/core/offer.h"
 #include "mechanisms/interfaces/identity.h"
+#include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/interfaces/store/perform.h"
 
 namespace serving {
@@ -52,6 +53,27 @@ Request to_request(const clients::KvOperation& operation) {
   if (request.function == Function::txn)
     request.key = clients::parse_accesses(request.value).at(0).key;
   return request;
+}
+
+core::Invocation to_invocation(const Request& request, const storage::InitialData& initial_data) {
+  core::Invocation call{.function = request.function,
+                        .key = request.key,
+                        .value = request.value,
+                        .expected = request.expected};
+  const auto note_initial = [&](const std::string& key) {
+    if (const std::string* const value = initial_data.find(key)) call.initial[key] = *value;
+  };
+  if (request.function == Function::txn)
+    call.value = clients::to_edn(clients::parse_accesses(request.value));
+  if (request.function == Function::statements) {
+    const std::vector<transactions::Access> accesses = transactions::parse_accesses(request.value);
+    call.function = Function::txn;
+    call.value = transactions::to_edn(accesses, request.trace_id());
+    for (const transactions::Access& access : accesses) note_initial(access.key);
+  }
+  if (initial_data.keys > 0 && core::is_store_function(request.function))
+    std::ranges::for_each(keys_of(request), note_initial);
+  return call;
 }
 
 void add_token(Request& request, const std::string& authorization) {

@@ -19,6 +19,8 @@ namespace serving {
 // Whether a request can express it.
 bool is_valid_request(const clients::KvOperation& operation);
 Request to_request(const clients::KvOperation& operation);
+// As a history has it, but without its `id` and its `process`.
+core::Invocation to_invocation(const Request& request, const storage::InitialData& initial_data);
 // Unless it has one, or `authorization` is empty.
 void add_token(Request& request, const std::string& authorization);
 // Whether the request was answered, definitely not done, or neither.

@@ -7,11 +7,6 @@
 namespace serving {
 namespace {
 
-// Services with sagas take transactions, and no get or put.
-bool serves_store_requests(const core::Offer& offer) {
-  return offer.is_store() || offer.operations.contains(Function::statements);
-}
-
 void add_requests(core::Offer& offer, const core::Offer& callee, const std::string& name) {
   if (serves(offer, name)) return;
   if (name == core::kStoreRequests) {
@@ -76,7 +71,7 @@ std::string route_error(const RoutingSettings& routing,
 }  // namespace
 
 bool serves(const core::Offer& offer, std::string_view name) {
-  if (name == core::kStoreRequests) return serves_store_requests(offer);
+  if (name == core::kStoreRequests) return offer.has_keys();
   return name == kPublishRequests ? offer.is_topic() : offer.has_endpoint(name);
 }
 
@@ -89,7 +84,7 @@ bool is_shadow(const Request& request) { return !request.header(routes::kShadowH
 
 std::vector<std::string> request_names(const core::Offer& offer) {
   std::vector<std::string> names = offer.endpoints;
-  if (serves_store_requests(offer)) names.emplace_back(core::kStoreRequests);
+  if (offer.has_keys()) names.emplace_back(core::kStoreRequests);
   if (offer.is_topic()) names.emplace_back(kPublishRequests);
   return names;
 }

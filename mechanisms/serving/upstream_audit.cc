@@ -1,39 +1,47 @@
 // Adds a connection's calls to the run's history: see interfaces/audit.h.
+#include "mechanisms/interfaces/store/access.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/upstream_client.h"
 
 namespace serving {
 
 std::string UpstreamClient::audited_key(const Request& request) const {
-  return interfaces::audited_key(callee_.name,
-                                 request.function == Function::send
-                                     ? request.endpoint + "/" + std::to_string(request.trace_id())
-                                     : request.key);
+  if (request.function == Function::send)
+    return interfaces::audited_key(callee_.name,
+                                   request.endpoint + "/" + std::to_string(request.trace_id()));
+  return interfaces::audited_key(callee_.name, request.function < Function::txn ? request.key : "");
 }
 
 // The parts of a scan or of a salted key are left out.
 void UpstreamClient::audit_call(Step& step, Call& call) const {
   Request& request = call.request;
-  const bool has_one_key = request.function < Function::txn || request.function == Function::send;
-  if (!is_audited() || !has_one_key || call.gathering != 0 || call.stamp != 0) return;
+  constexpr core::Operations kAudited =
+      core::kAtomicOperations | core::Operations{Function::send, Function::statements};
+  if (!is_audited() || !kAudited.contains(request.function) || call.gathering != 0 ||
+      call.stamp != 0)
+    return;
   call.audit_id = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
   step.report_child_operation(request.trace_id(), call.audit_id);
-  core::Invocation invocation{.id = call.audit_id,
-                              .process = call.audit_id,
-                              .function = request.function,
-                              .key = audited_key(request),
-                              .value = request.value,
-                              .expected = request.expected};
-  if (const std::string* const value = callee_.initial_data.find(request.key))
-    invocation.initial[invocation.key] = *value;
+  core::Invocation invocation = to_invocation(request, callee_.initial_data);
+  invocation.id = invocation.process = call.audit_id;
+  invocation.key = audited_key(request);
+  for (const auto& [key, value] : std::exchange(invocation.initial, {}))
+    invocation.initial[interfaces::audited_key(callee_.name, key)] = value;
   step.invoke(invocation);
 }
 
-void UpstreamClient::audit_result(Step& step, const Call& call, const Reply& reply) {
+void UpstreamClient::audit_result(Step& step, const Call& call, const Reply& reply) const {
   if (call.audit_id == 0) return;
   core::Completion completion = to_completion(call.request.function, reply);
   completion.id = call.audit_id;
   step.complete(completion);
+  if (call.is_awaited || !is_answered(reply.status)) return;
+  step.report_action({.type = core::ActionFact::Type::read_back,
+                      .store = callee_.name,
+                      .key = call.request.key,
+                      .value = callee_.has_only_statements
+                                   ? transactions::first_value_in(reply.value)
+                                   : reply.value});
 }
 
 bool UpstreamClient::read_back(Step& step, std::string_view key) {
@@ -43,6 +51,11 @@ bool UpstreamClient::read_back(Step& step, std::string_view key) {
   request.operation = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
   request.function = Function::get;
   request.key = key.substr(prefix.size());
+  if (callee_.has_only_statements) {
+    request.function = Function::statements;
+    request.value = transactions::format_accesses(
+        {{.does = transactions::Op::get, .key = request.key, .value = ""}});
+  }
   Call read{0,       std::move(request), {}, core::kNobody, resilience::Backoff(settings_.retry),
             step.now};
   read.is_awaited = false;

@@ -217,7 +217,7 @@ class UpstreamClient {
   void exclude_all_but(const std::vector<core::NodeId>& allowed,
                        std::vector<core::NodeId>& but) const;
   void audit_call(Step& step, Call& call) const;
-  static void audit_result(Step& step, const Call& call, const Reply& reply);
+  void audit_result(Step& step, const Call& call, const Reply& reply) const;
   bool read_back(Step& step, std::string_view key);
   void request_table(Step& step);
   void probe(Step& step, core::NodeId target);

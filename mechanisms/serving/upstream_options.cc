@@ -18,7 +18,7 @@ std::vector<core::IgnoredSettings> ConnectionSettings::ignored_on(
     ignored.push_back(
         {{"hedge"},
          "only reads are safe to send twice, and every call to " + callee + " may write"});
-  if (!offer.is_store() && !offer.is_topic())
+  if (!offer.has_keys() && !offer.is_topic())
     ignored.push_back({{"audit"}, callee + " is not a store or a topic"});
   if (offer.shards > 1)
     ignored.push_back({{"shuffle_shard", "pool.spare", "pool.backups"},

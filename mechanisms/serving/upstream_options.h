@@ -65,6 +65,7 @@ struct Callee {
   storage::InitialData initial_data{};    // As in core::Offer.
   std::vector<std::string> read_only_endpoints{};  // Likewise.
   std::size_t shards = 1;                          // Likewise.
+  bool has_only_statements = false;                // Even a single key is read with a transaction.
   core::NodeId caller = core::kNobody;  // kNobody: it is several groups, and cannot be audited.
   std::string metrics_part{};  // Tells its metrics from those of the node's other connections.
   friend bool operator==(const Callee&, const Callee&) = default;

@@ -49,6 +49,7 @@ Upstreams::Upstreams(const core::Roster& roster, Options options)
                                  .initial_data = connection.offer.initial_data,
                                  .read_only_endpoints = connection.offer.read_only_endpoints,
                                  .shards = connection.offer.shards,
+                                 .has_only_statements = !connection.offer.is_store(),
                                  .caller = roster.self,
                                  .metrics_part = is_alone ? "" : "to " + connection.group},
                           settings_of(connection, options.flaws));

@@ -21,17 +21,13 @@ bool is_search(Function function) {
 core::Invocation to_invocation(std::uint64_t id, std::uint64_t process,
                                const clients::KvOperation& wants,
                                const storage::InitialData& initial_data) {
-  core::Invocation invocation{id, process, wants.function, wants.key, wants.value, wants.expected};
+  Request request = to_request(wants);
+  request.operation = id;
+  core::Invocation invocation = to_invocation(request, initial_data);
+  invocation.id = id;
+  invocation.process = process;
+  invocation.key = wants.key;
   if (wants.function == Function::call) invocation.value = wants.endpoint;
-  if (wants.function == Function::txn)
-    invocation.value = clients::to_edn(clients::parse_accesses(wants.value));
-  if (wants.function == Function::statements) {
-    invocation.function = Function::txn;
-    invocation.value = transactions::to_edn(transactions::parse_accesses(wants.value), id);
-  }
-  if (initial_data.keys > 0 && core::is_store_function(wants.function))
-    for (const std::string& key : keys_of(to_request(wants)))
-      if (const std::string* const value = initial_data.find(key)) invocation.initial[key] = *value;
   return invocation;
 }
 

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
-#include "labs/analysis/check/edn.h"
+#include "labs/analysis/check/isolation/transactions.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/store/perform.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace check {
 namespace {
@@ -18,7 +19,40 @@ std::string quote_if_needed(const std::string& value) {
   return plain && value != "nothing" ? value : core::text(value);
 }
 
+RegisterStep statement_step(const std::string& function, const std::string& key, const Edn& value) {
+  using Does = RegisterStep::Op;
+  if (function == "append") return {key, value.text + " ", Does::append};
+  RegisterStep step{key, value.text, function.starts_with('w') ? Does::write : Does::read};
+  if (value.kind == Edn::Kind::list)
+    for (const Edn& element : value.items) step.value += element.text + " ";
+  if (const Edn* const written = value.find("is")) step.value = written->text;
+  if (const Edn* const amount = value.find("adds")) step = {key, amount->text, Does::add};
+  return step;
+}
+
 }  // namespace
+
+Transaction parse_statements(std::string_view edn, const std::set<std::string>& keys) {
+  const Edn parsed = EdnReader(edn).read_value();
+  isolation::validate_step_syntax(parsed, 0);
+  Transaction steps;
+  for (const Edn& item : parsed.items) {
+    const std::string& name = item.items[1].text;
+    const Edn& value = item.items[2];
+    if (!isolation::is_scan(item)) {
+      steps.push_back(statement_step(item.items[0].text, name, value));
+    } else if (value.items.size() < clients::kMaxScanRows) {
+      for (auto key = keys.lower_bound(name); key != keys.end() && key->starts_with(name); ++key)
+        if (std::ranges::count(value.items, *key, &Edn::text) == 0) steps.push_back({*key, ""});
+    }
+  }
+  return steps;
+}
+
+core::Function RegisterStep::function() const {
+  using enum core::Function;
+  return std::array{get, get, put, append, add, insert}[static_cast<std::size_t>(does)];
+}
 
 Transaction parse_transaction(std::string_view edn, std::uint64_t line) {
   const auto refuse = [&] {
@@ -31,13 +65,11 @@ Transaction parse_transaction(std::string_view edn, std::uint64_t line) {
   for (const Edn& item : parsed.items) {
     if (item.kind != Edn::Kind::list || item.items.size() != 3) refuse();
     const std::string& function = item.items[0].text;
-    const bool reads = function == "read" || function == "r",
-               writes = function == "write" || function == "w";
-    if (!reads && !writes) refuse();
+    RegisterStep::Op does = function == "w" ? RegisterStep::Op::write : RegisterStep::Op::read;
+    if (function != "r" && function != "w" && !core::parse(function, does)) refuse();
     for (const Edn& scalar : {item.items[1], item.items[2]})
       if (scalar.kind == Edn::Kind::list || scalar.kind == Edn::Kind::map) refuse();
-    transaction.push_back({item.items[1].text, item.items[2].text,
-                           writes ? RegisterStep::Op::write : RegisterStep::Op::read});
+    transaction.push_back({item.items[1].text, item.items[2].text, does});
   }
   return transaction;
 }

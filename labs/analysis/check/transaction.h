@@ -5,9 +5,12 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "mechanisms/core/operation.h"
 
 namespace check {
 
@@ -23,6 +26,7 @@ struct RegisterStep {
   std::string name;
   std::string value;  // Empty: nil.
   Op does = Op::read;
+  core::Function function() const;  // That does the same to one key of a store.
   bool writes() const { return does != Op::read && does != Op::differ; }
 };
 constexpr auto names(RegisterStep::Op) {
@@ -31,6 +35,9 @@ constexpr auto names(RegisterStep::Op) {
 using Transaction = std::vector<RegisterStep>;
 // `line` is its line in the file. Throws BadHistory if it is not a transaction.
 Transaction parse_transaction(std::string_view edn, std::uint64_t line);
+// Also reads a database's statements (interfaces/store/access.h). A list is a text in which each element
+// ends with a space. A scan reads as absent those of `keys` that it covers and has not found.
+Transaction parse_statements(std::string_view edn, const std::set<std::string>& keys = {});
 std::string text(const Transaction& transaction);
 
 // The registers' contents. Jepsen's histories do not give initial values, so a register is absent

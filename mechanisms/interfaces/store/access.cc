@@ -45,8 +45,11 @@ void append_edn_op(std::string& out, const char* operation, const std::string& k
 
 void append_edn_write(std::string& out, const Access& item, std::uint64_t writer) {
   if (item.does == Op::append) append_edn_op(out, ":append", item.key, quoted(item.value));
+  else if (item.does == Op::put)
+    append_edn_op(out, ":w", item.key, edn_version(writer, item.value));
   else
-    append_edn_op(out, ":w", item.key, edn_version(writer, item.does == Op::put ? item.value : ""));
+    append_edn_op(out, ":w", item.key,
+                  "{:by " + std::to_string(writer) + " :adds " + item.value + "}");
 }
 
 // List elements are separated by spaces.
@@ -138,6 +141,14 @@ std::string to_edn(const std::vector<AccessResult>& results, std::uint64_t write
     if (access.writes()) append_edn_write(text, access, writer);
   }
   return "[" + text + "]";
+}
+
+std::string first_value_in(std::string_view edn) {
+  constexpr std::string_view kBefore = ":is \"";
+  const std::size_t at = edn.find(kBefore);
+  if (at == edn.npos) return "";
+  edn.remove_prefix(at + kBefore.size());
+  return std::string(edn.substr(0, edn.find('"')));
 }
 
 }  // namespace transactions

@@ -92,8 +92,10 @@ std::string format_accesses(const std::vector<Access>& accesses);
 
 // In the format of Elle's checkers (labs/analysis/check/isolation/transactions.h). A register's
 // version is identified by its writer, because two may write the same number: [[:r "a" {:by 17 :is
-// "90"}] [:w "a" {:by 21}]].
+// "90"}] [:w "a" {:by 21 :adds -5}]].
 std::string to_edn(const std::vector<Access>& accesses, std::uint64_t writer);
 std::string to_edn(const std::vector<AccessResult>& results, std::uint64_t writer);
+// The first value that such a result shows, if it is one word. Empty if it shows none.
+std::string first_value_in(std::string_view edn);
 
 }  // namespace transactions
