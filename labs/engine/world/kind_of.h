@@ -147,8 +147,11 @@ class KindOf final : public Kind {
   }
   core::Contract contract([[maybe_unused]] const SettingValues& values,
                           const core::GroupContext& group) const override {
-    if constexpr (requires { &Settings::contract; }) return settings_of(values).contract(group);
-    else return {.offer = group.declared};
+    core::Contract result{.offer = group.declared};
+    if constexpr (requires { &Settings::contract; }) result = settings_of(values).contract(group);
+    if constexpr (requires(Settings chosen) { chosen.requests.max_rate(); })
+      result.max_rate = settings_of(values).requests.max_rate();
+    return result;
   }
   std::string connection_conflict([[maybe_unused]] const SettingValues& values) const override {
     if constexpr (CallsInterfaces<Node>) {

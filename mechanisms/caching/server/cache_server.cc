@@ -34,7 +34,6 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
                      name + " is a cache, which can serve an old value");
   }
   result.has_cache = true;
-  result.max_rate = requests.max_rate();
   if (mode == CacheMode::write_back) {
     offer.operations.erase(Function::txn);
     revoke_guarantee(offer, Property::durable, name + " acknowledges a write before it is stored");

@@ -3,6 +3,7 @@
 // leaders balanced, while serving (mechanisms/consensus/store/ranges.h).
 #pragma once
 #include "mechanisms/consensus/store/ranges.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/partitioning/ranges/store_frontend.h"
 
 namespace serving {
@@ -12,6 +13,9 @@ struct RangeStoreSettings {
   StoreFrontendSettings front;
   FIELDS(RangeStoreSettings, ranges, front)
   static constexpr std::array<core::Setting, 0> kDeclared{};
+  core::Contract contract(const core::GroupContext& group) const {
+    return {.offer = group.declared, .max_rate = front.requests.max_rate()};
+  }
 };
 
 class RangeStore : public StoreFrontend {

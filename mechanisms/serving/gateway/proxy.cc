@@ -9,7 +9,6 @@ namespace serving {
 core::Contract ProxySettings::contract(const core::GroupContext& group) const {
   const RouteTable routes(routing, group.connections);
   core::Contract result = routes.contract(group);
-  result.max_rate = requests.max_rate();
   offer_interchangeable_nodes(result.offer, group);
   access.add_to_contract(result, group);
   const auto& connections = group.connections;

@@ -101,7 +101,6 @@ ServiceSettings ServiceSettings::in_version(Version version) const {
 
 core::Contract ServiceSettings::contract(const core::GroupContext& group) const {
   core::Contract result = handlers_contract(group);
-  result.max_rate = requests.max_rate();
   std::set<Version> later;
   for (const auto& [entry, value] : versioning.versions) {
     if (value.empty()) continue;
