@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "mechanisms/core/design/remedy.h"
 #include "mechanisms/core/roster.h"
 
 namespace core {
@@ -54,8 +55,13 @@ struct Contract {
   std::multimap<std::string, IgnoredSettings> ignored_settings{};  // By the group that it calls.
   bool has_cache = false;  // Its nodes answer reads from copies of their own.
   // Each node admits this many requests a second, once its burst is used up. 0: any number.
+  // The engine takes it from `Settings::requests`, for every kind with such a queue.
   double max_rate = 0;
   double read_share = 0;  // For users: of the requests that they send to a store.
+  Weaknesses
+      hazards{};  // Which of doubled effects, lost updates and dual writes its handlers risk.
+  std::uint64_t memory_store_bytes = 0;  // What each node's own `memory` can hold.
+  std::uint64_t max_built_value = 0;     // In bytes, of a value that a handler puts together.
   friend bool operator==(const Contract&, const Contract&) = default;
 };
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "mechanisms/core/codec.h"
+#include "mechanisms/core/design/action_fact.h"
 #include "mechanisms/core/fields.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/metric.h"
@@ -103,6 +104,7 @@ struct Effects {
   std::vector<ChildOperation> children;
   std::vector<TopicRecord> topics;  // Added by the host, which joins a node and its libraries.
   std::vector<Secret> secrets;
+  std::vector<ActionFact> actions;
   // In order: a completion can be followed by an invocation in the same step.
   std::vector<Operation> operations;
   std::vector<std::string> parts;  // The parts that produced effects.
@@ -139,7 +141,7 @@ struct Effects {
   bool empty() const {
     return sends.empty() && timers.empty() && writes.empty() && notes.empty() && samples.empty() &&
            operations.empty() && facts.empty() && children.empty() && parts.empty() &&
-           topics.empty() && secrets.empty() && effort == Effort{};
+           topics.empty() && secrets.empty() && actions.empty() && effort == Effort{};
   }
   // Keeps the allocated memory.
   void clear() {
@@ -153,6 +155,7 @@ struct Effects {
     children.clear();
     topics.clear();
     secrets.clear();
+    actions.clear();
     operations.clear();
     parts.clear();
     effort = {};

@@ -196,6 +196,7 @@ struct Step : Effects {
   void report_child_operation(std::uint64_t parent, std::uint64_t child) {
     children.push_back({.parent = parent, .child = child});
   }
+  void report_action(ActionFact fact) { actions.push_back(std::move(fact)); }
   // An attacker must not find these bytes, eight or more, on a link or a disk. `what`: `access token`.
   void report_secret(std::string_view what, std::string_view value) {
     secrets.push_back({.what = std::string(what), .value = std::string(value)});

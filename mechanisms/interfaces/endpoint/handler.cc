@@ -224,6 +224,14 @@ core::Distribution Action::work_time() const {
   return time;
 }
 
+bool Action::uses_result() const {
+  const auto has_it = [](const std::string& text) {
+    return text.find(kPlaceholders[static_cast<std::size_t>(Placeholder::result)]) != text.npos;
+  };
+  return compares_result() || has_it(when) || has_it(unless) ||
+         std::ranges::any_of(arguments, has_it);
+}
+
 bool Action::runs_with(const Bindings& bindings) const {
   if (!is_conditional()) return true;
   std::uint64_t count = 0;  // Also for what is no number, such as an absent counter.

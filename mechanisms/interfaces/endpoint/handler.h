@@ -100,6 +100,7 @@ struct Action : Invocation {
   core::Distribution work_time() const;
   bool fans_out() const { return each || scatters; }
   bool compares_result() const { return above || up_to; }
+  bool uses_result() const;  // In an argument or in a condition.
   bool is_conditional() const { return compares_result() || !when.empty() || !unless.empty(); }
   bool runs_with(const Bindings& bindings) const;
   friend bool operator==(const Action&, const Action&) = default;

@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/service/handler_run.h"
+#include "mechanisms/serving/service/memory_store.h"
 #include "mechanisms/serving/service/settings.h"
 
 namespace serving {
@@ -206,6 +208,17 @@ void declare_reads(const Plans& plans, const core::GroupContext& group, core::Co
             .reason = "only reads are safe to send twice, and no handler reads there"}});
 }
 
+core::Weaknesses hazards_of(const Plans& plans) {
+  core::Weaknesses hazards;
+  for (const auto& [name, plan] : plans)
+    for (const PlannedAction* action : calls_of({plan.get()})) {
+      if (action->accumulates) hazards.insert(core::Weakness::doubled_effect);
+      if (action->rewrites) hazards.insert(core::Weakness::lost_update);
+      if (action->precedes_message) hazards.insert(core::Weakness::dual_write);
+    }
+  return hazards;
+}
+
 // A mistake in a handler must not be blamed on its callers, for calling what does not exist.
 void offer_unplanned_endpoints(const HandlerTexts& given, const Plans& plans, core::Offer& offer) {
   for (const auto& [name, text] : given) {
@@ -296,6 +309,9 @@ core::Contract ServiceSettings::handlers_contract(const core::GroupContext& grou
   }
   declare_reads(plans, group, result);
   declare_shards(group, result);
+  result.hazards = hazards_of(plans);
+  result.memory_store_bytes = MemoryStore::kMaxBytes;
+  result.max_built_value = HandlerRun::kMaxValueBytes;
   offer_interchangeable_nodes(result.offer, group);
   if (scaling.minimum(group.nodes) == 1)
     revoke_guarantee(result.offer, Property::available,

@@ -53,6 +53,8 @@ class HandlerRun {
   // The first that publishes after the current step, unless a later write comes before it. May be null.
   const PlannedAction* next_message() const;
   const std::string& fencing_token() const;
+  const Request& request() const { return request_; }
+  bool handles_message() const { return plan_->trigger.type == handlers::Trigger::Type::message; }
   const std::string& holder() const { return holder_; }
   void on_reply(std::size_t task, Reply reply);
   // It fails with this reply once the current step has ended.

@@ -71,8 +71,48 @@ class Planner {
       for (PlannedAction& earlier : plan_.steps[i])
         if (!earlier.source.is_work() && earlier.call.function == Function::get)
           note_use_of_read(earlier, action, i + 2 == plan_.steps.size());
+    action.number = ++action_count_;
+    if (action.call.connection) note_hazards(action);
     plan_.steps.back().push_back(std::move(action));
     return "";
+  }
+
+  // Adding 0 is how a handler reads a counter.
+  bool reads_key(const PlannedCall& call) const {
+    if (call.function == Function::call) return offer_of(call).is_read_only(call.endpoint);
+    return !call.forwards && (call.function == Function::get ||
+                              (call.function == Function::add && call.value == "0"));
+  }
+
+  static bool accumulates(const PlannedCall& call) {
+    if (call.function != Function::statements)
+      return call.function == Function::add || call.function == Function::append;
+    return std::ranges::any_of(example_statements(call), [](const transactions::Access& access) {
+      return access.writes() && access.does != transactions::Op::put;
+    });
+  }
+
+  // A rate limiter may count a request twice. A message is delivered again until its handler has
+  // done all its steps, so only other handlers can stop between a row and its message for good.
+  void note_hazards(PlannedAction& action) {
+    constexpr core::Operations kUnconditional{Function::put, Function::add, Function::call};
+    const PlannedCall& call = action.call;
+    if (reads_key(call)) return;
+    action.accumulates = accumulates(call) && !action.source.limit;
+    const bool is_bare_message = call.function == Function::send && !action.uses_outbox() &&
+                                 !action.source.each && !action.source.is_conditional() &&
+                                 plan_.trigger.type != TriggerType::message;
+    for (std::size_t i = 0; i + 1 < plan_.steps.size(); ++i)
+      for (PlannedAction& earlier : plan_.steps[i]) {
+        if (!earlier.call.connection) continue;
+        if (is_bare_message && is_update(earlier) && !earlier.source.limit &&
+            !offer_of(earlier.call).is_side_cache)
+          earlier.precedes_message = true;
+        if (earlier.call.connection == call.connection && earlier.call.key == call.key &&
+            reads_key(earlier.call) && kUnconditional.contains(call.function) &&
+            action.source.uses_result())
+          earlier.is_basis = action.rewrites = true;
+      }
   }
 
   // A result that is compared with a number is a number, and `{result}+{value}` extends a list.
@@ -240,9 +280,7 @@ class Planner {
     const std::string name = in_ticks(write.source.group);
     if (write.source.each)
       return need + in_ticks(handlers::format_action(write.source)) + " cannot have `each`";
-    const bool uses_result =
-        handlers::format_action(action.source).find("{result}") != std::string::npos;
-    if (uses_result && write.call.function != Function::put &&
+    if (action.source.uses_result() && write.call.function != Function::put &&
         write.call.function != Function::del && write.call.function != Function::create)
       return need +
              "the message cannot depend on that update's result. Subscribe to the changes of " +
@@ -308,6 +346,7 @@ class Planner {
   const core::Offer memory_{.operations = core::kStoreOperations};
   std::span<const core::Connection> connections_;
   Plan& plan_;
+  std::uint32_t action_count_ = 0;
 };
 
 std::string add_plan(const std::string& name, const std::string& text,

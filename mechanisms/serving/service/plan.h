@@ -34,6 +34,11 @@ struct PlannedAction {
   std::uint32_t shards = 0;  // If it scatters: over how many.
   handlers::Merge
       merge{};  // For a get. Unless the handler says, it follows from how the result is used.
+  std::uint32_t number = 0;  // Among the actions of its handler.
+  bool accumulates = false;  // Doing it twice counts twice.
+  // A write that depends on an earlier read of its key, and that read.
+  bool rewrites = false, is_basis = false;
+  bool precedes_message = false;  // It writes a row, whose message follows without an outbox.
   bool uses_outbox() const { return source.via == handlers::kOutbox; }
 };
 

@@ -2,6 +2,7 @@
 #include "mechanisms/interfaces/store/perform.h"
 #include "mechanisms/serving/operations.h"
 #include "mechanisms/serving/routing.h"
+#include "mechanisms/serving/service/action_facts.h"
 #include "mechanisms/serving/service/service.h"
 
 namespace serving {
@@ -45,6 +46,7 @@ void Service::begin_task(Step& step, Ticket ticket, std::size_t index,
   if (!action.call.forwards) request.operation = new_operation(step);
   if (!action.call.connection)
     return finish_task(step, ticket, index, execute_in_memory(step, request));
+  if (request.function == Function::call) report_call(step, open.run, index, request);
   add_outbox(step, open.run, request);
   if (settings_.propagate_trace) propagate_context(queue_.find(ticket)->request, request);
   else drop_context(request);
@@ -141,6 +143,7 @@ void Service::finish_handler(Step& step, Ticket ticket) {
       continue;
     }
     step.count(kCompensations);
+    report_undo(step, run);
     if (!settings_.propagate_trace) drop_context(undo.request);
     undo.request.operation = new_operation(step);
     outbox_.add(step, {.group = group, .request = std::move(undo.request)});

@@ -5,6 +5,7 @@
 
 #include "mechanisms/core/fingerprint.h"
 #include "mechanisms/serving/operations.h"
+#include "mechanisms/serving/service/action_facts.h"
 
 namespace serving {
 
@@ -191,8 +192,11 @@ void Service::on_own_reply(Step& step, const Reply& reply) {
   own_session_.join_positions(reply.session);
   const auto delivery = deliveries_.extract(reply.id);
   if (!delivery) {
-    std::erase_if(timer_runs_, [&](const auto& run) { return run.second == reply.id; });
-    if (reply.status == Status::ok) step.count(kTimerRuns);
+    const auto run = std::ranges::find_if(
+        timer_runs_, [&](const auto& entry) { return entry.second == reply.id; });
+    if (run == timer_runs_.end()) return;
+    if (reply.status == Status::ok) step.as(run->first, [&] { step.count(kTimerRuns); });
+    timer_runs_.erase(run);
     return;
   }
   message_time_ += step.now - delivery.mapped().since;
@@ -209,6 +213,7 @@ void Service::drain_results(Step& step) {
       if ((result->tag & Outbox::kTagBit) != 0) {
         outbox_.on_result(step, *result);
       } else if (auto outcome = calls_.on_result(call_context(step), *result)) {
+        report_reply(step, runs_.at(outcome->ticket).run, outcome->task, outcome->reply);
         finish_task(step, outcome->ticket, outcome->task, std::move(outcome->reply));
         advance(step, outcome->ticket);
       }

@@ -35,9 +35,10 @@ namespace serving {
 inline constexpr core::Metric kMessagesProcessed{
     "service_messages_total", core::Metric::Kind::counter, "messages",
     "Messages of topics whose handler has succeeded.", core::BetterDirection::higher};
-inline constexpr core::Metric kTimerRuns{"service_timer_runs_total", core::Metric::Kind::counter,
-                                         "runs",
-                                         "Runs of a timer's handler that reached their last step."};
+inline constexpr core::Metric kTimerRuns =
+    core::with_meaning(core::Metric::Meaning::finished_job,
+                       {"service_timer_runs_total", core::Metric::Kind::counter, "runs",
+                        "Runs of a timer's handler that reached their last step."});
 inline constexpr core::Metric kFallbacks{
     "service_fallbacks_total",
     core::Metric::Kind::counter,

@@ -1,0 +1,69 @@
+#include "mechanisms/serving/service/action_facts.h"
+
+#include "mechanisms/core/fingerprint.h"
+#include "mechanisms/interfaces/store/access.h"
+
+namespace serving {
+namespace {
+
+using FactType = core::ActionFact::Type;
+
+// Each delivery of a message is a new operation, so a message is known by its contents.
+std::uint64_t origin_of(const HandlerRun& run) {
+  const Request& request = run.request();
+  if (!run.handles_message() || request.trace == 0) return request.operation;
+  return core::fingerprint(
+      core::fingerprint(core::fingerprint(request.trace, request.endpoint), request.key),
+      request.value);
+}
+
+core::ActionFact make_fact(FactType type, const HandlerRun& run, const HandlerRun::Task& task) {
+  return {.type = type,
+          .trace = run.request().trace_id(),
+          .origin = origin_of(run),
+          .action =
+              core::fingerprint(std::uint64_t{task.action->number} << 32 | task.shard, task.item)};
+}
+
+// Of a transaction: the first that it writes.
+std::string affected_key(const Request& request) {
+  if (request.function == Function::statements)
+    for (const transactions::Access& access : transactions::parse_accesses(request.value))
+      if (access.writes()) return access.key;
+  return request.key;
+}
+
+}  // namespace
+
+void report_call(core::Step& step, const HandlerRun& run, std::size_t task, const Request& call) {
+  core::ActionFact fact = make_fact(FactType::called, run, run.task(task));
+  fact.call = call.operation;
+  step.report_action(std::move(fact));
+}
+
+void report_reply(core::Step& step, const HandlerRun& run, std::size_t task, const Reply& reply) {
+  const PlannedAction& action = *run.task(task).action;
+  const auto report = [&](FactType type) {
+    core::ActionFact fact = make_fact(type, run, run.task(task));
+    fact.run = core::fingerprint(0, run.holder());
+    fact.handler = run.request().endpoint.empty() ? handlers::kWrite : run.request().endpoint;
+    fact.store = action.source.group;
+    fact.key = affected_key(run.request_for(action.call, run.task(task).item));
+    if (type == FactType::read) fact.value = reply.value;
+    step.report_action(std::move(fact));
+  };
+  if (!reply.siblings.empty()) report(FactType::merged);
+  if (action.is_basis && is_answered(reply.status)) report(FactType::read);
+  if (reply.status != Status::ok) return;
+  if (action.accumulates) report(FactType::accumulated);
+  if (action.rewrites) report(FactType::rewritten);
+  if (action.precedes_message) report(FactType::unpublished);
+  if (action.call.function == Function::send && !action.uses_outbox())
+    step.report_action(make_fact(FactType::published, run, run.task(task)));
+}
+
+void report_undo(core::Step& step, const HandlerRun& run) {
+  step.report_action({.type = FactType::undone, .trace = run.request().trace_id()});
+}
+
+}  // namespace serving
