@@ -22,9 +22,9 @@
 
 namespace balancing {
 
-inline constexpr core::Metric kHealthChanges{
-    "health_check_changes_total", core::Metric::Kind::counter, "changes",
-    "Times a backend was marked down or up.", core::BetterDirection::lower};
+inline constexpr core::Metric kHealthChanges =
+    core::as_detection({"health_check_changes_total", core::Metric::Kind::counter, "changes",
+                        "Times a backend was marked down or up.", core::BetterDirection::lower});
 
 class HealthCheck {
  public:

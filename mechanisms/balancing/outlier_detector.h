@@ -22,8 +22,9 @@ namespace balancing {
 
 inline constexpr core::Metric kEjected{"outlier_ejections_active", core::Metric::Kind::gauge,
                                        "backends", "Backends currently ejected."};
-inline constexpr core::Metric kEjections{"outlier_ejections_total", core::Metric::Kind::counter,
-                                         "ejections", "Times a backend was ejected."};
+inline constexpr core::Metric kEjections =
+    core::as_detection({"outlier_ejections_total", core::Metric::Kind::counter, "ejections",
+                        "Times a backend was ejected."});
 
 class OutlierDetector {
  public:

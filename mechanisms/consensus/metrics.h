@@ -8,9 +8,9 @@ using Kind = core::Metric::Kind;
 inline constexpr core::Metric kElectionsWon{"consensus_leader_elections_total", Kind::counter,
                                             "elections", "Elections that this server won.",
                                             core::BetterDirection::lower};
-inline constexpr core::Metric kElectionsStarted{"consensus_elections_started_total", Kind::counter,
-                                                "elections", "Elections that this server started.",
-                                                core::BetterDirection::lower};
+inline constexpr core::Metric kElectionsStarted =
+    core::as_detection({"consensus_elections_started_total", Kind::counter, "elections",
+                        "Elections that this server started.", core::BetterDirection::lower});
 inline constexpr core::Metric kLeaderChanges{"consensus_leader_changes_total", Kind::counter, "",
                                              "Leader changes seen by this server.",
                                              core::BetterDirection::lower};

@@ -8,9 +8,10 @@ using Kind = core::Metric::Kind;
 using core::BetterDirection;
 inline constexpr core::Metric kSessions{"coordination_sessions", Kind::gauge, "sessions",
                                         "Open sessions."};
-inline constexpr core::Metric kExpired{
-    "coordination_sessions_expired_total", Kind::counter, "sessions",
-    "Sessions that this leader expired because their clients were silent.", BetterDirection::lower};
+inline constexpr core::Metric kExpired =
+    core::as_detection({"coordination_sessions_expired_total", Kind::counter, "sessions",
+                        "Sessions that this leader expired because their clients were silent.",
+                        BetterDirection::lower});
 inline constexpr core::Metric kWatches{"coordination_watches", Kind::gauge, "watches",
                                        "Watches set on this server."};
 inline constexpr core::Metric kEvents{"coordination_watch_events_total", Kind::counter, "events",

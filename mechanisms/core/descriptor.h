@@ -4,8 +4,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
+#include "mechanisms/core/design/remedy.h"
 #include "mechanisms/core/offer.h"
 #include "mechanisms/core/timing/costs.h"
 
@@ -34,6 +36,22 @@ struct LoadSettings {
   std::string_view active{};    // Whether it issues operations on its own.
   std::string_view rate{};      // How many per second; 0: at its own pace.
   std::string_view deadline{};  // How long it waits for an answer, if it ever gives up.
+};
+
+// How a trial makes a load generator send what it needs. What a kind cannot do stays empty.
+struct WorkloadControls {
+  std::string_view read_share{}, key_count{}, value_size{};  // The names of settings.
+  std::string_view weights{};  // The prefix of those that give each endpoint its share.
+  std::string_view more_writes{}, no_more_writes{};  // Admin commands.
+  // The rest are settings with their values: `think=10ms keys.count=2`.
+  std::string_view steady{};       // No bursts and no ramps.
+  std::string_view own_mix{};      // `read_share` counts, and no preset.
+  std::string_view connections{};  // For its connections: no user waits for another.
+  std::string_view traceable{};    // A read tells which write it has seen.
+  std::string_view uncached{};
+  std::array<std::string_view, 3> contention{};  // Ways for a few users to meet on a few keys.
+  std::string_view no_contention{};
+  std::string_view statements{}, transactions{};  // For a database, and for any other store.
 };
 
 // The names of the settings that, beside its machine, limit how many requests a node can serve.
@@ -87,6 +105,7 @@ struct Descriptor {
   std::array<KeyMetric, 2> key_metrics{};
   // These stay empty if they do not apply.
   LoadSettings load{};
+  WorkloadControls workload{};
   WorkerSettings workers{};
   ShardingRole sharding{};
 
@@ -116,6 +135,7 @@ struct Descriptor {
       false;  // Its disk has a store's data, so it can be encrypted as a store's is.
   bool reads_change_feed = false;  // Of the store that its line leads to.
   Costs costs{};
+  std::span<const Remedy> remedies{};
 
   // A line to it carries none of the caller's requests.
   constexpr bool is_auxiliary() const {

@@ -25,6 +25,7 @@ struct Metric {
     shed_request,   // Each sample is one request for which the node had no room or no time.
     lost_writes,    // A counter of writes that were acknowledged, and are gone.
     lock_wait,      // In ms, of a wait that this step has ended.
+    finished_job,   // A counter of the runs of a timer's handler that did all their steps.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
     answered_call,
     failed_call,
@@ -50,11 +51,17 @@ struct Metric {
   // If set, exports have a series for each part that samples it, with the part's name as this label.
   std::string_view part_label{};
   Meaning meaning = Meaning::none;
-  Resource resource{};  // For a utilization.
+  Resource resource{};           // For a utilization.
+  bool shows_detection = false;  // It changes when its node has noticed that another has failed.
 };
 
 constexpr Metric with_meaning(Metric::Meaning meaning, Metric metric) {
   metric.meaning = meaning;
+  return metric;
+}
+
+constexpr Metric as_detection(Metric metric) {
+  metric.shows_detection = true;
   return metric;
 }
 

@@ -1,9 +1,14 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kUsersRemedies{core::Remedy{.title = "Turn off the cache of {}",
+                                                        .cures = {core::Weakness::stale_reads},
+                                                        .order = core::Remedy::Order::late,
+                                                        .settings = "own.on=false"}};
 inline constexpr core::Descriptor kUsers{
     .name = "users",
     .title = "Users",
@@ -14,11 +19,33 @@ inline constexpr core::Descriptor kUsers{
     .common = true,
     .main_settings = {"rate", "deadline", "mix.reads", "keys.count", "keys.skew"},
     .load = {.active = "active", .rate = "rate", .deadline = "deadline"},
+    .workload =
+        {.read_share = "mix.reads",
+         .key_count = "keys.count",
+         .value_size = "value_bytes",
+         .weights = "request.",
+         .more_writes = "surge 100 put",
+         .no_more_writes = "surge off",
+         .steady = "arrive.burst_every=0 arrive.ramp_over=0",
+         .own_mix = "mix.mix=own",
+         .connections = "max_sessions=10000",
+         .traceable = "values=0 secret_values=false",
+         .uncached = "own.on=false",
+         .contention = {"keys.hot= keys.trace= sessions=5 think=10ms keys.count=2 mix.reads=0.6",
+                        "keys.hot= keys.trace= sessions=5 think=10ms keys.count=8 mix.reads=0.4 "
+                        "read_back=true",
+                        "keys.hot= keys.trace= sessions=3 think=5ms keys.count=4 mix.reads=0.7"},
+         .no_contention = "keys.count=1000 keys.skew=0 think=20ms",
+         .statements = "txn.lists=1 txn.transfers=0 txn.audits=0",
+         .transactions = "mix.transactions=1 keys.count=8"},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
     .library_defaults = "timeout=1h",  // The library retries until their deadline.
+    .remedies = kUsersRemedies,
 };
 
+inline constexpr std::array kProxyRemedies{remedies::kBalanceInTurn, remedies::kSpareNode,
+                                           remedies::kCheckHealth, remedies::kAddNodes};
 inline constexpr core::Descriptor kProxy{
     .name = "proxy",
     .title = "Load balancer",
@@ -33,8 +60,17 @@ inline constexpr core::Descriptor kProxy{
     .provides = {core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
+    .remedies = kProxyRemedies,
 };
 
+inline constexpr std::array kServiceRemedies{remedies::kBalanceInTurn,
+                                             remedies::kSpareNode,
+                                             remedies::kCheckHealth,
+                                             remedies::kAddNodes,
+                                             core::Remedy{.title = "Hedge slow calls to {}",
+                                                          .cures = {core::Weakness::slow_path},
+                                                          .callers = "hedge.on=true"},
+                                             remedies::kKeepDataInRaft};
 inline constexpr core::Descriptor kService{
     .name = "service",
     .title = "Service",
@@ -52,6 +88,7 @@ inline constexpr core::Descriptor kService{
              core::Interface::lock, core::Interface::membership, core::Interface::telemetry,
              core::Interface::identity},
     .takes_shards = true,
+    .remedies = kServiceRemedies,
 };
 
 }  // namespace descriptors

@@ -49,12 +49,11 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
   std::set<std::string> groups(cause.suspects.begin(), cause.suspects.end());
   groups.insert(cause.weakness.group);
   std::vector<Changes> alternatives;
-  for (const Remedy& remedy : handbook().remedies) {
-    if (std::ranges::count(remedy.cures, cause.weakness.type) == 0) continue;
+  for (const Remedy* remedy : remedies_for(design.system, cause.weakness.type)) {
     Design changed = design;
     Changes changes;
     for (const std::string& group : groups)
-      if (const Change change{&remedy, group, cause.growth}; !apply_change(change, changed).empty())
+      if (const Change change{remedy, group, cause.growth}; !apply_change(change, changed).empty())
         changes.push_back(change);
     if (!changes.empty()) alternatives.push_back(changes);
     if (alternatives.size() == kMaxAlternatives) break;
@@ -64,7 +63,7 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
 
 auto find_same(Changes& changes, const Change& change) {
   return std::ranges::find_if(changes, [&](const Change& other) {
-    return other.remedy == change.remedy && other.group == change.group;
+    return *other.remedy == *change.remedy && other.group == change.group;
   });
 }
 

@@ -3,12 +3,13 @@
 #include <cmath>
 #include <utility>
 
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace review {
 namespace {
@@ -181,7 +182,26 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
   return 0;
 }
 
+bool applies_to(const Remedy& remedy, const world::Kind& kind) {
+  return std::ranges::count(remedies::kForAnyGroup, remedy) > 0 ||
+         std::ranges::count(kind.descriptor.remedies, remedy) > 0;
+}
+
 }  // namespace
+
+std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakness weakness) {
+  std::vector<const Remedy*> found;
+  const auto consider = [&](const Remedy& remedy) {
+    const auto is_same = [&](const Remedy* known) { return *known == remedy; };
+    if (remedy.cures.contains(weakness) && std::ranges::none_of(found, is_same))
+      found.push_back(&remedy);
+  };
+  std::ranges::for_each(remedies::kForAnyGroup, consider);
+  for (const world::Group& group : system.groups)
+    std::ranges::for_each(group.kind->descriptor.remedies, consider);
+  std::ranges::stable_sort(found, {}, &Remedy::order);
+  return found;
+}
 
 std::string apply_change(const Change& change, Design& design) try {
   const Remedy& remedy = *change.remedy;
@@ -189,22 +209,23 @@ std::string apply_change(const Change& change, Design& design) try {
   const auto group = std::ranges::find(system.groups, change.group, &world::Group::name);
   if (group == system.groups.end() ||
       (remedy.action == Action::add_shards && group->kind->descriptor.takes_shards) ||
-      (!remedy.kinds.empty() && std::ranges::count(remedy.kinds, group->kind->name) == 0))
+      !applies_to(remedy, *group->kind))
     return "";
   if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";
   // A companion that is changed must be spelled out.
   const bool adds_spares = remedy.action == Action::spare || remedy.action == Action::replicate;
   if (!group->owner.empty() && adds_spares && group->shard_size() < remedy.nodes)
     group->place = system.find(std::exchange(group->owner, ""))->place;
-  change_settings(*group, remedy.settings);
+  apply_setting_list(*group, remedy.settings);
   for (world::Group& caller : system.groups)
-    change_settings(caller, remedy.callers, world::connection_prefix(change.group));
+    apply_setting_list(caller, remedy.callers, world::connection_prefix(change.group));
   world::remove_ignored_settings(system);
   const std::size_t number = act(change, design, system, *group);
   if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";
   design = with_system(design, system);
-  return strings::replace_all(strings::replace_all(remedy.title, "{n}", std::to_string(number)),
-                              "{}", wording::group(change.group));
+  return strings::replace_all(
+      strings::replace_all(std::string(remedy.title), "{n}", std::to_string(number)), "{}",
+      wording::group(change.group));
 } catch (const guide::BadLab&) {
   return "";
 }

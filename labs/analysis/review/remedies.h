@@ -1,9 +1,13 @@
-// Applies a remedy of the handbook to a design.
+// Applies a remedy to a design. Each kind declares its own: see mechanisms/core/design/remedy.h.
 #pragma once
 #include "labs/analysis/review/design.h"
-#include "labs/analysis/review/handbook.h"
 
 namespace review {
+
+using core::Remedy;
+
+// Those of any group and of the kinds of this system, each once, in the order in which to try them.
+std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakness weakness);
 
 struct Change {
   const Remedy* remedy = nullptr;

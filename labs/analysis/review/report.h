@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "labs/analysis/review/evidence.h"
+#include "mechanisms/core/design/remedy.h"
 
 namespace review {
 
@@ -93,46 +94,12 @@ struct Cost {
 
 // Why a requirement is missed, or a danger that no requirement covers.
 struct Weakness {
-  enum class Type : std::uint8_t {
-    bottleneck,
-    hot_spot,
-    backlog,
-    errors,
-    slow_path,
-    single_point,
-    slow_failover,
-    no_headroom,
-    one_zone,
-    one_region,
-    needs_quorum,
-    lost_writes,
-    stale_reads,
-    retry_storm,
-    needs_cache,
-    cascade,
-    double_failure,
-    too_much_data,
-    doubled_effect,
-    lost_update,
-    dual_write,
-    broken_rule
-  };
+  using Type = core::Weakness;
   Type type{};
   std::string group;  // Where it is.
   std::string sentence;
   Evidence run{};
 };
-constexpr auto names(Weakness::Type) {
-  return std::array<std::string_view, 22>{
-      "bottleneck",     "hot spot",       "backlog",
-      "errors",         "slow path",      "single point of failure",
-      "slow failover",  "no headroom",    "one zone",
-      "one region",     "needs a quorum", "lost writes",
-      "stale reads",    "retry storm",    "needs its cache",
-      "cascade",        "double failure", "too much data",
-      "doubled effect", "lost update",    "dual write",
-      "broken rule"};
-}
 
 // A change that was run.
 struct Fix {

@@ -1,9 +1,23 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kCacheRemedies{
+    remedies::kSpareNode,
+    remedies::kCheckHealth,
+    remedies::kAddNodes,
+    core::Remedy{.title = "Use the nearest node of {}",
+                 .cures = {core::Weakness::slow_path},
+                 .is_across_regions = true,
+                 .callers = "balance.policy=least_connections"},
+    core::Remedy{.title = "Remove {}",
+                 .cures = {core::Weakness::stale_reads, core::Weakness::lost_writes},
+                 .order = core::Remedy::Order::late,
+                 .action = core::Remedy::Action::remove},
+    remedies::kKeepDataInRaft};
 inline constexpr core::Descriptor kCache{
     .name = "cache",
     .title = "Cache",
@@ -24,6 +38,7 @@ inline constexpr core::Descriptor kCache{
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::membership},
     .operations = core::kAtomicOperations,
     .connection_defaults = "balance.policy=bounded_hash balance.bound=100",
+    .remedies = kCacheRemedies,
 };
 
 }  // namespace descriptors

@@ -40,9 +40,9 @@ namespace pbft {
 using namespace consensus::metrics;
 
 inline constexpr core::Metric kView{"consensus_view", Kind::gauge, "", "The current view."};
-inline constexpr core::Metric kViewChanges{"consensus_view_changes_total", Kind::counter, "",
-                                           "View changes that this replica requested.",
-                                           core::BetterDirection::lower};
+inline constexpr core::Metric kViewChanges =
+    core::as_detection({"consensus_view_changes_total", Kind::counter, "",
+                        "View changes that this replica requested.", core::BetterDirection::lower});
 
 enum class TimerKind : std::uint8_t {
   patience,  // A request or a new view is pending, and there is no progress.

@@ -1,9 +1,12 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kRaftRemedies{remedies::kBecomeRegional, remedies::kShortElections,
+                                          remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kRaft{
     .name = "raft",
     .title = "Raft cluster",
@@ -25,8 +28,11 @@ inline constexpr core::Descriptor kRaft{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .costs = core::kConsensusCosts,
+    .remedies = kRaftRemedies,
 };
 
+inline constexpr std::array kPaxosRemedies{remedies::kBecomeRegional, remedies::kShortElections,
+                                           remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kPaxos{
     .name = "paxos",
     .title = "Paxos cluster",
@@ -48,6 +54,7 @@ inline constexpr core::Descriptor kPaxos{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .costs = core::kConsensusCosts,
+    .remedies = kPaxosRemedies,
 };
 
 }  // namespace descriptors

@@ -6,8 +6,9 @@ namespace election {
 
 using Kind = core::Metric::Kind;
 using core::BetterDirection;
-inline constexpr core::Metric kStarted{"election_started_total", Kind::counter, "elections",
-                                       "Elections that this node started.", BetterDirection::lower};
+inline constexpr core::Metric kStarted =
+    core::as_detection({"election_started_total", Kind::counter, "elections",
+                        "Elections that this node started.", BetterDirection::lower});
 inline constexpr core::Metric kWon{"election_won_total", Kind::counter, "elections",
                                    "How often this node became the leader."};
 inline constexpr core::Metric kMessages{

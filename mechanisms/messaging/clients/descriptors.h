@@ -12,6 +12,7 @@ inline constexpr core::Descriptor kProducer{
     .purpose = core::NodeCategory::messaging,
     .main_settings = {"rate", "acks", "idempotent", "batch"},
     .load = {.active = "active", .rate = "rate"},
+    .workload = {.value_size = "value_bytes"},
 };
 
 inline constexpr core::Descriptor kConsumer{

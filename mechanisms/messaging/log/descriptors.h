@@ -1,9 +1,14 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kBrokerRemedies{
+    core::Remedy{.title = "Let messages to {} wait for all replicas",
+                 .cures = {core::Weakness::lost_writes},
+                 .callers = "acks=all"}};
 inline constexpr core::Descriptor kBroker{
     .name = "broker",
     .title = "Log brokers",
@@ -25,6 +30,7 @@ inline constexpr core::Descriptor kBroker{
     .properties = {core::Property::durable, core::Property::available},
     .companion = {.kind = "controller"},
     .costs = core::kBrokerCosts,
+    .remedies = kBrokerRemedies,
 };
 
 inline constexpr core::Descriptor kController{

@@ -49,8 +49,8 @@ inline constexpr core::Metric kDropped{
 inline constexpr core::Metric kCompacted{"log_compacted_total", Kind::counter, "records",
                                          "Records removed because a later one has the same key."};
 
-inline constexpr core::Metric kElections{"controller_elections_total", Kind::counter, "",
-                                         "New leaders of partitions."};
+inline constexpr core::Metric kElections = core::as_detection(
+    {"controller_elections_total", Kind::counter, "", "New leaders of partitions."});
 inline constexpr core::Metric kUnclean{"controller_unclean_elections_total", Kind::counter, "",
                                        "New leaders that were not in sync.",
                                        core::BetterDirection::lower};

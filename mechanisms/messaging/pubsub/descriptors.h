@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kTopicBrokerRemedies{remedies::kBecomeLog};
 inline constexpr core::Descriptor kTopicBroker{
     .name = "topic-broker",
     .title = "Topic broker",
@@ -19,6 +21,7 @@ inline constexpr core::Descriptor kTopicBroker{
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .costs = core::kBrokerCosts,
+    .remedies = kTopicBrokerRemedies,
 };
 
 }  // namespace descriptors

@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kQueueRemedies{remedies::kReplicate, remedies::kBecomeLog};
 inline constexpr core::Descriptor kQueue{
     .name = "queue",
     .title = "Work queue",
@@ -22,6 +24,7 @@ inline constexpr core::Descriptor kQueue{
     .operations = {core::Function::send},
     .properties = {core::Property::durable},
     .costs = core::kBrokerCosts,
+    .remedies = kQueueRemedies,
 };
 
 }  // namespace descriptors

@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kCellRouterRemedies{remedies::kAddNodes};
 inline constexpr core::Descriptor kCellRouter{
     .name = "cell-router",
     .title = "Cell router",
@@ -17,6 +19,7 @@ inline constexpr core::Descriptor kCellRouter{
     .provides = {core::Interface::endpoint},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::identity},
     .routes_to_cells = true,
+    .remedies = kCellRouterRemedies,
 };
 
 }  // namespace descriptors

@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kChordRemedies{remedies::kBecomeRaft};
 inline constexpr core::Descriptor kChord{
     .name = "chord",
     .title = "Chord ring",
@@ -21,6 +23,7 @@ inline constexpr core::Descriptor kChord{
     .why_no_outbox = "it has no transactions, and a later write silently replaces an earlier one",
     .properties = {core::Property::available},
     .connection_defaults = "health_checks=true retry.attempts=2 pool.panic=0",
+    .remedies = kChordRemedies,
 };
 
 }  // namespace descriptors

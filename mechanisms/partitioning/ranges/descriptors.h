@@ -1,9 +1,12 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kRangesRemedies{remedies::kBecomeRegional,
+                                            remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kRanges{
     .name = "ranges",
     .title = "Store with many ranges",
@@ -26,6 +29,7 @@ inline constexpr core::Descriptor kRanges{
     .connection_defaults = "route=table retry.attempts=5",
     .has_routing_table = true,
     .copies_setting = "copies",
+    .remedies = kRangesRemedies,
 };
 
 }  // namespace descriptors

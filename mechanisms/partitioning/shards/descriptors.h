@@ -1,9 +1,21 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kShardRemedies{core::Remedy{.title = "Turn {} into replicated ranges",
+                                                        .cures = {core::Weakness::single_point},
+                                                        .order = core::Remedy::Order::first,
+                                                        .action = core::Remedy::Action::become,
+                                                        .kind = "ranges",
+                                                        .nodes = 3},
+                                           remedies::kAddNodes, remedies::kReadNearest,
+                                           core::Remedy{.title = "Read from the owners in {}",
+                                                        .cures = {core::Weakness::stale_reads},
+                                                        .callers = "read_from=owner"},
+                                           remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kShard{
     .name = "shard",
     .title = "Sharded store",
@@ -25,6 +37,7 @@ inline constexpr core::Descriptor kShard{
     .connection_defaults = "route=table retry.attempts=5",
     .has_routing_table = true,
     .companion = {.kind = "placement"},
+    .remedies = kShardRemedies,
 };
 
 inline constexpr core::Descriptor kPlacement{

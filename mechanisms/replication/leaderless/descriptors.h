@@ -1,9 +1,24 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kDynamoRemedies{
+    remedies::kAddNodes,
+    core::Remedy{.title = "Use local quorums in {}",
+                 .cures = {core::Weakness::slow_path},
+                 .settings = "quorum=local"},
+    core::Remedy{.title = "Read before each write to {}, to find a live node",
+                 .cures = {core::Weakness::single_point},
+                 .callers = "read_first=true"},
+    core::Remedy{.title = "Use strict majorities in {}",
+                 .cures = {core::Weakness::lost_writes, core::Weakness::stale_reads,
+                           core::Weakness::single_point},
+                 .settings = "n=3 r=2 w=2 quorum=strict"},
+    remedies::kBecomeRaft,
+    remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kDynamo{
     .name = "dynamo",
     .title = "Dynamo cluster",
@@ -29,6 +44,7 @@ inline constexpr core::Descriptor kDynamo{
     .copies_setting = "n",
     // Not measured. A change is only appended, so it costs less than in a database.
     .costs = {.request = core::kDatabaseCosts.request, .change = core::kConsensusCosts.change},
+    .remedies = kDynamoRemedies,
 };
 
 }  // namespace descriptors

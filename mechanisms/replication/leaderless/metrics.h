@@ -25,9 +25,9 @@ inline constexpr core::Metric kSiblings{
     "Values beyond the first per key, summed over all keys on this node."};
 inline constexpr core::Metric kHints{"hints", Kind::gauge, "hints",
                                      "Keys that this node holds as hints for other nodes."};
-inline constexpr core::Metric kHintsCreated{
-    "hints_created_total", Kind::counter, "hints",
-    "Writes that this node received as hints for other nodes."};
+inline constexpr core::Metric kHintsCreated =
+    core::as_detection({"hints_created_total", Kind::counter, "hints",
+                        "Writes that this node received as hints for other nodes."});
 inline constexpr core::Metric kHintsDelivered{"hints_delivered_total", Kind::counter, "hints",
                                               "Hints delivered to their target nodes."};
 inline constexpr core::Metric kHintsExpired{"hints_expired_total", Kind::counter, "hints",

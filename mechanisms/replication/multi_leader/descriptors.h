@@ -1,9 +1,16 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kMultiLeaderRemedies{
+    core::Remedy{.title = "Keep sessions with {}",
+                 .cures = {core::Weakness::stale_reads},
+                 .settings = "causal=true",
+                 .callers = "session=all"},
+    remedies::kBecomeRaft};
 inline constexpr core::Descriptor kMultiLeader{
     .name = "multi-leader",
     .title = "Multi-leader store",
@@ -26,6 +33,7 @@ inline constexpr core::Descriptor kMultiLeader{
         core::Operations{core::Function::add, core::Function::insert, core::Function::scan},
     .properties = {core::Property::durable, core::Property::available},
     .costs = core::kDatabaseCosts,
+    .remedies = kMultiLeaderRemedies,
 };
 
 }  // namespace descriptors

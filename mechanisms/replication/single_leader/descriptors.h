@@ -1,9 +1,25 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kReplicaRemedies{
+    remedies::kReadNearest,
+    remedies::kBecomeRegional,
+    core::Remedy{.title = "Let writes to {} wait for one replica",
+                 .cures = {core::Weakness::lost_writes, core::Weakness::stale_reads,
+                           core::Weakness::single_point},
+                 .settings = "mode=semi_sync on_timeout=wait"},
+    core::Remedy{.title = "Read from {} with a token",
+                 .cures = {core::Weakness::stale_reads},
+                 .callers = "session=token"},
+    core::Remedy{.title = "Read from the primary of {}",
+                 .cures = {core::Weakness::stale_reads},
+                 .callers = "read_from=primary"},
+    remedies::kBecomeRaft,
+    remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kReplica{
     .name = "replica",
     .title = "Primary and replicas",
@@ -24,8 +40,13 @@ inline constexpr core::Descriptor kReplica{
     .properties = {core::Property::available},
     .companion = {.kind = "monitor", .optional = true},
     .costs = core::kDatabaseCosts,
+    .remedies = kReplicaRemedies,
 };
 
+inline constexpr std::array kMonitorRemedies{
+    core::Remedy{.title = "Let {} ask two nodes before it promotes one",
+                 .cures = {core::Weakness::stale_reads},
+                 .settings = "quorum=2"}};
 inline constexpr core::Descriptor kMonitor{
     .name = "monitor",
     .title = "Failover monitor",
@@ -34,6 +55,7 @@ inline constexpr core::Descriptor kMonitor{
     .purpose = core::NodeCategory::coordination,
     .usual_role = "follower",
     .main_settings = {"interval", "threshold", "quorum", "lease"},
+    .remedies = kMonitorRemedies,
 };
 
 }  // namespace descriptors

@@ -96,9 +96,9 @@ inline constexpr core::Metric kHeldBack{
     "failover_held_back_total", Kind::counter, "",
     "Failovers that were not started because replicas could still reach the primary.",
     core::BetterDirection::lower};
-inline constexpr core::Metric kFailovers{"failover_total", Kind::counter, "",
-                                         "Promotions that this monitor ordered.",
-                                         core::BetterDirection::lower};
+inline constexpr core::Metric kFailovers =
+    core::as_detection({"failover_total", Kind::counter, "",
+                        "Promotions that this monitor ordered.", core::BetterDirection::lower});
 inline constexpr core::Metric kSwitchovers{
     "switchover_total", Kind::counter, "",
     "Planned promotions, in which the old primary waited for the new one to catch up."};

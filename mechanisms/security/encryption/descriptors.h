@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kKeyServiceRemedies{remedies::kReplicate};
 inline constexpr core::Descriptor kKeyService{
     .name = "key-service",
     .title = "Key service",
@@ -15,6 +17,7 @@ inline constexpr core::Descriptor kKeyService{
                    "A master key is destroyed only when no data key needs it"},
     .usual_role = "keeper",
     .keeps_master_keys = true,
+    .remedies = kKeyServiceRemedies,
 };
 
 }  // namespace descriptors

@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kAuthServerRemedies{remedies::kReplicate};
 inline constexpr core::Descriptor kAuthServer{
     .name = "auth-server",
     .title = "Authorization server",
@@ -17,6 +19,7 @@ inline constexpr core::Descriptor kAuthServer{
     .usual_role = "issuer",
     .main_settings = {"token_lifetime", "rotate_refresh", "algorithm"},
     .provides = {core::Interface::identity},
+    .remedies = kAuthServerRemedies,
 };
 
 }  // namespace descriptors

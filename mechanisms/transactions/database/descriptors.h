@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kDatabaseRemedies{remedies::kReplicate, remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kDatabase{
     .name = "database",
     .title = "Database",
@@ -23,6 +25,7 @@ inline constexpr core::Descriptor kDatabase{
     .operations = core::kStoreOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},
     .costs = core::kDatabaseCosts,
+    .remedies = kDatabaseRemedies,
 };
 
 }  // namespace descriptors

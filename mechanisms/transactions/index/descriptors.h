@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kTableRemedies{remedies::kReplicate};
 inline constexpr core::Descriptor kTable{
     .name = "table",
     .title = "Indexed table",
@@ -24,6 +26,7 @@ inline constexpr core::Descriptor kTable{
                    core::Function::find},
     .properties = {core::Property::linearizable, core::Property::durable},
     .costs = core::kDatabaseCosts,
+    .remedies = kTableRemedies,
 };
 
 }  // namespace descriptors

@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kSagaRemedies{remedies::kReplicate};
 inline constexpr core::Descriptor kSaga{
     .name = "saga",
     .title = "Services with sagas",
@@ -23,6 +25,7 @@ inline constexpr core::Descriptor kSaga{
     .operations = {core::Function::statements},
     .properties = {core::Property::durable},
     .costs = core::kDatabaseCosts,
+    .remedies = kSagaRemedies,
 };
 
 }  // namespace descriptors

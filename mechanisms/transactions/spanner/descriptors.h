@@ -1,9 +1,11 @@
 // The kinds of nodes in this folder.
 #pragma once
 #include "mechanisms/core/descriptor.h"
+#include "mechanisms/core/design/remedies.h"
 
 namespace descriptors {
 
+inline constexpr std::array kSpannerRemedies{remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kSpanner{
     .name = "spanner",
     .title = "Spanner database",
@@ -30,6 +32,7 @@ inline constexpr core::Descriptor kSpanner{
     .companion = {.kind = "ntp", .is_called = true},
     .copies_setting = "copies",
     .costs = core::kConsensusCosts,
+    .remedies = kSpannerRemedies,
 };
 
 }  // namespace descriptors

@@ -1,12 +1,12 @@
 #include <atomic>
 #include <regex>
 
-#include "labs/analysis/review/handbook.h"
 #include "labs/analysis/review/runs/experiment.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/recipe.h"
 #include "labs/guide/runner.h"
+#include "mechanisms/core/design/remedies.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -118,9 +118,9 @@ TEST(Review, WhatACancelledOneHasNotMeasuredIsNotMet) {
 
 TEST(Review, WritesThatItCannotSeeAreNotCalledSafe) {
   const Report report = quick_review(design_of(
-      R"(group = [{ kind = "users", to = ["service"] }, { kind = "service", count = 2, on.save = ["memory.put"] }])",
+      R"(group = [{ kind = "users", to = ["service"] }, { kind = "service", count = 2, on.save = ["memory.put"], on.view = ["memory.get"] }])",
       {{"load", "150/s"}, {"consistency", "causal"}, {"survive", "one node"}}));
-  EXPECT_EQ(report.count(Status::not_measured), 2u) << summary_of(report);
+  EXPECT_EQ(report.count(Status::missed), 2u) << summary_of(report);
 }
 
 TEST(Review, AFailoverCountsEvenIfUsersWaitItOut) {
@@ -151,7 +151,7 @@ TEST(Review, ASystemWithoutUsersIsRefused) {
                guide::BadLab);
 }
 
-TEST(Review, TheHandbookNamesOnlyWhatExists) {
+TEST(Review, DescriptorsNameOnlyWhatExists) {
   std::set<std::string> known{""};
   catalog::load_new_families();
   for (const world::Kind* kind : catalog::kinds()) {
@@ -160,23 +160,21 @@ TEST(Review, TheHandbookNamesOnlyWhatExists) {
                              &(kind->library ? kind->library : kind)->settings})
       for (const core::SettingInfo& setting : *list) known.insert(setting.name);
   }
-  const auto& [metrics, users, remedies] = handbook();
-  std::vector<core::SettingValues> settings = users.contention;
-  settings.insert(settings.end(),
-                  {users.steady, users.own_mix, users.connections, users.traceable, users.uncached,
-                   users.no_contention, users.statements, users.transactions});
-  std::vector<std::vector<std::string>> names{
-      {users.read_share, users.key_count, users.value_size}};
-  for (const Remedy& remedy : remedies) {
-    settings.insert(settings.end(), {remedy.settings, remedy.callers});
-    names.insert(names.end(), {remedy.kinds, {remedy.kind}});
+  std::vector<std::string_view> lists;
+  std::vector<core::Remedy> all(remedies::kForAnyGroup.begin(), remedies::kForAnyGroup.end());
+  for (const world::Kind* kind : catalog::kinds()) {
+    const core::WorkloadControls& users = kind->descriptor.workload;
+    lists.insert(lists.end(), users.contention.begin(), users.contention.end());
+    lists.insert(lists.end(), {users.read_share, users.key_count, users.value_size, users.steady,
+                               users.own_mix, users.connections, users.traceable, users.uncached,
+                               users.no_contention, users.statements, users.transactions});
+    std::ranges::copy(kind->descriptor.remedies, std::back_inserter(all));
   }
-  for (const core::SettingValues& list : settings)
-    for (const auto& [name, value] : list) EXPECT_TRUE(known.contains(name)) << name;
-  for (const auto& list : names)
-    for (const std::string& name : list) EXPECT_TRUE(known.contains(name)) << name;
-  for (const std::string& name : metrics.detection)
-    EXPECT_NE(catalog::find_metric(name), nullptr) << name;
+  for (const core::Remedy& remedy : all)
+    lists.insert(lists.end(), {remedy.settings, remedy.callers, remedy.kind});
+  for (const std::string_view list : lists)
+    for (const std::string_view word : strings::split(list, ' '))
+      EXPECT_TRUE(known.contains(std::string(word.substr(0, word.find('='))))) << word;
 }
 
 struct Miss {

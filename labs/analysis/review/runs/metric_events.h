@@ -1,0 +1,31 @@
+// When nodes have reported certain metrics, such as those that show that a failure was noticed.
+#pragma once
+#include <functional>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "labs/engine/record/event.h"
+#include "labs/engine/world/system.h"
+
+namespace review {
+
+class MetricEvents : public record::Listener {
+ public:
+  MetricEvents(const world::System& system, bool (*is_wanted)(const core::Metric&));
+
+  void on_name(record::NameId id, std::string_view name) override;
+  void on_event(const record::Event& event, core::BytesView body) override;
+
+  // `part`: of the node, if it matters.
+  std::optional<core::Time> first_after(core::Time at,
+                                        const std::function<bool(core::NodeId)>& counts,
+                                        std::string_view part = {}) const;
+
+ private:
+  std::set<std::string_view> names_;
+  std::vector<std::optional<std::string>> parts_;  // By name. Nullopt: it is not wanted.
+  std::vector<record::Event> events_;
+};
+
+}  // namespace review
