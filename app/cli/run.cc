@@ -313,6 +313,8 @@ int print_attempt(const guide::Challenge& challenge, std::uint64_t seed,
 int execute_lab(const RunArguments& given) {
   RunArguments a = given;
   guide::Lab lab = catalog::load_lab(a.lab);
+  if (!lab.rules_error.empty())
+    std::cerr << "faultline: the rules are not checked. " << escape_text(lab.rules_error) << "\n";
   const std::uint64_t seed = a.has_seed ? a.seed : lab.seed;
   if (lab.is_incident() && a.challenge == 0 && a.gateways.empty()) a.challenge = 1;
   const guide::Challenge* const challenge = find_challenge(lab, a.challenge);

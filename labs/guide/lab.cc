@@ -7,6 +7,7 @@
 #include "labs/guide/condition_names.h"
 #include "labs/guide/markdown.h"
 #include "labs/guide/playbook.h"
+#include "labs/guide/requirements/rules.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -54,7 +55,15 @@ struct ParseState {
   StepPhase moment{};
   bool has_lab = false, has_system = false;
   int without_line = 0;
+  std::vector<world::Rule> rules{};  // They may come before their system.
 };
+
+// A mistake in them must not keep a person from opening the design to mend it.
+void parse_lab_rules(std::string_view text, int first_line, ParseState& reading) try {
+  reading.rules = read_rules(text, first_line);
+} catch (const BadLab& bad) {
+  reading.lab.rules_error = bad.what();
+}
 
 void parse_lab_metadata(std::string_view text, int first_line, ParseState& reading) {
   if (std::exchange(reading.has_lab, true))
@@ -273,8 +282,8 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
     step.hint += (step.hint.empty() ? "" : "\n") + std::string(strings::trim(block.text));
     return;
   }
-  // A review reads these: labs/analysis/review/design.h.
-  if (block.info == "requirements" || block.info == "assumptions") return;
+  if (block.info == "requirements") return parse_lab_rules(block.text, block.first_line, reading);
+  if (block.info == "assumptions") return;  // Of a review: labs/analysis/review/design.h.
   // Any other block is prose: code that the page shows.
   std::vector<std::string> settings = in_lab;
   settings.insert(settings.end(), in_step.begin(), in_step.end());
@@ -437,6 +446,7 @@ Retention retention_for(const Lab& lab, const Challenge* challenge) {
 
 Lab read_lab(std::string name, std::string_view text, const KindResolver& kinds) {
   ParseState reading = parse_lab(std::move(name), text, &kinds);
+  reading.lab.system.rules = reading.rules;
   validate_without_list(reading);
   validate_any_groups(reading.lab);
   for (const Challenge& challenge : reading.lab.challenges) check_challenge(reading.lab, challenge);

@@ -79,6 +79,7 @@ struct Lab {
   std::vector<std::string> without;
   bool loopback = false;  // Also tested over real sockets.
   world::System system;
+  std::string rules_error;  // Why the business rules of its `requirements` block cannot be read.
   std::vector<LabStep> steps;
   std::vector<Challenge> challenges;
 

@@ -1,7 +1,6 @@
 #include "labs/analysis/review/requirements.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include "labs/text/format.h"
@@ -11,131 +10,7 @@
 namespace review {
 namespace {
 
-// Reads the text of one requirement from left to right.
-class Phrase {
- public:
-  struct Unit {
-    std::string_view spellings;
-    double factor;
-  };
-
-  Phrase(const RequirementField& field, std::string_view text)
-      : field_(field), rest_(strings::to_lower(text)) {
-    if (rest_.ends_with('.')) rest_.pop_back();
-    skip(0);
-  }
-
-  [[noreturn]] void refuse(const std::string& why) const {
-    std::vector<std::string> examples;
-    for (const std::string_view example : field_.examples)
-      examples.push_back("\"" + std::string(example) + "\"");
-    throw BadRequirement(std::string(field_.key), std::string(field_.title) + ": " + why +
-                                                      ". Write, for example, " +
-                                                      strings::join_list(examples, "or") + ".");
-  }
-  [[noreturn]] void expected(const std::string& what) const {
-    refuse("expected " + what + (at_end() ? "" : ", not \"" + strings::truncate(rest_, 40) + "\""));
-  }
-  bool at_end() const { return rest_.empty(); }
-
-  // The first of these, separated by `|`, that comes next as whole words.
-  bool take(std::string_view spellings) {
-    const auto is_letter = [](char c) { return c >= 'a' && c <= 'z'; };
-    for (const std::string_view words : strings::split(spellings, '|')) {
-      if (!rest_.starts_with(words) || (is_letter(words.back()) && is_letter(rest_[words.size()])))
-        continue;
-      skip(words.size());
-      return true;
-    }
-    return false;
-  }
-
-  // Skips any of these, in any order.
-  void skip_words(std::string_view spellings) {
-    while (take(spellings)) {}
-  }
-  // Of an endpoint, a group or some keys. Empty if something else comes next.
-  std::string name() {
-    if ((rest_[0] < 'a' || rest_[0] > 'z') && rest_[0] != '{' && rest_[0] != '*') return "";
-    std::string word = rest_.substr(0, rest_.find_first_of(" <>`;,"));
-    skip(word.size());
-    return word;
-  }
-
-  // `2,000`, `99.9`, `50k`
-  double number() {
-    const auto digits_at = [&](std::size_t at) {
-      return std::min(rest_.find_first_not_of("0123456789", at), rest_.size()) - at;
-    };
-    for (std::size_t end = digits_at(0); end > 0 && rest_[end] == ',' && digits_at(end + 1) == 3;
-         end += 3)
-      rest_.erase(end, 1);
-    double value = 0;
-    const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
-    if (digits_at(0) == 0 || error != std::errc() || value > 1e15) expected("a number");
-    skip(static_cast<std::size_t>(end - rest_.data()));
-    return value * (take("k|thousand")   ? 1e3
-                    : take("m|million")  ? 1e6
-                    : take("billion|bn") ? 1e9
-                                         : 1);
-  }
-  double unit(std::initializer_list<Unit> units, const std::string& what) {
-    for (const Unit& known : units)
-      if (take(known.spellings)) return known.factor;
-    expected(what);
-  }
-  // With the spellings of each enumerator, in their order.
-  template <class Enum>
-  Enum choice(const std::array<std::string_view, names(Enum{}).size()>& spellings,
-              const std::string& what) {
-    for (std::size_t i = 0; i < spellings.size(); ++i)
-      if (take(spellings[i])) return static_cast<Enum>(i);
-    expected(what);
-  }
-  double per_second() {
-    take(
-        "requests|request|reqs|req|ops|operations|queries|transactions|calls|orders|messages|"
-        "events");
-    if (take("rps|qps|tps")) return 1;
-    if (take("rpm")) return 1 / 60.0;
-    if (take("daily")) return 1 / 86400.0;
-    if (!take("/|per|an|a")) expected("a unit such as /s");
-    return unit({{"s|sec|second", 1},
-                 {"min|minute", 1 / 60.0},
-                 {"h|hr|hour", 1 / 3600.0},
-                 {"day|d", 1 / 86400.0},
-                 {"week", 1 / (7 * 86400.0)},
-                 {"month", 1 / (730 * 3600.0)}},
-                "a unit such as /s");
-  }
-  core::Duration duration() {
-    double seconds = number();
-    seconds *= unit({{"us|\u00b5s", 1e-6},
-                     {"ms|milliseconds", 1e-3},
-                     {"s|sec|secs|second|seconds", 1},
-                     {"min|minute|minutes", 60}},
-                    "a time in ms or s");
-    if (seconds > 600) refuse("the time can be at most 10 minutes");
-    return std::chrono::round<core::Duration>(std::chrono::duration<double>(seconds));
-  }
-  bool has_duration_next() const try {
-    Phrase(*this).duration();
-    return true;
-  } catch (const BadRequirement&) {
-    return false;
-  }
-  double percentage() {
-    const double value = number();
-    if (!take("%|percent|th percentile")) expected("a share in %");
-    return value / 100;
-  }
-
- private:
-  void skip(std::size_t bytes) { rest_.erase(0, rest_.find_first_not_of(" \t,;:()`", bytes)); }
-
-  const RequirementField& field_;
-  std::string rest_;
-};
+using guide::Phrase;
 
 constexpr std::string_view kAbout = "about|around|roughly|~";
 constexpr std::string_view kAtMost =
@@ -234,66 +109,7 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   if (!survival.may_lose_writes) phrase.take("without data loss|with no data loss|no data loss");
 }
 
-std::int64_t parse_amount(Phrase& phrase) {
-  const int sign = phrase.take("-") ? -1 : 1;
-  const double amount = phrase.number();
-  if (amount != std::floor(amount) || amount > 1e12)
-    phrase.refuse("a store counts in whole numbers, up to a trillion");
-  return sign * static_cast<std::int64_t>(amount);
-}
-
-// `sold`, `sold:*` and `sold:{key}` are all prefixes.
-check::Rule rule_about(const Phrase& phrase, const std::string& keys, check::Rule rule) {
-  if (keys.empty()) phrase.expected("the keys that the rule is about");
-  rule.prefix = keys.substr(0, keys.find_first_of("*{"));
-  rule.is_per_key = rule.type == check::Rule::Type::exactly_once && keys == rule.prefix + "{key}";
-  return rule;
-}
-
-void parse_rule(Phrase& phrase, Requirements& into) {
-  using Form = check::Rule::Type;
-  const auto add = [&](const std::string& keys, const check::Rule& rule) {
-    into.rules.push_back(rule_about(phrase, keys, rule));
-  };
-  const auto take_bound = [&]() -> std::optional<Form> {
-    if (phrase.take("at most|no more than|never above|<=")) return Form::at_most;
-    if (phrase.take("at least|never below|>=")) return Form::at_least;
-    return std::nullopt;
-  };
-  phrase.skip_words("and|the|each|every");
-  if (phrase.take("sum of|total of")) {
-    add(phrase.name(), {.type = Form::constant_sum});
-    if (!phrase.take("is constant|stays constant|stays the same|never changes"))
-      phrase.expected("\"is constant\"");
-    return;
-  }
-  if (const auto type = take_bound()) {
-    const std::int64_t amount = parse_amount(phrase);
-    return add(phrase.name(), {.type = *type, .amount = amount});
-  }
-  const std::string subject = phrase.name();
-  phrase.take("is|stays|request");
-  if (phrase.take("never negative")) return add(subject, {.type = Form::at_least});
-  if (phrase.take("adds")) {
-    const std::int64_t amount = parse_amount(phrase);
-    if (amount == 0) phrase.refuse("adding 0 has no effect to count");
-    phrase.take("to");
-    add(phrase.name(), {.type = Form::exactly_once, .amount = amount, .endpoint = subject});
-    phrase.take("exactly once|once");
-    return;
-  }
-  const auto type = take_bound();
-  if (!type) phrase.expected("\"at most\", \"at least\" or \"adds\"");
-  if (type != Form::at_most || !phrase.has_duration_next())
-    return add(subject, {.type = *type, .amount = parse_amount(phrase)});
-  if (!into.max_lags.emplace(subject, phrase.duration()).second)
-    phrase.refuse("a subscriber can have only one limit");
-  phrase.take("behind");
-}
-
-void parse_rules(Phrase& phrase, Requirements& into) {
-  while (!phrase.at_end()) parse_rule(phrase, into);
-}
+void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }
 
 void parse_budget(Phrase& phrase, Requirements& into) {
   phrase.take(kAbout);
@@ -375,10 +191,7 @@ std::span<const RequirementField> requirement_fields() {
        {"the loss of one zone", "a restart", "the loss of one node, within 5 s",
         "the loss of one node, without errors", "the loss of one region, may lose writes",
         "two nodes", "any partition"}},
-      {"rules",
-       "Business rules",
-       {"at most 10 sold", "balance:* is never negative", "the sum of balance:* is constant",
-        "each pay adds 1 to charged:{key}", "mail is at most 5 s behind"}},
+      guide::rules_field(),
       {"budget", "Budget", {"$6,000 a month"}},
       {"users", "Users are in", {"Virginia and Ireland", "us-east-1"}},
       {"data", "Data", {"500 GB"}},

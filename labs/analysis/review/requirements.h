@@ -17,16 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "labs/analysis/check/effects/rule.h"
-#include "labs/guide/system_toml.h"
+#include "labs/guide/requirements/rules.h"
 
 namespace review {
 
-// The message says what to write.
-struct BadRequirement : guide::BadLab {
-  BadRequirement(std::string name, const std::string& why) : BadLab(why), key(std::move(name)) {}
-  std::string key;
-};
+using guide::BadRequirement;
+using guide::RequirementField;
 
 enum class Consistency : std::uint8_t {
   eventual,
@@ -76,18 +72,13 @@ struct Requirements {
   std::optional<double> availability{};  // The share of requests that are served.
   std::optional<Consistency> consistency{};
   std::optional<Survival> survival{};
-  std::vector<check::Rule> rules{};
-  std::map<std::string, core::Duration> max_lags{};  // By subscriber, in lower case.
-  std::optional<double> budget{};                    // Dollars a month.
+  std::vector<world::Rule> rules{};
+  std::optional<double> budget{};  // Dollars a month.
 };
 
 // The lines of a block, by key. An empty text is the same as none.
 using Entries = std::map<std::string, std::string>;
 
-struct RequirementField {
-  std::string_view key, title;
-  std::vector<std::string_view> examples;  // Each is valid. The first is the most usual.
-};
 std::span<const RequirementField> requirement_fields();
 
 // Only the load must be given. Throws BadRequirement.

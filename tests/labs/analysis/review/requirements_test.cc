@@ -51,10 +51,13 @@ TEST(Requirements, MayBeInEverydayWords) {
   }
   const Requirements shop =
       read("rules", "at most 10 sold, stock:* >= -2 and mail is at most 2 min behind");
-  ASSERT_EQ(shop.rules.size(), 2u);
+  ASSERT_EQ(shop.rules.size(), 3u);
   EXPECT_EQ(std::pair(shop.rules[1].prefix, shop.rules[1].amount),
             std::pair(std::string("stock:"), std::int64_t{-2}));
-  EXPECT_EQ(shop.max_lags.at("mail"), 2min);
+  EXPECT_EQ(shop.rules[2].subscriber, "mail");
+  EXPECT_EQ(shop.rules[2].lag, 2min);
+  for (const world::Rule& rule : shop.rules)
+    EXPECT_EQ(read("rules", rule.text()).rules.at(0).text(), rule.text());
 }
 
 TEST(Requirements, EveryExampleIsValid) {

@@ -1,0 +1,98 @@
+#include "labs/guide/requirements/rules.h"
+
+#include <cmath>
+
+#include "labs/guide/toml_parsing.h"
+
+namespace guide {
+namespace {
+
+std::int64_t parse_amount(Phrase& phrase) {
+  const int sign = phrase.take("-") ? -1 : 1;
+  const double amount = phrase.number();
+  if (amount != std::floor(amount) || amount > 1e12)
+    phrase.refuse("a store counts in whole numbers, up to a trillion");
+  return sign * static_cast<std::int64_t>(amount);
+}
+
+// `sold`, `sold:*` and `sold:{key}` are all prefixes.
+world::Rule rule_about(const Phrase& phrase, const std::string& keys, world::Rule rule) {
+  if (keys.empty()) phrase.expected("the keys that the rule is about");
+  rule.prefix = keys.substr(0, keys.find_first_of("*{"));
+  rule.is_per_key = rule.type == world::Rule::Type::exactly_once && keys == rule.prefix + "{key}";
+  return rule;
+}
+
+void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
+  using Form = world::Rule::Type;
+  const auto add = [&](const std::string& keys, const world::Rule& rule) {
+    into.push_back(rule_about(phrase, keys, rule));
+  };
+  const auto take_bound = [&]() -> std::optional<Form> {
+    if (phrase.take("at most|no more than|never above|<=")) return Form::at_most;
+    if (phrase.take("at least|never below|>=")) return Form::at_least;
+    return std::nullopt;
+  };
+  phrase.skip_words("and|the|each|every");
+  if (phrase.take("sum of|total of")) {
+    add(phrase.name(), {.type = Form::constant_sum});
+    if (!phrase.take("is constant|stays constant|stays the same|never changes"))
+      phrase.expected("\"is constant\"");
+    return;
+  }
+  if (const auto type = take_bound()) {
+    const std::int64_t amount = parse_amount(phrase);
+    return add(phrase.name(), {.type = *type, .amount = amount});
+  }
+  const std::string subject = phrase.name();
+  phrase.take("is|stays|request");
+  if (phrase.take("never negative")) return add(subject, {.type = Form::at_least});
+  if (phrase.take("adds")) {
+    const std::int64_t amount = parse_amount(phrase);
+    if (amount == 0) phrase.refuse("adding 0 has no effect to count");
+    phrase.take("to");
+    add(phrase.name(), {.type = Form::exactly_once, .amount = amount, .endpoint = subject});
+    phrase.take("exactly once|once");
+    return;
+  }
+  const auto type = take_bound();
+  if (!type) phrase.expected("\"at most\", \"at least\" or \"adds\"");
+  if (type != Form::at_most || !phrase.has_duration_next())
+    return add(subject, {.type = *type, .amount = parse_amount(phrase)});
+  into.push_back({.type = Form::max_lag, .subscriber = subject, .lag = phrase.duration()});
+  phrase.take("behind");
+}
+
+}  // namespace
+
+const RequirementField& rules_field() {
+  static const RequirementField field{
+      "rules",
+      "Business rules",
+      {"at most 10 sold", "balance:* is never negative", "the sum of balance:* is constant",
+       "each pay adds 1 to charged:{key}", "mail is at most 5 s behind"}};
+  return field;
+}
+
+std::vector<world::Rule> parse_rules(Phrase& phrase) {
+  std::vector<world::Rule> rules;
+  while (!phrase.at_end()) parse_rule(phrase, rules);
+  return rules;
+}
+
+std::vector<world::Rule> read_rules(std::string_view block, int first_line) {
+  const toml::table table = parse_toml(block, first_line, "requirements");
+  const auto entry = table[rules_field().key];
+  Phrase phrase(rules_field(), entry.value_or(std::string()));
+  if (entry && !entry.is_string()) phrase.refuse("they must be one text in quotes");
+  return parse_rules(phrase);
+}
+
+std::string format_rules_block(const std::vector<world::Rule>& rules) {
+  if (rules.empty()) return "";
+  std::vector<std::string> texts;
+  for (const world::Rule& rule : rules) texts.push_back(rule.text());
+  return "```requirements\nrules = " + toml_quoted(strings::join(texts, "; ")) + "\n```\n\n";
+}
+
+}  // namespace guide
