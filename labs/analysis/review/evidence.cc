@@ -2,6 +2,7 @@
 
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/recipe.h"
+#include "labs/guide/requirements/rules.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
@@ -13,11 +14,17 @@ std::string lab_without_steps(const Evidence& evidence) {
       evidence.is_estimate() ? " It has only a part of the required load." : "";
   return "# " + strings::replace_all(evidence.title, "`", "") + "\n\nA run of a design review." +
          scaling + "\n\n```lab\nseed = " + std::to_string(evidence.seed) + "\nlimit = \"" +
-         core::text(evidence.end - core::kStart + std::chrono::seconds(1)) +
-         "\"\n```\n\n```system\n" + *evidence.system + "```\n";
+         core::text(evidence.end - core::kStart + std::chrono::seconds(1)) + "\"\n```\n\n" +
+         guide::format_rules_block(evidence.rules) + "```system\n" + *evidence.system + "```\n";
 }
 
 }  // namespace
+
+world::System system_of(const Evidence& evidence) {
+  world::System system = guide::parse_system_toml(*evidence.system, catalog::kind_resolver());
+  system.rules = evidence.rules;
+  return system;
+}
 
 replay::Recipe recipe_of(const Evidence& evidence, const std::string& program) {
   replay::Recipe recipe;

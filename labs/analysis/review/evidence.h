@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "mechanisms/core/time.h"
+#include "labs/engine/world/system.h"
 
 namespace replay {
 struct Recipe;
@@ -15,6 +15,7 @@ namespace review {
 struct Evidence {
   std::string title{};                          // "One node of `payment` dies"
   std::shared_ptr<const std::string> system{};  // As in a `system` block. Null: there is no run.
+  std::vector<world::Rule> rules{};
   std::uint64_t seed = 1;
   std::vector<std::pair<core::Time, std::string>> commands{};
   core::Time focus{};  // The moment to look at.
@@ -25,6 +26,7 @@ struct Evidence {
   bool is_estimate() const { return scale > 1; }
 };
 
+world::System system_of(const Evidence& evidence);
 // For replay::record_recipe(). `program`: as in a run's header.
 replay::Recipe recipe_of(const Evidence& evidence, const std::string& program);
 // A lab file that `faultline run` plays in the same way.

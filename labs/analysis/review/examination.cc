@@ -43,15 +43,12 @@ const AvailabilityResult& Examination::availability() {
   return *availability_;
 }
 
-const Causes& Examination::wrong_effects() {
-  if (wrong_effects_) return *wrong_effects_;
+const Causes& Examination::wrong_effects(core::Weakness hazard) {
+  if (wrong_effects_.contains(hazard)) return wrong_effects_[hazard];
   Causes causes;
-  for (const auto& [type, search] :
-       {std::pair(Weakness::Type::lost_update, &search_lost_updates),
-        std::pair(Weakness::Type::doubled_effect, &search_doubled_effects)})
-    if (const Finding found = search(runner_, design_, is_thorough_); found.is_broken)
-      causes.push_back({.weakness = {type, found.store, found.sentence, found.run}});
-  return wrong_effects_.emplace(std::move(causes));
+  if (const Finding found = search_hazard(runner_, design_, hazard, is_thorough_); found.is_broken)
+    causes.push_back({.weakness = {hazard, found.store, found.sentence, found.run}});
+  return wrong_effects_[hazard] = std::move(causes);
 }
 
 Cost Examination::cost() {

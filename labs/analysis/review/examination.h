@@ -21,7 +21,7 @@ class Examination {
   const Baseline& baseline();
   const std::vector<Trial>& trials(FaultType type);
   const AvailabilityResult& availability();
-  const Causes& wrong_effects();  // Doubled effects and lost updates.
+  const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
 
   // What has been asked for so far.
@@ -38,7 +38,7 @@ class Examination {
   std::optional<Baseline> baseline_;
   std::map<FaultType, std::vector<Trial>> trials_;
   std::optional<AvailabilityResult> availability_;
-  std::optional<Causes> wrong_effects_;
+  std::map<core::Weakness, Causes> wrong_effects_;
 };
 
 }  // namespace review

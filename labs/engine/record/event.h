@@ -30,6 +30,7 @@ enum class EventKind : std::uint8_t {
   // write.
   persist,
   // node logged a message. ref: the event that began the step. body: text. value: 1 for an alert.
+  // type: the part, or the name of the world::EffectCheck that has raised the alert.
   note,
   refuse,  // node refused something, with a reason. Fields as for note.
   // type: the metric's name. value: total of a counter, value of a gauge, one timing. peer: if it is
@@ -44,7 +45,8 @@ enum class EventKind : std::uint8_t {
   restart,   // node restarted from its disk. Also the first start.
   pause,     // node was paused.
   resume,    // node goes on.
-  // An invariant was violated. type: the node kind. node: whose step revealed it. body: the reason.
+  // An invariant was violated. type: the node kind, or a business rule.
+  // node: whose step revealed it. body: the reason.
   violation,
   // node set a timer, or cancelled it. type: the timer's name. ref: the event that began the step.
   // body: record::TimerSetting. value: if it is work, its CPU time in ms.

@@ -58,6 +58,18 @@ void World::check_transport(core::NodeId node) {
   report_violation(node, broken);
 }
 
+void World::check_effects(core::NodeId node, const core::Effects& effects) {
+  const EffectCheck::Step step{now_, node, *system_.find(infos_[node - 1].group), effects};
+  for (ClonePtr<EffectCheck>& check : effect_checks_) {
+    const std::optional<EffectCheck::Finding> found = check->after(step);
+    if (!found) continue;
+    violations_ += found->is_violation;
+    const core::Bytes sentence(found->sentence.begin(), found->sentence.end());
+    emit(found->is_violation ? record::EventKind::violation : record::EventKind::note, found->node,
+         core::kNobody, intern_name(check->name()), 0, found->is_violation ? 0 : 1, sentence);
+  }
+}
+
 void World::report_violation(core::NodeId node, const std::string& text) {
   ++violations_;
   emit_text(record::EventKind::violation, node, text, 0, intern_name(kind(node).name));

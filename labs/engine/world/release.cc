@@ -37,6 +37,7 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
          static_cast<double>(fact.index), effects.view(fact.begin, fact.end));
   for (const auto& item : effects.topics)
     emit_encoded(EventKind::topic, node, item.broker, intern_name(item.topic), cause, item.fact);
+  if (!effect_checks_.empty()) check_effects(node, effects);
   if (!locations().empty()) {
     check_residency(node, effects);
     meter_traffic(node, effects, cause);
@@ -105,6 +106,9 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
       links_.transmit(from, to, size + unheld, std::max(*streamed, machine.send(now_, size)));
   if (passage.fate == TransitResult::Outcome::cut) return drop_packet(original, from, to, cut_);
   if (passage.fate == TransitResult::Outcome::lost) return drop_packet(original, from, to, lost_);
+  if (passage.occupies > core::Duration{})
+    for (const core::NodeId end : {from, to})
+      slot(end).machine.use_link(from, to, passage.occupies, passage.sent);
   packets_[original].corrupt = passage.fate == TransitResult::Outcome::corrupt;
   const auto launch = [&](std::uint32_t index, core::Time arrival) {
     if (passage.fate == TransitResult::Outcome::held) clogged_packets_.emplace_back(arrival, index);

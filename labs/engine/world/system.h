@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "labs/engine/world/any_node.h"
+#include "labs/engine/world/effects/rule.h"
 #include "labs/engine/world/links.h"
 #include "labs/engine/world/machine/machine_spec.h"
 #include "mechanisms/core/settings.h"
@@ -92,7 +93,8 @@ struct System {
   MachineSpec machine{};
   DiskConfig disk{};
   GatewayLimits gateway{};
-  bool judge = true;  // Check the kinds' invariants after every step.
+  bool judge = true;  // Check the kinds' invariants and the requests' effects after every step.
+  std::vector<Rule> rules{};  // From the `requirements` block of its file.
 
   // A load generator stands for many machines, so its own is ideal unless its group says otherwise.
   MachineSpec machine_of(const Group& group) const;

@@ -75,6 +75,7 @@ World::World(const System& system, std::uint64_t seed)
   malformed_ = intern_name("malformed");
   not_understood_ = intern_name("not understood");
   links_.set_locations(locate_nodes(system_));
+  if (system_.judge) effect_checks_ = make_effect_checks(system_);
   std::vector<std::string> node_names;
   for (const Group& group : system_.groups) {
     const std::string prefix = node_name_prefix(group, system_);

@@ -19,6 +19,7 @@
 #include "labs/engine/world/byzantine_node.h"
 #include "labs/engine/world/command.h"
 #include "labs/engine/world/disk.h"
+#include "labs/engine/world/effects/effect_check.h"
 #include "labs/engine/world/event_queue.h"
 #include "labs/engine/world/links.h"
 #include "labs/engine/world/name_table.h"
@@ -34,8 +35,7 @@ class World {
   World(const System& system, std::uint64_t seed);
   virtual ~World();
 
-  // The listener receives the names used so far, then all future events. It does not affect the
-  // world, and is not copied with it.
+  // The listener gets the names used so far, then all events. It is not copied with the world.
   void add_listener(record::Listener* listener);
   void remove_listener(record::Listener* listener);
 
@@ -56,6 +56,7 @@ class World {
   const std::vector<record::NodeInfo>& nodes() const { return infos_; }
   std::vector<core::NodeId> select(const NodeSelector& who) const;
   bool has_violation() const { return violations_ > 0; }
+  const std::vector<ClonePtr<EffectCheck>>& effect_checks() const { return effect_checks_; }
 
   // For tests and other queries of the current state (the window reads the recording instead).
   const AnyNode* node(core::NodeId id) const { return slot(id).node.get(); }
@@ -74,7 +75,6 @@ class World {
   // The checkers of a copy still point to the original's nodes until this is called.
   void bind_checkers();
 
-  // The type of a queue entry.
   enum class EntryKind : std::uint32_t { packet, timer, wake, core_free, measure, command };
 
   // Flags in a packet's type, beside ByzantineNode::kSecond. A forged packet is the attacker's.
@@ -96,8 +96,7 @@ class World {
   bool started() const { return started_; }
   // Runs the first entry in the queue.
   void dispatch_next();
-  // A packet's time on the link is over. Simulated: it arrives. Loopback: it is put on the socket
-  // now.
+  // A packet's time on the link is over. Simulated: it arrives. Loopback: it goes on the socket.
   virtual void forward_packet(std::uint32_t packet_index) { on_packet_arrival(packet_index); }
   void on_packet_arrival(std::uint32_t packet_index);
   // Makes a batch's writes durable; finish(node) must be called once they are. Simulated: after the
@@ -114,8 +113,7 @@ class World {
       for (const auto& write : s.pending[i].effects.writes)
         visit(encode_disk_write(s.pending[i].effects, write));
   }
-  // Hooks for the loopback world, which must also rewrite, read or truncate files, and break
-  // connections.
+  // Hooks for the loopback world, which also has files and connections to look after.
   virtual void on_disk_replaced(core::NodeId) {}
   virtual void before_start(core::NodeId) {}
   virtual void on_crash(core::NodeId, std::string_view /*why*/) {}
@@ -223,6 +221,7 @@ class World {
   void update_checker(core::NodeId node);
   void check_invariants(core::NodeId node);
   void check_transport(core::NodeId node);
+  void check_effects(core::NodeId node, const core::Effects& effects);
   void report_violation(core::NodeId node, const std::string& text);
   void append_writes(core::NodeId node, const core::Effects& effects, std::uint64_t cause);
   void remove_part(core::NodeId node, record::NameId part, std::uint64_t cause);
@@ -283,6 +282,7 @@ class World {
   std::vector<Command> undo_;     // What `stop` does.
   // One per group or shard, or null; reset to null after it finds a violation.
   std::vector<ClonePtr<InvariantChecker>> checkers_;
+  std::vector<ClonePtr<EffectCheck>> effect_checks_;
   core::Step scratch_;                        // Empty between steps; kept to reuse its memory.
   std::vector<core::Effects> spare_effects_;  // Likewise, for steps that wait for the disk.
   core::Bytes coded_;  // The body of the event being emitted; kept to reuse its memory.
