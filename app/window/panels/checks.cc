@@ -8,7 +8,6 @@
 #include "app/window/widgets/anomaly_drawing.h"
 #include "app/window/widgets/card.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/engine/catalog/kinds.h"
 #include "labs/guide/promises.h"
 #include "labs/text/format.h"
 
@@ -69,46 +68,6 @@ std::string with_client_names(std::string text, const RunView& view, const Check
 }
 
 }  // namespace
-
-std::vector<InvariantRow> invariant_rows(const RunView& view) {
-  std::vector<InvariantRow> rows;
-  const auto& nodes = view.run.header().nodes;
-  for (const auto& info : nodes) {
-    auto it = std::find_if(rows.begin(), rows.end(),
-                           [&](const InvariantRow& p) { return p.kind == info.kind; });
-    if (it == rows.end()) {
-      const world::Kind* const kind = catalog::find_kind(info.kind);
-      if (kind == nullptr || !kind->make_checker()) continue;
-      it = rows.insert(rows.end(), InvariantRow{});
-      it->kind = info.kind;
-      it->state =
-          view.lab.system.judge ? InvariantRow::State::holds : InvariantRow::State::not_judged;
-    }
-    ++it->nodes;
-    if (it->groups.find(info.group) == std::string::npos)
-      it->groups += (it->groups.empty() ? "" : ", ") + info.group;
-  }
-  for (const auto& mark : view.line.marks()) {
-    if (mark.kind != timeline::Mark::Kind::violation) continue;
-    // Every later step may violate a broken promise again, so avoid rescanning a long run in each
-    // frame.
-    if (std::all_of(rows.begin(), rows.end(),
-                    [](const InvariantRow& p) { return p.row != timeline::kNone; }))
-      break;
-    const record::Row row = view.run.at(mark.row);
-    const std::string kind = view.run.name(row.event.type);
-    const auto it = std::find_if(rows.begin(), rows.end(),
-                                 [&](const InvariantRow& p) { return p.kind == kind; });
-    // Show the first violation; later ones are its consequences.
-    if (it == rows.end() || it->row != timeline::kNone) continue;
-    it->state = mark.at <= view.at ? InvariantRow::State::broken : InvariantRow::State::later;
-    it->at = mark.at;
-    it->row = mark.row;
-    it->reason.assign(row.body.begin(), row.body.end());
-    if (const auto* info = view.run.node(row.event.node)) it->node = info->name;
-  }
-  return rows;
-}
 
 Color ChecksPanel::tab_status_color(const RunView& view) const {
   bool any_passed = false;
@@ -299,31 +258,29 @@ void ChecksPanel::draw_invariant_row(const RunView& view, const InvariantRow& p,
                      broken   ? StatusIcon::cross
                      : judged ? StatusIcon::check
                               : StatusIcon::open);
-    text(p.groups + " (" + strings::format_count(p.nodes, p.kind + " node") + ")", theme().text,
-         ui().fonts.strong);
+    paragraph(p.title, theme().text, ui().fonts.strong);
     switch (p.state) {
       case InvariantRow::State::holds:
-        paragraph(
-            "Their invariants have held after every step. What clients see is checked separately.");
-        break;
       case InvariantRow::State::not_judged:
-        paragraph("Not checked: checking is disabled in this lab.");
+        paragraph(p.meaning);
         break;
       case InvariantRow::State::broken:
-        paragraph("Broken at " + strings::format_time(p.at) +
-                      (p.node.empty() ? "" : " by a step of " + p.node),
+        paragraph((p.is_alert ? "Noticed at " : "Broken at ") + strings::format_time(p.at) +
+                      (p.node.empty() || p.is_alert ? "" : " by a step of " + p.node),
                   theme().bad);
         paragraph(p.reason, theme().text);
         break;
       case InvariantRow::State::later:
-        paragraph("Holds until " + strings::format_time(view.at) + ". It breaks later, at " +
+        paragraph((p.is_alert ? "A problem is noticed later, at "
+                              : "Holds until " + strings::format_time(view.at) +
+                                    ". It breaks later, at ") +
                   strings::format_time(p.at) + ".");
         break;
     }
     if (p.row != timeline::kNone &&
         button("Show", {}, "Goes to the event that broke it, " + strings::format_time(p.at)))
       jump_to_event(p.row, p.at, p.at, selection, actions);
-    if (broken) draw_diagnosis_tools(view, actions);
+    if (broken && !p.is_alert) draw_diagnosis_tools(view, actions);
     ImGui::Unindent(px(26));
   }
   const char* const state = broken                                       ? "broken"

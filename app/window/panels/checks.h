@@ -13,7 +13,7 @@
 
 namespace window {
 
-// The state of one node kind's invariants at a given time.
+// The state of one node kind's invariants, of a business rule or of a hazard, at a given time.
 struct InvariantRow {
   // later: breaks after the current time.
   enum class State : std::uint8_t { holds, broken, later, not_judged } state{};
@@ -21,9 +21,11 @@ struct InvariantRow {
   std::size_t nodes = 0;
   core::Time at{};                    // When it broke.
   std::size_t row = timeline::kNone;  // The event that broke it.
-  std::string node, reason;           // Where and why.
+  std::string title, meaning;  // The second is shown while it holds, or why it is not judged.
+  bool is_alert = false;       // It broke no guarantee, or not for certain.
+  std::string node, reason;    // Where and why.
 };
-std::vector<InvariantRow> invariant_rows(const RunView& view);
+std::vector<InvariantRow> invariant_rows(const RunView& view);  // Rules and hazards first.
 
 struct ChecksPanel {
   void draw(const RunView& view, Selection& selection, ActionQueue& actions);

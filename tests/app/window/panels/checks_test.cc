@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "labs/analysis/check/history_generator.h"
+#include "labs/engine/world/simulated.h"
 #include "mechanisms/core/codec.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/pictures.h"
@@ -264,6 +265,38 @@ TEST(ChecksPanel, PromisesHoldUntilTheMomentAtWhichOneBreaks) {
   EXPECT_EQ(broken.reason, why);
   scene.at = core::kStart + milliseconds(20);
   EXPECT_EQ(invariant_rows(scene.view())[0].state, InvariantRow::State::later);
+}
+
+TEST(ChecksPanel, RulesAndHazardsHaveRowsThatFollowTheRun) {
+  Scene scene(R"md(# Seats
+```requirements
+rules = "at most 10 sold; mail is at most 1 s behind"
+```
+```system
+group = [
+  { kind = "users", to = ["api"], settings.rate = 100 },
+  { name = "api", kind = "service", on.buy = "jobs.publish sold; db.get sold; wait 50ms; db.add sold 1 up-to 9" },
+  { name = "db", kind = "database" },
+  { name = "jobs", kind = "queue" },
+  { name = "mail", kind = "service", on."jobs.sold" = "wait 2s" },
+]
+```
+)md");
+  world::SimulatedWorld world(scene.lab.system, 1);
+  world.add_listener(&scene.run);
+  world.run_for(std::chrono::seconds(6));
+  while (!scene.line.catch_up(std::chrono::seconds(1))) {}
+  const auto broken_at = [&](core::Time at) {
+    scene.end = at;
+    std::vector<std::string> titles;
+    for (const InvariantRow& row : invariant_rows(scene.view()))
+      if (row.state == InvariantRow::State::broken) titles.push_back(row.title);
+    return titles;
+  };
+  EXPECT_EQ(broken_at(core::kStart + milliseconds(10)).size(), 0u);
+  EXPECT_EQ(broken_at(world.now()),
+            (std::vector<std::string>{"Rule: sold* is at most 10",
+                                      "Rule: mail is at most 1 s behind", "Lost updates"}));
 }
 
 TEST(ChecksPanel, ABrokenPromiseIsShownAndJumpedTo) {
