@@ -51,7 +51,7 @@ std::string figure_text(double value, std::string_view unit) {
 
 // It runs nothing but the evidence, so the run that a person opens is the one that was measured.
 Figure measure_run(const review::Evidence& run, const std::string& measure) {
-  const world::System system = guide::parse_system_toml(*run.system, catalog::kind_resolver());
+  const world::System system = review::system_of(run);
   world::SimulatedWorld world(system, run.seed);
   Measurement measurement(measure, system, world.nodes());
   world.add_listener(&measurement);

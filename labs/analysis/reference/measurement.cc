@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "labs/analysis/check/durability.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/guide/condition_names.h"
 #include "mechanisms/core/codec.h"
@@ -81,27 +82,18 @@ const RequestMeasure* find_request_measure(std::string_view name) {
 }  // namespace
 
 void StaleReads::on_event(const record::Event& event, core::BytesView body) {
-  if (event.kind == record::EventKind::invoke) {
-    const auto call = core::decode<core::Invocation>(body);
-    open_[event.ref] = {.call = call, .sent = event.at, .last_write = last_write_[call.key]};
-  } else if (event.kind == record::EventKind::complete) {
-    const auto open = open_.extract(event.ref);
-    const auto answer = core::decode<core::Completion>(body);
-    if (open && answer.outcome == core::Outcome::ok) on_answer(open.mapped(), answer, event.at);
-  }
+  if (event.kind == record::EventKind::invoke) history_.begin(core::decode<core::Invocation>(body));
+  if (event.kind == record::EventKind::complete) history_.end(core::decode<core::Completion>(body));
 }
 
-void StaleReads::on_answer(const Operation& operation, const core::Completion& answer,
-                           core::Time now) {
-  const core::Invocation& call = operation.call;
-  if (core::is_overwrite(call.function)) {
-    acknowledged_[call.value] = now;
-    last_write_[call.key] = std::max(last_write_[call.key], operation.sent);
-  } else if (core::is_read(call.function)) {
-    const auto write = acknowledged_.find(answer.value);
-    if (write != acknowledged_.end() && write->second < operation.last_write) ++stale_;
-    ++reads_;
+double StaleReads::percent() const {
+  double reads = 0, stale = 0;
+  for (const check::JudgedRead& judged : check::find_missed_writes(history_)) {
+    if (history_.operations()[judged.read].end <= counted_from_) continue;
+    ++reads;
+    stale += !judged.missed.empty();
   }
+  return reads == 0 ? kNotMeasured : 100 * stale / reads;
 }
 
 Measurement::Measurement(std::string measure, const world::System& system,

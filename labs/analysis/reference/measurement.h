@@ -13,10 +13,10 @@
 //   until CONDITION   the time until it holds
 #pragma once
 #include <limits>
-#include <map>
 #include <optional>
 #include <string>
 
+#include "labs/analysis/check/history.h"
 #include "labs/engine/record/event.h"
 #include "labs/engine/world/system.h"
 #include "labs/guide/condition.h"
@@ -26,28 +26,16 @@ namespace reference {
 inline constexpr double kNever = std::numeric_limits<double>::infinity();
 inline constexpr double kNotMeasured = std::numeric_limits<double>::quiet_NaN();
 
-// A read is stale if the write that it returns had ended before another one began, and that one
-// was acknowledged before the read began. Users never write the same value twice.
+// By the rule of check/durability.h.
 class StaleReads {
  public:
   void on_event(const record::Event& event, core::BytesView body);
-  void reset_counts() { reads_ = stale_ = 0; }
-  double percent() const { return reads_ == 0 ? kNotMeasured : 100 * stale_ / reads_; }
+  void reset_counts() { counted_from_ = history_.event_count(); }
+  double percent() const;
 
  private:
-  struct Operation {
-    core::Invocation call;
-    core::Time sent, last_write;
-  };
-
-  void on_answer(const Operation& operation, const core::Completion& answer, core::Time now);
-
-  std::map<std::uint64_t, Operation> open_;
-  // By key: the latest start of an acknowledged write.
-  std::map<std::string, core::Time> last_write_;
-  // By value. All keys are absent at the start.
-  std::map<std::optional<std::string>, core::Time> acknowledged_{{std::nullopt, core::kStart}};
-  double reads_ = 0, stale_ = 0;
+  check::History history_;
+  std::uint64_t counted_from_ = 0;  // Reads that ended before this position do not count.
 };
 
 class Measurement : public record::Listener {

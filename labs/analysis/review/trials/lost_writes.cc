@@ -1,6 +1,6 @@
 #include "labs/analysis/review/trials/lost_writes.h"
 
-#include "labs/analysis/review/handbook.h"
+#include "labs/analysis/check/durability.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/workload.h"
 
@@ -11,75 +11,48 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kMaxKeysRead = 100;
 
-// Whether a read after all writes to the key shows that this one is gone. As in check/durability.h, it
-// is if all that could explain the result had ended before the write began.
-bool is_lost(const Access& write, const Accesses& writes, const Access& read) {
-  using core::Function;
-  for (const Access& other : writes) {
-    const bool may_be_later =
-        other.result.outcome == core::Outcome::unknown || other.last_event > write.first_event;
-    const bool explains =
-        other.call.function == Function::del ? !read.result.value
-        : sets_value(other.call.function)
-            ? read.has_returned(other.call.value) || !sets_value(write.call.function)
-            : other.call.function != write.call.function || other.call.value.starts_with('-');
-    if (may_be_later && explains) return false;
-  }
-  if (write.call.function == Function::del) return read.result.value.has_value();
-  if (!read.result.value || sets_value(write.call.function)) return true;
-  if (write.call.function != Function::add)
-    return read.result.siblings.empty() &&
-           read.result.value->find(write.call.value) == std::string::npos;
-  std::int64_t was = 0, is = 0;
-  return core::parse(write.result.value.value_or(""), was) && core::parse(*read.result.value, is) &&
-         is < was;
-}
-
-bool can_be_lost(const Access& access) {
-  return access.is_ok() && !access.is_read() && access.call.function != core::Function::txn;
-}
+bool can_be_lost(const Access& access) { return access.is_ok() && !access.is_read(); }
 
 struct WrittenKey {
-  Accesses writes;
+  Access last_write;
+  std::size_t writes = 0;
   std::optional<std::size_t> lost{};  // By the best read so far. Empty: none has succeeded.
   core::Time read_at{};
 };
-using WrittenKeys = std::map<std::pair<std::string, std::string>, WrittenKey>;
+using WrittenKeys = std::map<std::string, WrittenKey>;  // By place.
 
 // Of each store, since a busy one must not crowd out the one that the fault has hit.
 WrittenKeys last_written_keys(const Accesses& accesses, core::Time until) {
   WrittenKeys keys;
   std::map<std::string, std::size_t> counts;
-  for (auto access = accesses.rbegin(); access != accesses.rend(); ++access)
-    if (can_be_lost(*access) && access->began <= until && counts[access->store] < kMaxKeysRead)
-      counts[access->store] += keys.try_emplace({access->store, access->key}).second;
-  for (const Access& access : accesses)
-    if (const auto key = keys.find({access.store, access.key});
-        key != keys.end() && !access.is_read())
-      key->second.writes.push_back(access);
+  for (auto access = accesses.rbegin(); access != accesses.rend(); ++access) {
+    if (!can_be_lost(*access) || access->began > until) continue;
+    if (counts[access->store] < kMaxKeysRead)
+      counts[access->store] += keys.try_emplace(access->place(), WrittenKey{*access}).second;
+    if (const auto key = keys.find(access->place()); key != keys.end()) ++key->second.writes;
+  }
   return keys;
 }
 
 // Returns whether any key is still unread, or seems lost: it may only be late.
 bool read_keys(Experiment& experiment, Ledger& ledger, WrittenKeys& keys) {
-  const core::Time began = experiment.now();
+  const std::uint64_t quiet = experiment.world().event_count();
   const auto is_open = [](const auto& entry) { return entry.second.lost != 0u; };
   for (const auto& entry : keys) {
     if (!is_open(entry)) continue;
-    ledger.read_again(entry.second.writes.back());
+    ledger.read_again(entry.second.last_write);
     experiment.run_for(5ms);
   }
   experiment.run_for(spans_regions(experiment.system()) ? 3s : 1s);
-  for (const Access& read : ledger.accesses()) {
-    const auto found = keys.find({read.store, read.key});
-    if (read.began < began || found == keys.end()) continue;
-    WrittenKey& key = found->second;
-    if (!read.is_read()) key.writes.push_back(read);  // By a timer or a late message.
-    if (!read.is_read() || !read.is_ok() || key.lost == 0u) continue;
-    key.lost = std::ranges::count_if(key.writes, [&](const Access& write) {
-      return can_be_lost(write) && is_lost(write, key.writes, read);
-    });
-    key.read_at = read.ended;
+  Accesses accesses = ledger.accesses();
+  std::erase_if(accesses, [&](const Access& access) {
+    return !keys.contains(access.place()) || (access.is_read() && access.first_event <= quiet);
+  });
+  for (const auto& [read, missed] : check::find_missed_writes(history_of(accesses, quiet))) {
+    WrittenKey& key = keys.at(accesses[read].place());
+    if (key.lost == 0u) continue;
+    key.lost = missed.size();
+    key.read_at = accesses[read].ended;
   }
   return std::ranges::any_of(keys, is_open);
 }
@@ -111,9 +84,10 @@ void add_lost_messages(Experiment& experiment, Nodes victims, WriteLoss& loss) {
   }
 }
 
-void tell_users(Experiment& experiment, const std::string& words) {
+void tell_users(Experiment& experiment, std::string_view core::WorkloadControls::*command) {
   for (const world::Group& group : experiment.system().groups)
-    if (is_users(group)) experiment.give("send " + group.name + " " + words);
+    if (is_users(group))
+      experiment.give("send " + group.name + " " + std::string(controls_of(group).*command));
 }
 
 // In this run, another node may have the victim's role.
@@ -128,12 +102,12 @@ Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
 // Returns when the users stopped.
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
-  if (has_few_writes) tell_users(experiment, handbook().users.more_writes);
+  if (has_few_writes) tell_users(experiment, &core::WorkloadControls::more_writes);
   experiment.run_for(100ms);
   experiment.give(is_cut ? fault.command
-                         : cut_from_peers_command(experiment.world(), fault.victims));
+                         : check::cut_from_peers_command(experiment.world(), fault.victims));
   experiment.run_for(is_cut ? 1500ms : 200ms);
-  if (has_few_writes) tell_users(experiment, handbook().users.no_more_writes);
+  if (has_few_writes) tell_users(experiment, &core::WorkloadControls::no_more_writes);
   const core::Time stopped = experiment.now();
   experiment.give("load off");
   if (!is_cut) experiment.give(fault.command);
@@ -172,11 +146,11 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
   WriteLoss loss;
   core::Time shown = experiment.now();
   for (const auto& [name, key] : keys) {
-    if (key.lost) loss.checked += std::ranges::count_if(key.writes, can_be_lost);
+    if (key.lost) loss.checked += key.writes;
     else ++loss.unread_keys;
     if (key.lost.value_or(0) == 0) continue;
     loss.lost += *key.lost;
-    loss.store = name.first;
+    loss.store = key.last_write.store;
     shown = std::min(shown, key.read_at);
   }
   add_lost_messages(experiment, strike.victims, loss);

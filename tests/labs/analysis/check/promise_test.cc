@@ -285,6 +285,32 @@ TEST(Durability, ReadsAfterTheMarkSeeWhatWasAcknowledgedBeforeIt) {
   EXPECT_EQ(answer("1 w x a; 2 r x -"), Answer::unknown);
 }
 
+TEST(Durability, CoversCountersSetsAndTransactions) {
+  using core::Function, core::Outcome;
+  using Writes = std::vector<std::tuple<Function, std::string, Outcome>>;
+  const auto answer = [](const Writes& writes, const std::string& found) {
+    check::History history;
+    std::uint64_t id = 1;
+    for (const auto& [function, value, outcome] : writes) {
+      history.begin({id, id, function, "x", value, ""});
+      history.end({id++, outcome});
+    }
+    history.mark_quiescent();
+    history.begin({id, id, Function::get, "x", "", ""});
+    history.end({id, Outcome::ok, found});
+    return check::check_promise(history, Promise::durable, Model::kv).answer;
+  };
+  const Writes account{{Function::put, "100", Outcome::ok},
+                       {Function::add, "7", Outcome::ok},
+                       {Function::txn, R"([[:w "x" {:by 3 :adds -5}]])", Outcome::ok},
+                       {Function::add, "1", Outcome::unknown}};
+  for (const char* sum : {"102", "103"}) EXPECT_EQ(answer(account, sum), Answer::kept);
+  for (const char* sum : {"95", "107"}) EXPECT_EQ(answer(account, sum), Answer::broken);
+  const Writes set{{Function::insert, "1", Outcome::ok}, {Function::insert, "12", Outcome::ok}};
+  EXPECT_EQ(answer(set, "1 12"), Answer::kept);
+  EXPECT_EQ(answer(set, "12"), Answer::broken);
+}
+
 // --- Publication
 
 TEST(Publication, ARowThatWasWrittenNeedsItsMessage) {
