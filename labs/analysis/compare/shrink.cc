@@ -129,18 +129,16 @@ class Shrinker {
 
   bool remove_commands() {
     const auto commands = best_.recipe.commands;
-    const auto remaining =
-        check::delta_debug(commands.size(), [&](const std::vector<std::size_t>& some) {
-          replay::Recipe candidate = best_.recipe;
-          candidate.commands.clear();
-          for (const std::size_t i : some) candidate.commands.push_back(commands[i]);
-          const bool shorter = still_fails(std::move(candidate));
-          if (shorter)
-            share_ = std::max(
-                share_, 0.7 * (1 - static_cast<double>(some.size()) /
-                                       static_cast<double>(std::max<std::size_t>(1, best_.given))));
-          return shorter;
-        });
+    const auto remaining = check::shrink_list(commands, [&](const auto& some) {
+      replay::Recipe candidate = best_.recipe;
+      candidate.commands = some;
+      const bool shorter = still_fails(std::move(candidate));
+      if (shorter)
+        share_ = std::max(
+            share_, 0.7 * (1 - static_cast<double>(some.size()) /
+                                   static_cast<double>(std::max<std::size_t>(1, best_.given))));
+      return shorter;
+    });
     share_ = std::max(share_, 0.7);
     return remaining.size() < commands.size();
   }

@@ -4,8 +4,6 @@
 #include <set>
 #include <unordered_map>
 
-#include "labs/text/strings.h"
-
 namespace check {
 namespace {
 
@@ -23,20 +21,15 @@ void apply_if_possible(world::World& world, const world::Command& command) {
 
 FaultInjector::FaultInjector(const Scenario& draw, std::uint64_t seed, core::Rng& rng)
     : draw_(draw), world_(draw.system, seed), watches_(draw.taken_share > 0) {
-  // Swarm testing (Groce et al., 2012): each seed uses only some of the faults, often very few, so
-  // that rare combinations occur without being drowned out by others.
-  constexpr std::size_t kKinds[] = {1, 2, 2, 3, 3, 4, 6, 9, 14, 20};
-  for (std::size_t left = kKinds[rng.below(std::size(kKinds))]; left > 0; --left)
-    some_.push_back(draw_.faults[rng.below(draw_.faults.size())]);
+  storm_ = {pick_swarm(draw.faults, rng), draw.gap, draw.undo, draw.system.groups.front().count};
   for (auto left = draw_.when_taken.empty() ? 0 : 1 + rng.below(3); left > 0; --left)
     when_taken_.push_back(draw_.when_taken[rng.below(draw_.when_taken.size())]);
   for (const auto& command : draw_.begin) due_.emplace(core::Duration{}, command);
+  add_episodes(due_, draw.episodes);
 }
 
 void FaultInjector::schedule_faults(core::Rng& rng, core::Duration until) {
-  for (core::Duration at = now_ + rng.exponential(draw_.gap); at < until;
-       at += rng.exponential(draw_.gap))
-    schedule_fault(rng, some_[rng.below(some_.size())], at, draw_.undo);
+  add_episodes(due_, draw_storm(storm_, now_, until, rng));
 }
 
 bool FaultInjector::step(core::Rng& rng, core::Duration end) {
@@ -80,23 +73,10 @@ void FaultInjector::inject_triggered_fault(core::Rng& rng) {
     // One draw per statement: argument evaluation order depends on the compiler.
     const Scenario::Fault& fault = when_taken_[rng.below(when_taken_.size())];
     const core::Duration at = now_ + rng.exponential(draw_.soon) + core::Duration(1);
-    schedule_fault(rng, fault, at, rng.chance(0.5) ? draw_.undo : draw_.soon);
+    const Storm sudden{.length = rng.chance(0.5) ? draw_.undo : draw_.soon,
+                       .servers = storm_.servers};
+    add_episodes(due_, {draw_episode(sudden, fault, at, rng)});
   }
-}
-
-void FaultInjector::schedule_fault(core::Rng& rng, const Scenario::Fault& fault, core::Duration at,
-                                   core::Duration undo) {
-  const std::size_t servers = draw_.system.groups.front().count;
-  const std::string server = std::to_string(1 + rng.below(servers));
-  std::string half;
-  for (std::size_t i = 1; i <= servers; ++i)
-    if (rng.chance(0.5)) half += (half.empty() ? "" : " ") + std::to_string(i);
-  if (half.empty()) half = server;
-  const auto filled = [&](const std::string& text) {
-    return strings::replace_all(strings::replace_all(text, "$$", half), "$", server);
-  };
-  due_.emplace(at, filled(fault.command));
-  if (!fault.undo.empty()) due_.emplace(at + rng.exponential(undo), filled(fault.undo));
 }
 
 namespace {

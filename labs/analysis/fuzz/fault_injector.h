@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "labs/analysis/fuzz/fuzz.h"
+#include "labs/analysis/trials/fault_schedule.h"
 #include "labs/engine/world/simulated.h"
 
 namespace check {
@@ -33,8 +34,6 @@ class FaultInjector : record::Listener {
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& e, core::BytesView body) override;
   void inject_triggered_fault(core::Rng& rng);
-  void schedule_fault(core::Rng& rng, const Scenario::Fault& fault, core::Duration at,
-                      core::Duration undo);
 
   // A copied world has no listeners, so a copy must register again.
   struct ListenerRegistration {
@@ -48,8 +47,9 @@ class FaultInjector : record::Listener {
   ListenerRegistration hears_;
   bool watches_ = false;
   core::Duration now_{};
-  std::vector<Scenario::Fault> some_, when_taken_;  // The faults that this seed uses.
-  std::multimap<core::Duration, std::string> due_;
+  Storm storm_;                    // With the faults that this seed uses.
+  std::vector<Fault> when_taken_;  // Likewise.
+  Timetable due_;
   std::vector<std::pair<core::Duration, world::Command>> script_;
   std::vector<record::NameId> roles_;
   std::map<record::NameId, double> epochs_;  // The highest epoch of each role.

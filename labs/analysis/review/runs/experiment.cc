@@ -4,9 +4,8 @@
 #include <numeric>
 #include <utility>
 
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/periods.h"
-#include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/groups/groups.h"
 
 namespace review {
 namespace {
@@ -16,6 +15,19 @@ std::shared_ptr<const std::string> text_with_users_off(world::System system) {
     if (is_users(group))
       change_settings(group, {{std::string(group.kind->descriptor.load.active), "false"}});
   return std::make_shared<const std::string>(guide::format_system_toml(std::move(system)));
+}
+
+bool shows_detection(const core::Metric& metric) { return metric.shows_detection; }
+bool counts_jobs(const core::Metric& metric) {
+  return metric.meaning == core::Metric::Meaning::finished_job;
+}
+
+bool is_report(const record::Event& event) {
+  return event.kind == record::EventKind::violation ||
+         (event.kind == record::EventKind::note && event.value == 1);
+}
+bool is_about_call(const record::Event& event) {
+  return event.kind == record::EventKind::invoke || event.kind == record::EventKind::complete;
 }
 
 }  // namespace
@@ -34,19 +46,22 @@ outcome::Account make_account(const world::World& world) {
 // The world is built from the text, as it will be when the run is shown.
 Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_t seed)
     : runner_(runner),
-      evidence_{.system = text_with_users_off(system), .seed = seed},
-      world_(guide::parse_system_toml(*evidence_.system, catalog::kind_resolver()), seed),
-      account_(make_account(world_)) {
+      evidence_{.system = text_with_users_off(system), .rules = system.rules, .seed = seed},
+      world_(system_of(evidence_), seed),
+      account_(make_account(world_)),
+      detections_(system, shows_detection),
+      jobs_(system, counts_jobs),
+      reports_(is_report),
+      early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
     if (is_active(group)) users_.push_back(group.name);
-  world_.add_listener(&account_);
-  world_.add_listener(&detections_);
+  add_own_listeners();
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }
 
 Experiment::Experiment(Runner& runner, const Design& design, double rate)
-    : Experiment(runner,
-                 system_under_load(design, std::min(rate, design.assumptions.simulated_rate))) {
+    : Experiment(runner, with_large_values_present(system_under_load(
+                             design, std::min(rate, design.assumptions.simulated_rate)))) {
   evidence_.scale = std::max(1.0, rate / design.assumptions.simulated_rate);
 }
 
@@ -57,12 +72,24 @@ Experiment::Experiment(const Experiment& other)
       evidence_(other.evidence_),
       world_(other.world_),
       account_(other.account_),
-      detections_(other.detections_) {
+      detections_(other.detections_),
+      jobs_(other.jobs_),
+      reports_(other.reports_),
+      early_calls_(other.early_calls_),
+      has_users_(other.has_users_) {
+  add_own_listeners();
+}
+
+void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
+  world_.add_listener(&jobs_);
+  if (system().judge) world_.add_listener(&reports_);
+  if (!has_users_) world_.add_listener(&early_calls_);
 }
 
 void Experiment::start_users() {
+  if (!std::exchange(has_users_, true)) world_.remove_listener(&early_calls_);
   for (const std::string& name : users_)
     give("set " + name + " " + std::string(system().find(name)->kind->descriptor.load.active) +
          "=true");
@@ -104,6 +131,19 @@ double Experiment::write_rate() const {
       if (endpoint == outcome::kWrites || is_writing_endpoint(*system().find(name), endpoint))
         total += own;
   return total;
+}
+
+bool Experiment::has_run_job(const Period& timer, core::Time since) const {
+  const world::Group& group = *system().find(timer.group);
+  const std::string handler = timer.setting.substr(handlers::kSettingPrefix.size());
+  for (std::size_t cluster = 0; cluster < group.cluster_count(); ++cluster) {
+    const std::size_t first = nodes_of(system(), group.name)[cluster * group.shard_size()];
+    const auto is_member = [&](core::NodeId node) {
+      return node >= first && node < first + group.shard_size();
+    };
+    if (!jobs_.first_after(since, is_member, handler)) return false;
+  }
+  return true;
 }
 
 bool Experiment::give(const std::string& command) try {

@@ -6,14 +6,17 @@
 #include "labs/analysis/compare/parallel_for.h"
 #include "labs/analysis/review/evidence.h"
 #include "labs/analysis/review/requirements.h"
-#include "labs/analysis/review/runs/detections.h"
+#include "labs/analysis/review/runs/kept_events.h"
+#include "labs/analysis/review/runs/metric_events.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/workload.h"
-#include "labs/engine/outcome/account.h"
+#include "labs/analysis/trials/trial_run.h"
 #include "labs/engine/world/simulated.h"
 
 namespace review {
 
 using outcome::Usage;
+using world::Nodes;
 
 inline double seconds(core::Duration length) { return core::to_ms(length) / 1000; }
 
@@ -46,7 +49,7 @@ struct Runner {
   }
 };
 
-class Experiment {
+class Experiment final : public check::TrialRun {
  public:
   // Runs until leaders are elected, with the users still off. Throws guide::BadLab.
   Experiment(Runner& runner, const world::System& system, std::uint64_t seed = 1);
@@ -56,8 +59,8 @@ class Experiment {
 
   void start_users();
   void set_pace(const Pace& pace);
-  bool give(const std::string& command);  // False if it is refused.
-  void run_for(core::Duration time);      // Throws Cancelled.
+  bool give(const std::string& command) override;
+  void run_for(core::Duration time) override;  // Throws Cancelled.
   void add_listener(record::Listener& listener) { world_.add_listener(&listener); }
 
   core::Time now() const { return world_.now(); }
@@ -66,10 +69,15 @@ class Experiment {
   double rate() const;
   double rarest_rate() const;
   double write_rate() const;  // Of the system's own load, whatever the pace.
-  const world::World& world() const { return world_; }
+  const world::World& world() const override { return world_; }
   const world::System& system() const { return world_.system(); }
-  const outcome::Account& account() const { return account_; }
-  const Detections& detections() const { return detections_; }
+  const outcome::Account& account() const override { return account_; }
+  const KeptEvents& reports() const { return reports_; }  // Violations and alerts.
+  // The audited calls of timers, from before the users have started.
+  const KeptEvents& early_calls() const { return early_calls_; }
+  const MetricEvents& detections() const { return detections_; }
+  // Whether that timer has done all its steps since then, in each shard and cell of its group.
+  bool has_run_job(const Period& timer, core::Time since) const;
   Usage usage() const { return account_.usage(); }
   outcome::Requests requests(core::Time from, core::Time until) const {
     return account_.requests(from, until);
@@ -77,6 +85,7 @@ class Experiment {
   Evidence evidence(std::string title, core::Time focus);
 
  private:
+  void add_own_listeners();
   std::vector<double> rates() const;
 
   Runner& runner_;
@@ -85,7 +94,9 @@ class Experiment {
   Evidence evidence_;
   world::SimulatedWorld world_;
   outcome::Account account_;
-  Detections detections_;
+  MetricEvents detections_, jobs_;
+  KeptEvents reports_, early_calls_;
+  bool has_users_ = false;
   bool is_counted_ = false;  // Among the runs: once it is evidence for anything.
 };
 

@@ -3,10 +3,9 @@
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
-#include "labs/analysis/review/handbook.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
-#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/trials/fault_schedule.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -19,56 +18,16 @@ core::Duration search_length(const world::System& system) {
                                     60s);
 }
 
-void add_episode(const world::World& world, const Fault& role, std::uint64_t type,
-                 core::Duration length, core::Rng& rng, std::vector<Episode>& episodes) {
-  const Nodes victim{role.alike[rng.below(role.alike.size())]};
-  const std::string node = selector_of(world, victim);
-  const std::string from_peers = cut_from_peers_command(world, victim);
-  const std::array<std::array<std::string, 3>, 6> faults{
-      {{"crash " + node, "restart " + node, " crashed"},
-       {cut_off_command(world, victim), "heal", " was cut off"},
-       {from_peers, "heal", " lost its peers"},
-       {"loss " + node + " 30%", "loss " + node + " off", " lost messages"},
-       {"jitter " + node + " 80ms", "jitter " + node + " off", " lagged"},
-       {"pause " + node, "resume " + node, " paused"}}};
-  const auto& [fault, repair, words] = faults[type % faults.size()];
-  const core::Duration begins = length / 100 * static_cast<int>(10 + rng.below(40));
-  const core::Duration ends = begins + length / 100 * static_cast<int>(10 + rng.below(30));
-  episodes.push_back({begins, ends, fault, repair, node + words});
-  // The node that has fallen behind may then be the only one left.
-  Nodes peers = nodes_of(world.system(), role.target);
-  std::erase(peers, victim.front());
-  if (const std::string others = selector_of(world, peers);
-      fault == from_peers && !peers.empty() && rng.chance(0.6))
-    episodes.push_back({begins + length / 12, ends + length / 5, "crash " + others,
-                        "restart " + others, "the peers of " + node + " crashed"});
-  // As in lost_writes.h, its last messages may get lost.
-  if (fault == faults[0][0])
-    episodes.push_back({begins - length / 40, begins, from_peers, "heal", node + faults[2][2]});
-}
-
-// The seeds go through every type of fault for each role that holds data, and add up to three at random.
-// More would mostly keep the users waiting.
-std::vector<Episode> draw_episodes(const world::World& world, std::uint64_t seed,
-                                   bool prefers_stores) {
-  const core::Duration length = search_length(world.system());
+// The first seed has no faults, and every fifth has a storm.
+Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefers_stores) {
+  if (seed == 1) return {};
   core::Rng rng(core::derive_seed(seed, "consistency"));
-  const std::vector<Fault> roles = faults_of(world, FaultType::node_dies);
-  std::vector<Fault> holders = roles;
-  std::erase_if(holders, [&](const Fault& role) {
-    return prefers_stores && !holds_data(*world.system().find(role.target));
-  });
-  if (holders.empty()) return {};
-  std::vector<Episode> episodes;
-  add_episode(world, holders[seed % holders.size()], (seed - 2) / holders.size(), length, rng,
-              episodes);
-  for (std::uint64_t more = rng.below(4); more > 0; --more) {
-    const std::vector<Fault>& choices = rng.chance(0.7) ? holders : roles;
-    const Fault& role = choices[rng.below(choices.size())];
-    add_episode(world, role, rng.next(), length, rng, episodes);
-  }
-  std::ranges::stable_sort(episodes, {}, &Episode::begins);
-  return episodes;
+  return check::draw_system_faults(world,
+                                   {.length = search_length(world.system()),
+                                    .is_storm = seed % 5 == 0,
+                                    .turn = seed - 2 - seed / 5,
+                                    .prefers_stores = prefers_stores},
+                                   rng);
 }
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
@@ -80,25 +39,20 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     const core::Time middle = start.now() + search_length(start.system()) / 2;
     if (period <= search.longest_wait) start.run_for(period - (middle - core::kStart) % period);
   }
-  const auto judge = [&](const std::vector<Episode>& episodes) {
+  const auto judge = [&](const Episodes& episodes) {
     Experiment experiment = start;
     return search.judge(experiment, episodes);
   };
-  const std::vector<Episode> episodes =
-      seed == 1 ? std::vector<Episode>()
-                : draw_episodes(start.world(), seed, search.prefers_stores);
+  const Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
   Finding result = judge(episodes);
   if (!result.is_broken || !shrinks) return result;
-  const std::vector<std::size_t> needed =
-      check::delta_debug(episodes.size(), [&](const std::vector<std::size_t>& kept) {
-        std::vector<Episode> fewer;
-        for (const std::size_t i : kept) fewer.push_back(episodes[i]);
-        const Finding smaller = judge(fewer);
-        if (smaller.is_broken) result = smaller;
-        return smaller.is_broken;
-      });
+  const Episodes needed = check::shrink_list(episodes, [&](const Episodes& fewer) {
+    const Finding smaller = judge(fewer);
+    if (smaller.is_broken) result = smaller;
+    return smaller.is_broken;
+  });
   std::vector<std::string> story;
-  for (const std::size_t i : needed) story.push_back(episodes[i].words);
+  for (const check::Episode& episode : needed) story.push_back(episode.fault.words);
   result.sentence +=
       story.empty() ? " It took no fault." : " Before that, " + strings::join_list(story) + ".";
   return result;
@@ -107,26 +61,15 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
 }  // namespace
 
 world::System contended_system(const Design& design, std::uint64_t seed) {
-  const auto& known = handbook().users;
   world::System system = with_visible_accesses(design, 1);
   system.judge = design.system.judge;
-  for (world::Group& users : system.groups) {
-    if (!is_active(users)) continue;
-    change_settings(users, {{std::string(users.kind->descriptor.load.rate), "0"}});
-    change_settings(users, known.own_mix);
-    change_settings(users,
-                    known.contention[core::derive_seed(seed, "users") % known.contention.size()]);
-    for (auto& [setting, weight] : users.settings)
-      if (setting.starts_with(known.weights) && weight != "0") weight = "1";
-  }
+  check::add_contention(system, seed);
   return system;
 }
 
-void play(Experiment& experiment, const std::vector<Episode>& episodes) {
-  std::multimap<core::Duration, std::string> script{
-      {search_length(experiment.system()), "load off"}};
-  for (const Episode& episode : episodes)
-    script.insert({{episode.begins, episode.fault}, {episode.ends, episode.repair}});
+void play(Experiment& experiment, const Episodes& episodes) {
+  check::Timetable script{{search_length(experiment.system()), "load off"}};
+  check::add_episodes(script, episodes);
   const core::Time start = experiment.now();
   experiment.start_users();
   for (const auto& [at, command] : script) {
@@ -145,6 +88,7 @@ Finding run_search(Runner& runner, const Search& search) {
              seeds, [&](std::uint64_t seed) { return try_seed(runner, search, seed, false); })) {
       if (result.is_broken)
         return search.shrinks ? try_seed(runner, search, result.run.seed, true) : result;
+      total.is_doubtful |= result.is_doubtful;
       total.runs += result.runs;
       total.reads += result.reads;
       total.run = result.run;

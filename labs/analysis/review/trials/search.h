@@ -5,14 +5,11 @@
 
 namespace review {
 
-struct Episode {
-  core::Duration begins, ends;
-  std::string fault, repair;
-  std::string words;
-};
+using check::Episodes;
 
 struct Finding {
   bool is_broken = false;
+  bool is_doubtful = false;         // A run was suspect, and no checker could decide it.
   std::size_t runs = 0, reads = 0;  // That could be judged.
   std::string sentence{};           // What broke. Or why nothing could be judged, if that is known.
   std::string store{}, cache{};     // Where it broke.
@@ -22,7 +19,7 @@ struct Finding {
 struct Search {
   std::function<world::System(std::uint64_t seed)> system;
   // Gets a run that is ready, and must play() these episodes in it.
-  std::function<Finding(Experiment&, const std::vector<Episode>&)> judge;
+  std::function<Finding(Experiment&, const Episodes&)> judge;
   bool prefers_stores = true;  // As victims.
   std::size_t runs = 0;        // The first has no faults.
   bool shrinks = false;
@@ -32,7 +29,7 @@ struct Search {
 // Its users wait for each answer, and send each kind of request equally often.
 world::System contended_system(const Design& design, std::uint64_t seed);
 // In the end, all is repaired and the users have stopped.
-void play(Experiment& experiment, const std::vector<Episode>& episodes);
+void play(Experiment& experiment, const Episodes& episodes);
 // The first broken run, or else the sum of all. Throws guide::BadLab.
 Finding run_search(Runner& runner, const Search& search);
 
