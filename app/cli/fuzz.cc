@@ -48,6 +48,11 @@ struct FuzzTotals {
   core::Duration simulated{};
   std::vector<std::string> failed;
   std::string undecided_why;  // For the first undecided seed.
+  struct Hazard {
+    std::uint64_t seeds = 0;
+    std::string first;
+  };
+  std::map<std::string, Hazard> hazards;
 };
 
 void save_failure(const FuzzArguments& a, std::uint64_t seed, const std::string& text) {
@@ -106,6 +111,9 @@ void print_totals(const FuzzTotals& t) {
               << strings::format_integer(t.seeds) << " seeds failed: " << strings::join_list(named)
               << "\n";
   if (t.undecided > 0) std::cout << t.undecided_why << "\n";
+  for (const auto& [name, hazard] : t.hazards)
+    std::cout << "warning: a " << name << " in " << strings::format_integer(hazard.seeds, "seed")
+              << ". " << escape_text(hazard.first) << "\n";
 }
 
 void add_to_totals(FuzzTotals& t, std::uint64_t seed, const check::FuzzResult& run) {
@@ -117,6 +125,9 @@ void add_to_totals(FuzzTotals& t, std::uint64_t seed, const check::FuzzResult& r
   t.twice += check::Search::runs_twice(seed);
   if (!run.undecided.empty() && t.undecided++ == 0)
     t.undecided_why = "seed " + std::to_string(seed) + ": " + run.undecided;
+  for (const auto& [name, sentence] : run.hazards)
+    if (t.hazards[name].seeds++ == 0)
+      t.hazards[name].first = "Seed " + std::to_string(seed) + ": " + sentence;
   if (run.failure == Failure::none) return;
   const bool stalls = run.failure == Failure::not_alive || run.failure == Failure::unavailable;
   ++(stalls ? t.dead : t.violations);
@@ -143,6 +154,7 @@ check::Search prepare_search(const FuzzArguments& a) {
     rows.push_back({guarantee.endpoint,
                     (guarantee.holds ? "" : "not ") + core::text(guarantee.property),
                     guarantee.reason});
+  for (const world::Rule& rule : lab.system.rules) rows.push_back({"all", "rule", rule.text()});
   if (!rows.empty()) std::cout << escape_text(format_headerless_table(rows)) << "\n";
   return search;
 }

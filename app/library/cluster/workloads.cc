@@ -33,10 +33,10 @@ std::string to_line(const nlohmann::json& json) {
 
 // Of a failure, only the verdict travels: whoever wants to see it runs the seed again.
 std::string format_seed_result(const check::FuzzResult& run) {
-  const nlohmann::json line{{"failure", run.failure},    {"ended", run.ended.count()},
-                            {"events", run.events},      {"operations", run.operations},
-                            {"commands", run.commands},  {"digest", run.digest},
-                            {"undecided", run.undecided}};
+  const nlohmann::json line{{"failure", run.failure},     {"ended", run.ended.count()},
+                            {"events", run.events},       {"operations", run.operations},
+                            {"commands", run.commands},   {"digest", run.digest},
+                            {"undecided", run.undecided}, {"hazards", run.hazards}};
   return to_line(line);
 }
 
@@ -50,6 +50,7 @@ check::FuzzResult parse_seed_result(const std::string& text) {
   run.commands = line.at("commands");
   run.digest = line.at("digest");
   run.undecided = line.at("undecided");
+  run.hazards = line.value("hazards", run.hazards);
   return run;
 }
 

@@ -7,6 +7,7 @@
 #include "labs/analysis/fuzz/fault_injector.h"
 #include "labs/engine/record/event.h"
 #include "labs/engine/world/wiring.h"
+#include "labs/guide/requirements/rules.h"
 #include "labs/guide/system_toml.h"
 #include "mechanisms/core/codec.h"
 #include "mechanisms/core/text.h"
@@ -30,6 +31,7 @@ class FuzzObserver : public record::Listener {
   History history;
   TimedHistory timed;  // The same with times, if the draw bounds read staleness.
   std::string violation;
+  std::map<std::string, std::string> hazards;  // As in FuzzResult.
   std::uint64_t digest = 0, operations = 0, commands = 0;
   core::Time violated_at{};
   bool healed = false;  // From here on, served clients are counted.
@@ -45,6 +47,7 @@ class FuzzObserver : public record::Listener {
   void on_name(record::NameId id, std::string_view name) override {
     if (std::find(draw_.unserved.begin(), draw_.unserved.end(), name) != draw_.unserved.end())
       roles_.push_back(id);
+    if (std::ranges::count(names(core::Weakness{}), name) > 0) hazard_names_[id] = name;
   }
   void on_event(const record::Event& e, core::BytesView body) override {
     update_digest(static_cast<std::uint64_t>(e.at.time_since_epoch().count()));
@@ -55,6 +58,8 @@ class FuzzObserver : public record::Listener {
       violation.assign(body.begin(), body.end());
       violated_at = e.at;
     }
+    if (e.kind == EventKind::note && hazard_names_.contains(e.type))
+      hazards[hazard_names_[e.type]].assign(body.begin(), body.end());
     if (e.kind == EventKind::command) ++commands;
     if (e.kind == EventKind::command &&
         is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
@@ -82,6 +87,7 @@ class FuzzObserver : public record::Listener {
   }
 
   const Scenario& draw_;
+  std::map<record::NameId, std::string> hazard_names_;
   std::uint64_t served_after_ = 0;         // Operations.
   std::vector<record::NameId> roles_;      // The draw's roles that have been seen.
   std::map<core::NodeId, bool> unserved_;  // Which nodes have one of these roles.
@@ -144,6 +150,28 @@ std::vector<Promise> promises_to_check(const FuzzPlan& plan, const FuzzResult& r
   return promises;
 }
 
+void break_and_heal(const FuzzPlan& plan, world::SimulatedWorld& world, FuzzObserver& witness) {
+  for (const auto& [at, command] : plan.script) {
+    world.run_until(core::kStart + at);
+    if (!witness.violation.empty()) break;
+    apply_if_possible(world, command);
+  }
+  if (witness.violation.empty()) world.run_until(core::kStart + plan.draw.safety);
+  if (witness.violation.empty()) {
+    for (const auto& command : healing_commands(plan.draw))
+      apply_if_possible(world, world::parse_command(command));
+    witness.healed = true;
+  }
+  // Lost data is seen only by later requests, so keep running for a while after the first one is
+  // served.
+  const core::Duration slice = plan.draw.converge / kSlices;
+  for (int slices = 0, served = 0;
+       slices < kSlices && served < kServedSlices && witness.violation.empty(); ++slices) {
+    world.run_for(slice);
+    served += witness.clients_served();
+  }
+}
+
 void drain_backlog(const FuzzPlan& plan, world::SimulatedWorld& world,
                    const FuzzObserver& witness) {
   for (const std::string& command : plan.draw.drain)
@@ -190,25 +218,11 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   world::SimulatedWorld world(plan.draw.system, plan.seed);
   FuzzObserver witness(plan.draw);
   world.add_listener(&witness);
-  for (const auto& [at, command] : plan.script) {
-    world.run_until(core::kStart + at);
-    if (!witness.violation.empty()) break;
-    apply_if_possible(world, command);
-  }
-  if (witness.violation.empty()) world.run_until(core::kStart + plan.draw.safety);
-  if (witness.violation.empty()) {
-    for (const auto& command : healing_commands(plan.draw))
-      apply_if_possible(world, world::parse_command(command));
-    witness.healed = true;
-  }
-  // Lost data is seen only by later requests, so keep running for a while after the first one is
-  // served.
-  const core::Duration slice = plan.draw.converge / kSlices;
-  for (int slices = 0, served = 0;
-       slices < kSlices && served < kServedSlices && witness.violation.empty(); ++slices) {
-    world.run_for(slice);
-    served += witness.clients_served();
-  }
+  std::optional<outcome::Account> account;
+  if (plan.draw.trial.checks_rules)
+    world.add_listener(&account.emplace(
+        world.nodes(), outcome::AccountOptions{.max_latency = plan.draw.converge}));
+  break_and_heal(plan, world, witness);
 
   FuzzResult run;
   const bool alive = witness.clients_served();
@@ -219,7 +233,8 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   std::string outage;
   if (alive && witness.violation.empty() && !plan.draw.trial.empty()) {
     run.trial_began = world.now() - core::kStart;
-    outage = run_trial(plan.draw.trial, world, witness.history, plan.draw.converge);
+    outage = account ? try_rules(plan.draw.trial, world, *account, run.rule_commands)
+                     : run_trial(plan.draw.trial, world, witness.history, plan.draw.converge);
   }
   run.ended = witness.violation.empty() ? core::Duration(world.now() - core::kStart)
                                         : witness.violated_at - core::kStart;
@@ -227,6 +242,7 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   run.operations = witness.operations;
   run.commands = witness.commands;
   run.digest = witness.digest;
+  run.hazards = witness.hazards;
   if (!witness.violation.empty()) {
     run.failure = FuzzResult::Failure::violation;
     run.reason = witness.violation;
@@ -234,7 +250,7 @@ FuzzResult run_plan(const FuzzPlan& plan) {
   }
   if (check_promises(plan, witness, run)) return run;
   if (!outage.empty()) {
-    run.failure = FuzzResult::Failure::unavailable;
+    run.failure = account ? FuzzResult::Failure::behind : FuzzResult::Failure::unavailable;
     run.reason = outage;
   }
   if (!alive) {
@@ -322,11 +338,9 @@ class Shrinker {
   }
 
   void drop_commands() {
-    const auto commands = best_.script;
-    delta_debug(commands.size(), [&](const std::vector<std::size_t>& remaining) {
+    shrink_list(best_.script, [&](const auto& fewer) {
       FuzzPlan candidate = best_;
-      candidate.script.clear();
-      for (const std::size_t i : remaining) candidate.script.push_back(commands[i]);
+      candidate.script = fewer;
       return try_candidate(std::move(candidate));
     });
   }
@@ -396,7 +410,8 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
   std::string out =
       "# Fuzz, seed " + std::to_string(plan.seed) + "\n\nFound by search: " + failure_text(run) +
       ". " + run.reason + "\n\n```lab\nfamily = \"found\"\nseed = " + std::to_string(plan.seed) +
-      "\nlimit = \"" + core::text(limit) + "\"\n```\n\n```system\n" +
+      "\nlimit = \"" + core::text(limit) + "\"\n```\n\n" +
+      guide::format_rules_block(plan.draw.system.rules) + "```system\n" +
       guide::format_system_toml(plan.draw.system) + "```\n\n## What breaks it\n\n```do\n";
   for (const auto& [at, command] : plan.script)
     out += "at " + core::text(at) + " " + world::command_text(command) + "\n";
@@ -415,6 +430,9 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
     for (const std::string& command : plan.draw.drain) out += command + "\n";
     out += "mark quiet\n";
   }
+  for (const auto& [at, command] : run.rule_commands)
+    out += "at " + core::text(at - plan.draw.safety) + " " + command + "\n";
+  const auto trial_began = plan.draw.trial.checks_rules ? std::nullopt : run.trial_began;
   out += "```\n\n```until\n";
   if (run.failure == FuzzResult::Failure::not_alive) {
     if (plan.draw.unserved.empty()) out += "ops ok > 0\n";
@@ -424,10 +442,9 @@ std::string plan_as_lab_file(const FuzzPlan& plan, const FuzzResult& run) {
       out += "count(" + role + ") == 0 for " + hold + "\n";
     out += "elapsed <= " + core::text(plan.draw.converge) + "\n";
   } else {
-    out +=
-        "elapsed >= " + core::text(run.trial_began.value_or(run.ended) - plan.draw.safety) + "\n";
+    out += "elapsed >= " + core::text(trial_began.value_or(run.ended) - plan.draw.safety) + "\n";
   }
-  if (!run.trial_began) return out + verdict + "```\n";
+  if (!trial_began) return out + verdict + "```\n";
   return out + "```\n" + trial_as_lab_steps(plan.draw.trial, plan.draw.converge, run.key, verdict);
 }
 
@@ -445,6 +462,8 @@ std::string failure_text(const FuzzResult& run) {
       return "the system does not recover";
     case FuzzResult::Failure::unavailable:
       return "the system is not available without one node";
+    case FuzzResult::Failure::behind:
+      return "a subscriber is not as fresh as it must be";
     case FuzzResult::Failure::not_deterministic:
       return "two runs of the same seed differ";
   }

@@ -21,12 +21,9 @@ namespace check {
 struct Scenario {
   // Unless a sync time is drawn, the checkers see every node after each of its steps.
   world::System system{.machine = {.sync = {}}};
-  // A command that may be given at any time in the first phase, and the command that undoes it, if
-  // any. `$` stands for a random node of the first group, `$$` for a random half of it.
-  struct Fault {
-    std::string command, undo;
-  };
-  std::vector<Fault> faults;
+  using Fault = check::Fault;
+  std::vector<Fault> faults;  // They may strike at any time in the first phase.
+  Episodes episodes;          // These have their times already.
   // Faults for just after a node takes one of these roles, which destroy state that no other node
   // has yet.
   std::vector<std::string> roles;
@@ -87,7 +84,8 @@ struct FuzzResult {
     too_old,
     not_alive,
     unavailable,
-    not_deterministic
+    not_deterministic,
+    behind
   };
   Failure failure = Failure::none;
   Promise promise{};  // For a promise failure: the first of the draw's promises that is broken.
@@ -98,6 +96,9 @@ struct FuzzResult {
   std::uint64_t events = 0, operations = 0, commands = 0, digest = 0;
   // Why a checker was inconclusive about an unbroken promise; empty if none was.
   std::string undecided;
+  // Doubled effects and the like, each with its sentence. A design may accept them, so they fail no run.
+  std::map<std::string, std::string> hazards;
+  Timetable rule_commands;  // Those of a trial of the rules.
 };
 
 // `lie`: how one node of the first group lies for the whole run, whether or not the mechanism is

@@ -32,8 +32,9 @@ FuzzTarget target_of(const SearchDefinition& search) {
                       "` has guarantees of its own");
     return *target;
   }
-  world::System system =
-      guide::read_lab(search.name, search.lab_text, catalog::kind_resolver()).system;
+  guide::Lab lab = guide::read_lab(search.name, search.lab_text, catalog::kind_resolver());
+  if (!lab.rules_error.empty()) throw BadSearch(lab.rules_error);
+  world::System& system = lab.system;
   if (!search.settings.empty()) guide::apply_settings(system, search.settings);
   try {
     return make_system_target(
@@ -93,6 +94,8 @@ Search::Finding Search::investigate(std::uint64_t seed, const FuzzResult& failed
   const FuzzResult run = run_plan(plan);
   if (run.digest != failed.digest || run.failure != failed.failure)
     return {.description = "two runs of the same seed differ"};
+  if (run.failure == FuzzResult::Failure::behind)
+    return {.description = failure_text(run) + ": " + run.reason};
   const FuzzPlan shortest = shrink(plan, run, go_on);
   const FuzzResult shrunk = run_plan(shortest);
   const std::string text = plan_as_lab_file(shortest, shrunk);

@@ -4,6 +4,8 @@
 #include <set>
 
 #include "labs/analysis/fuzz/scenarios.h"
+#include "labs/analysis/trials/fault_schedule.h"
+#include "labs/analysis/trials/trial_run.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/audit.h"
@@ -51,12 +53,6 @@ bool claims(const core::Offer& offer, core::Property property) {
 bool serves_store_requests(const world::System& system) {
   return std::ranges::count(user_guarantees(system), core::kStoreRequests,
                             &core::Guarantee::endpoint) > 0;
-}
-
-bool can_read_back(const world::Group& group) {
-  return std::ranges::any_of(group.kind->admin_commands, [](const core::AdminCommand& command) {
-    return command.form.starts_with(interfaces::kReadBack);
-  });
 }
 
 // A trial, and the system with the audits that it needs.
@@ -148,40 +144,28 @@ Trial lost_node_of(const world::System& system, core::Rng& rng) {
   return trial;
 }
 
-// `1..3 5..9`. In a command, `rest` would mean only the rest of the node's own group.
-std::string others_than(std::size_t node, std::size_t nodes) {
-  const auto range = [](std::size_t low, std::size_t high) {
-    return low > high ? "" : std::to_string(low) + ".." + std::to_string(high);
-  };
-  return range(1, node - 1) + " " + range(node + 1, nodes);
+// Most seeds have a storm: unlike a review, a search may go on for thousands of them.
+Episodes draw_faults(const Scenario& scenario, core::Rng& rng) {
+  world::SimulatedWorld world(scenario.system, 1);
+  world.run_for({});
+  return draw_system_faults(world,
+                            {.length = scenario.safety,
+                             .is_storm = rng.chance(0.75),
+                             .turn = rng.next(),
+                             .prefers_stores = false},
+                            rng);
 }
 
-// Each group is hit equally often, however many nodes it has.
-std::vector<Scenario::Fault> faults_of(const world::System& system, core::Rng& rng) {
-  std::vector<Scenario::Fault> faults{{"loss all 10%", "loss all off"},
-                                      {"jitter all 30ms", "jitter all off"},
-                                      {"duplicate all 10%", "duplicate all off"},
-                                      {"reorder all 30%", "reorder all off"}};
-  const core::Locations locations = world::locate_nodes(system);
-  std::size_t first = 1, nodes = 0;
-  for (const world::Group& group : system.groups) nodes += group.count;
-  for (const world::Group& group : system.groups) {
-    for (int i = 0; i < 3 && !group.kind->descriptor.generates_load(); ++i) {
-      const std::size_t number = first + rng.below(group.count);
-      const std::string node = std::to_string(number);
-      faults.push_back({"crash " + node, "restart " + node});
-      faults.push_back({"pause " + node, "resume " + node});
-      if (nodes > 1)
-        faults.push_back({"partition " + node + " | " + others_than(number, nodes), "heal"});
-      if (locations.empty()) continue;
-      const core::Location zone = locations.of(core::NodeId(number));
-      const std::string place = core::location_text(i == 0 ? core::Location{zone.region} : zone);
-      faults.push_back({"crash " + place, "restart " + place});
-      faults.push_back({"isolate " + place, "heal"});
-    }
-    first += group.count;
-  }
-  return faults;
+// Freshness is judged under the system's own load.
+void aim_at_effects(Scenario& scenario, core::Rng& rng) {
+  const std::vector<world::Rule>& rules = scenario.system.rules;
+  const world::Rule rule = rules.empty() ? world::Rule{} : rules[rng.below(rules.size())];
+  scenario.trial = {.checks_rules = true, .checks_lags = rule.type == world::Rule::Type::max_lag};
+  scenario.promises.clear();
+  if (scenario.trial.checks_lags) return;
+  const std::uint64_t seed = rng.next();
+  add_contention(scenario.system, seed);
+  vary_contention(scenario.system, rule, seed);
 }
 
 }  // namespace
@@ -198,6 +182,10 @@ std::vector<core::Guarantee> user_guarantees(const world::System& system) {
 FuzzTarget make_system_target(std::string name, world::System system, std::vector<Promise> more) {
   const auto is_asked = [&](Promise promise) { return std::ranges::count(more, promise) > 0; };
   const bool only_asked = is_asked(Promise::durable) || is_asked(Promise::published);
+  const double effects_share = !more.empty()                 ? 0
+                               : !system.rules.empty()       ? 0.5
+                               : !hazards_of(system).empty() ? 0.25
+                                                             : 0;
   std::vector<PowerCut> cuts;
   if (only_asked ? is_asked(Promise::durable) && serves_store_requests(system)
                  : history_must_be(core::Property::durable, system))
@@ -214,14 +202,16 @@ FuzzTarget make_system_target(std::string name, world::System system, std::vecto
                         core::Rng& rng, const std::vector<std::string>&) {
     Scenario scenario;
     scenario.system = system;
-    scenario.faults = faults_of(system, rng);
-    scenario.gap = catalog::pick_random(rng, {300ms, 1000ms});
-    scenario.undo = catalog::pick_random(rng, {200ms, 1000ms, 3000ms});
+    scenario.episodes = draw_faults(scenario, rng);
     scenario.converge = 20s;  // Health checks and breakers take seconds to trust a node again.
     scenario.has_clients = std::ranges::any_of(system.groups, [](const world::Group& group) {
       return group.kind->descriptor.generates_load();
     });
     scenario.promises = promises;
+    if (rng.chance(effects_share)) {
+      aim_at_effects(scenario, rng);
+      return scenario;
+    }
     scenario.trial = lost_node_of(system, rng);
     if (cuts.empty() || (!only_asked && !scenario.trial.empty() && rng.chance(0.4)))
       return scenario;
@@ -229,6 +219,9 @@ FuzzTarget make_system_target(std::string name, world::System system, std::vecto
     scenario.system = cut.system;
     scenario.trial = cut.trial;
     scenario.begin = cut.begin;
+    // Its reads do not wait until all work is done.
+    std::erase_if(scenario.system.rules,
+                  [](const world::Rule& rule) { return rule.needs_final_values(); });
     // An audit adds the calls of the parts, for which the users' promises need not hold.
     if (!cut.trial.readers.empty()) scenario.promises.clear();
     return scenario;

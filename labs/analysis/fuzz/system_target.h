@@ -1,7 +1,7 @@
 // Any system as a target of the fuzzer. Its users send their own requests, while its other nodes
 // crash, pause and are cut off. No invariant may break, it must serve again once everything is
 // healed, and the users' history must keep what the system guarantees. Last comes a trial of
-// its durability, its publishing or its availability (trial.h).
+// its durability, its publishing, its availability or its business rules (trial.h).
 #pragma once
 #include <string>
 #include <vector>

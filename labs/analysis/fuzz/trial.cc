@@ -2,8 +2,10 @@
 
 #include <set>
 
+#include "labs/analysis/check/transaction.h"
 #include "labs/analysis/fuzz/fault_injector.h"
-#include "labs/engine/outcome/account.h"
+#include "labs/analysis/trials/trial_run.h"
+#include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/audit.h"
@@ -34,6 +36,15 @@ std::string read_back_command(const Trial& trial, const std::string& key) {
          key;
 }
 
+std::vector<std::string> audited_writes(const Operation& operation) {
+  if (is_read(operation)) return {};
+  if (operation.function != core::Function::txn) return {operation.key};
+  std::vector<std::string> keys;
+  for (const RegisterStep& step : parse_statements(operation.value))
+    if (step.writes()) keys.push_back(operation.key + step.name);
+  return keys;
+}
+
 // The latest writes come first: they are the most likely to be lost.
 std::vector<std::string> read_back_commands(const Trial& trial, const History& history) {
   std::vector<std::string> commands;
@@ -41,9 +52,10 @@ std::vector<std::string> read_back_commands(const Trial& trial, const History& h
   const std::vector<Operation>& operations = history.operations();
   for (auto write = operations.rbegin();
        write != operations.rend() && commands.size() < kMaxReadBacks; ++write)
-    if (std::string command = read_back_command(trial, write->key);
-        !is_read(*write) && !command.empty() && keys.insert(write->key).second)
-      commands.push_back(std::move(command));
+    for (const std::string& key : audited_writes(*write))
+      if (std::string command = read_back_command(trial, key);
+          !command.empty() && keys.insert(key).second)
+        commands.push_back(std::move(command));
   return commands;
 }
 
@@ -116,7 +128,57 @@ std::string lose_node(const Trial& trial, world::SimulatedWorld& world, core::Du
   return "";
 }
 
+class NotedRun final : public TrialRun {
+ public:
+  NotedRun(world::SimulatedWorld& world, outcome::Account& account, Timetable& given)
+      : world_(world), account_(account), given_(given) {}
+
+  bool give(const std::string& command) override try {
+    world_.apply(command);
+    given_.emplace(world_.now() - core::kStart, command);
+    return true;
+  } catch (const world::BadCommand&) {
+    return false;
+  }
+  void run_for(core::Duration time) override {
+    world_.run_for(time);
+    account_.advance_time(world_.now());
+  }
+  const world::World& world() const override { return world_; }
+  const outcome::Account& account() const override { return account_; }
+
+ private:
+  world::SimulatedWorld& world_;
+  outcome::Account& account_;
+  Timetable& given_;
+};
+
+// A queue may take half a minute to deliver a dead subscriber's messages again.
+std::string await_fresh_subscribers(TrialRun& run) {
+  std::string behind;
+  for (int round = 0; round < 12; ++round) {
+    run.run_for(5s);
+    Lags lags = longest_lags(run.account(), run.world().now() - 5s, run.world().now());
+    behind.clear();
+    for (const world::Rule& rule : run.world().system().rules)
+      if (lags[rule.subscriber] > rule.lag)
+        behind = "a minute after everything was healed, `" + rule.subscriber + "` is " +
+                 strings::format_number(core::to_ms(lags[rule.subscriber]) / 1000) + " s behind";
+    if (behind.empty()) break;
+  }
+  return behind;
+}
+
 }  // namespace
+
+std::string try_rules(const Trial& trial, world::SimulatedWorld& world, outcome::Account& account,
+                      Timetable& given) {
+  NotedRun run(world, account, given);
+  const std::string behind = trial.checks_lags ? await_fresh_subscribers(run) : "";
+  run.give("load off");
+  if (behind.empty() && wait_for_quiet(run)) read_final_values(run);
+  return behind;
+}
 
 std::string run_trial(const Trial& trial, world::SimulatedWorld& world, const History& history,
                       core::Duration patience) {

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "labs/analysis/check/promise.h"
+#include "labs/analysis/trials/fault.h"
+#include "labs/engine/outcome/account.h"
 #include "labs/engine/world/simulated.h"
 
 namespace check {
@@ -25,8 +27,10 @@ struct Trial {
   // as served before is measured at half of it, since the remaining nodes may be slower.
   core::Duration deadline{};
   std::vector<std::string> deadline_settings{};
+  // Or subscribers must be fresh again, and then the users stop and the rules get their final values.
+  bool checks_rules = false, checks_lags = false;
 
-  bool empty() const { return power_cut.empty() && lost_node == core::kNobody; }
+  bool empty() const { return !checks_rules && power_cut.empty() && lost_node == core::kNobody; }
 };
 
 // `history` grows as the world runs. Returns which endpoint was not served within `patience`, and
@@ -34,7 +38,12 @@ struct Trial {
 std::string run_trial(const Trial& trial, world::SimulatedWorld& world, const History& history,
                       core::Duration patience);
 
-// The same as steps of a lab file, which fail as the trial does. `key`: the one that shows it.
+// With `checks_rules`. The account has followed the whole run, and `given` gets the commands. Returns
+// which subscriber is too far behind, or an empty string. The world reports the other rules itself.
+std::string try_rules(const Trial& trial, world::SimulatedWorld& world, outcome::Account& account,
+                      Timetable& given);
+
+// run_trial() as steps of a lab file, which fail as the trial does. `key`: the one that shows it.
 // `verdict`: more conditions for the last step, one to a line.
 std::string trial_as_lab_steps(const Trial& trial, core::Duration patience, const std::string& key,
                                const std::string& verdict);
