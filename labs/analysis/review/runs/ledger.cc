@@ -2,20 +2,12 @@
 
 #include <utility>
 
-#include "labs/analysis/review/handbook.h"
-#include "labs/analysis/review/runs/groups.h"
-#include "labs/text/strings.h"
+#include "labs/analysis/review/runs/transactions.h"
+#include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/audit.h"
 
 namespace review {
 namespace {
-
-bool has_named_endpoints(const world::System& system) {
-  for (const world::Group& group : system.groups)
-    for (const core::Connection& to : group.connections)
-      if (is_users(group) && !to.offer.is_store() && to.calls) return true;
-  return false;
-}
 
 // An audited call is a process of its own.
 bool is_in_session(const core::Invocation& call) {
@@ -25,30 +17,20 @@ bool is_in_session(const core::Invocation& call) {
 // Not one that only stands between a service and its store.
 bool needs_audit(const world::Group& group) {
   const core::Offer& offer = group.contract.offer;
-  return (!offer.is_store() || !offer.endpoints.empty()) &&
-         std::ranges::any_of(group.kind->admin_commands, [](const core::AdminCommand& command) {
-           return command.form.starts_with(interfaces::kReadBack);
-         });
-}
-
-bool is_also_stored(const world::System& system, const handlers::Action& cached) {
-  bool is_stored = false;
-  for (world::Group group : system.groups)
-    change_actions(group, [&](const handlers::Action& action) {
-      const world::Group* const store = system.find(action.group);
-      if (store != nullptr && store->kind->has_local_store && key_of(action) == key_of(cached))
-        is_stored = true;
-    });
-  return is_stored;
+  return (!offer.has_keys() || !offer.endpoints.empty()) && check::can_read_back(group);
 }
 
 // A hit in a cache becomes a read of the store that its value was written to. A read of a value that no
-// access has written tells nothing: a transaction or a stream job may have.
+// access has written tells nothing: a stream job may have.
 void trace_values(Accesses& accesses) {
   std::map<std::pair<std::string, std::string>, std::string> stores;  // By key and value.
   std::set<std::string> computed;                                     // Keys, such as counters.
   for (const Access& access : accesses) {
-    if (access.is_read() || !access.cache.empty()) continue;
+    if (!access.cache.empty()) continue;
+    const bool shows_computed =
+        access.result.value && (!access.is_read() || computed.contains(access.key));
+    if (shows_computed) stores.emplace(std::pair(access.key, *access.result.value), access.store);
+    if (access.is_read()) continue;
     stores.emplace(std::pair(access.key, access.call.value), access.store);
     if (!sets_value(access.call.function) && access.call.function != core::Function::del)
       computed.insert(access.key);
@@ -65,66 +47,37 @@ void trace_values(Accesses& accesses) {
 
 }  // namespace
 
+bool has_named_endpoints(const world::System& system) {
+  for (const world::Group& group : system.groups)
+    for (const core::Connection& to : group.connections)
+      if (is_users(group) && to.calls && (!to.offer.has_keys() || !to.offer.endpoints.empty()))
+        return true;
+  return false;
+}
+
 world::System with_visible_accesses(const Design& design, double rate) {
   world::System system = system_under_load(design, rate);
   const bool is_audited = has_named_endpoints(system);
   for (world::Group& group : system.groups) {
     group.preload = design.system.find(group.name)->preload;
-    if (is_users(group)) change_settings(group, handbook().users.traceable);
+    apply_setting_list(group, controls_of(group).traceable);
     for (const core::Connection& to : group.connections)
-      if (to.calls && is_audited && needs_audit(group) && to.offer.is_store())
+      if (to.calls && is_audited && needs_audit(group) && to.offer.has_keys() &&
+          !needs_audit(*system.find(to.group)))
         change_settings(group, {{std::string(interfaces::kAuditSetting), "on"}},
                         world::connection_prefix(to.group));
   }
   return system;
 }
 
-std::string unseen_writes(const world::System& system) {
-  std::string clause;
-  if (!has_named_endpoints(system) || system.find(handlers::kMemory) != nullptr) return clause;
-  for (world::Group group : system.groups)
-    change_actions(group, [&](const handlers::Action& action) {
-      if (action.group == handlers::kMemory &&
-          action.operation != core::name_of(core::Function::get) && !action.limit)
-        clause = "`" + group.name + "` keeps data in its memory, where it cannot be checked";
-      if (action.operation == core::name_of(core::Function::txn))
-        clause = "the transactions of `" + group.name + "` cannot be checked";
-      const world::Group* const store = system.find(action.group);
-      core::Function function{};
-      if (store == nullptr || !holds_data(*store) || !core::parse(action.operation, function) ||
-          !core::is_store_function(function) || core::is_read(function) || action.limit)
-        return;
-      if (!store->contract.offer.is_side_cache && action.fallback)
-        clause =
-            "`" + group.name + "` reports success even if its write to `" + store->name + "` fails";
-      if (store->contract.offer.is_side_cache && function != core::Function::del &&
-          !is_also_stored(system, action))
-        clause = "`" + group.name + "` keeps data only in the cache `" + store->name + "`";
-    });
-  return clause;
-}
-
-std::string unseen_reads(const world::System& system) {
-  std::string clause;
-  for (world::Group group : system.groups)
-    change_actions(group, [&](const handlers::Action& action) {
-      const world::Group* const store = system.find(action.group);
-      if (store != nullptr && action.fallback && store->kind->has_local_store &&
-          action.operation == core::name_of(core::Function::get))
-        clause = "`" + group.name + "` makes up a value if `" + store->name + "` does not answer";
-    });
-  return clause;
-}
-
 Ledger::Ledger(Experiment& experiment)
     : experiment_(experiment), is_audited_(has_named_endpoints(experiment.system())) {
+  for (const auto& [event, body] : experiment.early_calls().all()) on_event(event, body);
   experiment.add_listener(*this);
 }
 
 void Ledger::on_event(const record::Event& event, core::BytesView body) {
   using record::EventKind;
-  if (event.kind == EventKind::violation && violation_.empty())
-    violation_.assign(body.begin(), body.end());
   if (event.kind == EventKind::child) parents_[event.ref] = core::decode<std::uint64_t>(body);
   if (event.kind == EventKind::invoke) {
     indexes_[event.ref] = calls_.size();
@@ -172,7 +125,7 @@ void Ledger::attribute_to_user(Access& access) const {
   access.last_event = request.last_event;
 }
 
-Accesses Ledger::accesses() const {
+Accesses Ledger::whole_calls() const {
   const world::System& system = experiment_.system();
   std::map<std::string, std::string> stores;  // By the group that is called.
   for (const world::Group& group : system.groups) {
@@ -182,7 +135,8 @@ Accesses Ledger::accesses() const {
   Accesses result;
   for (Access access : calls_) {
     const world::Group& caller = group_of(system, access.node);
-    if (!core::is_store_function(access.call.function) || is_users(caller) == is_audited_) continue;
+    if (!core::is_store_function(access.call.function) || (!is_audited_ && !is_users(caller)))
+      continue;
     const std::size_t slash = is_audited_ ? access.call.key.find('/') : std::string::npos;
     const world::Group* const callee =
         is_audited_ ? system.find(access.call.key.substr(0, slash)) : &caller;
@@ -190,11 +144,26 @@ Accesses Ledger::accesses() const {
     access.key = access.call.key.substr(slash + 1);
     if (callee->contract.offer.is_side_cache) access.cache = callee->name;
     else access.store = stores[callee->name];
+    if (callee->cells > 1 && caller.cells > 1)
+      access.cell =
+          (access.node - nodes_of(system, caller.name).front()) * caller.cells / caller.count;
     if (is_audited_) attribute_to_user(access);
     result.push_back(std::move(access));
   }
-  trace_values(result);
   return result;
+}
+
+Accesses Ledger::accesses() const {
+  Accesses all = split_transactions(whole_calls(), experiment_.system());
+  trace_values(all);
+  return all;
+}
+
+Accesses Ledger::endpoint_requests() const {
+  Accesses requests = calls_;
+  std::erase_if(requests,
+                [](const Access& access) { return access.call.function != core::Function::call; });
+  return requests;
 }
 
 const Access* Ledger::request_of(const Access& access) const {
@@ -226,10 +195,8 @@ Accesses Ledger::accesses_as_promised() const {
 
 void Ledger::empty_caches() {
   for (const world::Group& group : experiment_.system().groups) {
-    if (is_users(group))
-      for (const auto& [setting, value] : handbook().users.uncached)
-        if (setting_of(group, setting) != value)
-          experiment_.give("set " + group.name + " " + setting + "=" + value);
+    if (is_users(group) && group.contract.has_cache)
+      experiment_.give("set " + group.name + " " + std::string(controls_of(group).uncached));
     if (!is_cache(group) || !holds_data(group)) continue;
     experiment_.give("crash " + group.name);
     experiment_.give("restart " + group.name);
@@ -241,7 +208,8 @@ void Ledger::read_again(const Access& access) {
   // Another cell has other values.
   Nodes readers = group.cells > 1 ? Nodes{} : nodes_of(experiment_.system(), group.name);
   readers.insert(readers.begin(), access.node);
-  const std::string verb(is_audited_ ? interfaces::kReadBack : core::name_of(core::Function::get));
+  const bool has_get = experiment_.system().find(access.store)->contract.offer.is_store();
+  const std::string verb(is_audited_ ? interfaces::kReadBack : has_get ? "get" : "txn get");
   for (const core::NodeId reader : readers)
     if (experiment_.world().node(reader) != nullptr &&
         experiment_.give("send " + std::to_string(reader) + " " + verb + " " + access.call.key))
@@ -255,6 +223,7 @@ check::History history_of(const Accesses& accesses, std::optional<std::uint64_t>
     if (access.ended != core::Time::max()) events.emplace(access.last_event, &access);
   }
   check::History history;
+  history.empty_is_absent = true;                     // A transaction cannot tell them apart.
   std::map<std::uint64_t, std::uint64_t> busy_until;  // By process.
   for (const auto& [event, access] : events) {
     if (quiet && event > *quiet && !history.quiescent_since()) history.mark_quiescent();
@@ -263,7 +232,7 @@ check::History history_of(const Accesses& accesses, std::optional<std::uint64_t>
       continue;
     }
     core::Invocation call = access->call;
-    call.key = access->store + "/" + access->key;
+    call.key = access->place();
     if (call.initial.contains(access->call.key))
       call.initial = {{call.key, call.initial[access->call.key]}};
     // A process does one thing at a time, but a handler may do several.

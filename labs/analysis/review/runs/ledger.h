@@ -22,9 +22,13 @@ struct Access {
   core::Time began{}, ended = core::Time::max();
   std::uint64_t first_event = 0, last_event = ~std::uint64_t{0};
   std::string store{}, key{};  // Two accesses with the same of both are about the same thing.
+  std::size_t cell = 0;        // Unless they are in different cells of that store.
   std::string cache{};         // That served it, if known.
   std::uint64_t trace = 0;     // The request that has caused an audited call.
 
+  std::string place() const {
+    return store + (cell > 0 ? "." + std::to_string(cell + 1) : "") + "/" + key;
+  }
   bool is_ok() const { return result.outcome == core::Outcome::ok; }
   bool is_read() const { return core::is_read(call.function); }
   bool has_returned(const std::string& value) const {
@@ -33,27 +37,25 @@ struct Access {
 };
 using Accesses = std::vector<Access>;
 
+bool has_named_endpoints(const world::System& system);
 // With audits where they are needed, and with no initial keys but those of the design.
 world::System with_visible_accesses(const Design& design, double rate);
 
-// Which writes a ledger cannot see, as a clause. Empty if it sees all.
-std::string unseen_writes(const world::System& system);
-// Likewise, for reads.
-std::string unseen_reads(const world::System& system);
-
-class Ledger : public record::Listener {
+class Ledger final : public record::Listener {
  public:
   explicit Ledger(Experiment& experiment);  // Which must not run on without it.
   Ledger(const Ledger&) = delete;
   void on_name(record::NameId, std::string_view) override {}
   void on_event(const record::Event& event, core::BytesView body) override;
 
-  Accesses accesses() const;  // In the order in which they began.
+  // In the order in which they began. A transaction is one access for each of its steps.
+  Accesses accesses() const;
+  Accesses endpoint_requests() const;  // Of the users.
+  Accesses whole_calls() const;        // With transactions as they were made.
   // A user who has an answer takes the write as done, even if a subscriber makes it later. If users read
   // that key, such a write counts from the request's beginning to its answer.
   Accesses accesses_as_promised() const;
-  const Access* request_of(const Access& access) const;        // Null if no user has caused it.
-  const std::string& violation() const { return violation_; }  // Of an invariant.
+  const Access* request_of(const Access& access) const;  // Null if no user has caused it.
 
   // So that read_again() gets what the stores have.
   void empty_caches();
@@ -72,7 +74,6 @@ class Ledger : public record::Listener {
   std::map<std::uint64_t, std::uint64_t>
       sessions_;  // The first process of the same user, by process.
   std::map<core::NodeId, std::deque<std::uint64_t>> interrupted_;  // Such sessions.
-  std::string violation_;
 };
 
 // Its operations have the indexes of the accesses. `quiet`: the last event before writes had settled.

@@ -1,10 +1,13 @@
 #include "labs/analysis/review/trials/consistency.h"
 
 #include "labs/analysis/check/promise.h"
-#include "labs/analysis/review/handbook.h"
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/transactions.h"
+#include "labs/analysis/review/runs/user_view.h"
+#include "labs/analysis/review/trials/growing_values.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -19,15 +22,16 @@ constexpr std::array kPromises{Promise::convergent,       Promise::monotonic_rea
 
 // Throws guide::BadLab if transactions are needed, and the system has none.
 world::System system_for_checker(const Design& design, std::uint64_t seed) {
-  const auto& known = handbook().users;
   world::System system = contended_system(design, seed);
+  if (has_named_endpoints(system)) return system;
   for (world::Group& users : system.groups) {
     if (!is_active(users) || design.requirements.consistency != Consistency::serializable) continue;
     const bool has_statements =
         std::ranges::any_of(users.connections, [](const core::Connection& to) {
           return to.offer.operations.contains(core::Function::statements);
         });
-    change_settings(users, has_statements ? known.statements : known.transactions);
+    apply_setting_list(
+        users, has_statements ? controls_of(users).statements : controls_of(users).transactions);
   }
   return system;
 }
@@ -35,7 +39,10 @@ world::System system_for_checker(const Design& design, std::uint64_t seed) {
 // Several readers ask for the last keys at once. Returns the last event before the final round: an
 // earlier one lets a store repair what it reads.
 std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
-  experiment.run_for(8s);
+  // A timer may be what brings a copy up to date.
+  const std::vector<Period> timers = timers_of(experiment.system());
+  experiment.run_for(8s +
+                     (timers.empty() ? 0s : std::min<core::Duration>(timers.back().length, 10min)));
   std::map<std::pair<std::string, core::NodeId>, Access> writes;
   for (const Access& access : ledger.accesses())
     if (!access.is_read() && writes.size() < 12)
@@ -51,20 +58,29 @@ std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
   return quiet;
 }
 
+// Later writes would cover up that copies have drifted apart, so the users stop during the last fault.
+Episodes with_early_stop(Episodes episodes) {
+  if (episodes.empty()) return episodes;
+  const core::Duration middle = (episodes.back().begins + episodes.back().ends) / 2;
+  episodes.push_back({middle, middle, {"load off", ""}});
+  return episodes;
+}
+
 bool has_separate_shards(const world::System& system) {
   return std::ranges::any_of(system.groups,
                              [](const world::Group& group) { return group.cluster_count() > 1; });
 }
 
-// Keys that nobody reads, such as one for each order, only cost the checker time.
-void keep_read_keys(Accesses& accesses) {
-  std::set<std::string> read;
-  const auto reads = [](const Access& access) { return !core::is_overwrite(access.call.function); };
-  for (const Access& access : accesses)
-    if (reads(access)) read.insert(access.key);
-  if (std::ranges::count(accesses, core::Function::txn,
-                         [](const Access& a) { return a.call.function; }) == 0)
-    std::erase_if(accesses, [&](const Access& access) { return !read.contains(access.key); });
+// The others only cost the checker time, such as a key for each order.
+void keep_shared_keys(Accesses& accesses) {
+  std::set<std::string> read, written;
+  for (const Access& access : accesses) {
+    if (!core::is_overwrite(access.call.function)) read.insert(access.place());
+    if (!access.is_read()) written.insert(access.place());
+  }
+  std::erase_if(accesses, [&](const Access& access) {
+    return !read.contains(access.place()) || !written.contains(access.place());
+  });
 }
 
 // The last access before the read that has written or seen a newer value; null if there is none.
@@ -92,6 +108,10 @@ std::string describe_anomaly(const Accesses& accesses, const Access& read,
                              const check::Verdict& verdict, Promise promise) {
   if (promise == Promise::convergent)
     return "Long after the last write, users read different values of " + read.key + ".";
+  if (promise == Promise::linearizable && read.call.function == core::Function::txn)
+    return "No order of the requests, one at a time, explains what one of them has read: " +
+           core::abbreviate(read.call.value, 160) +
+           ". Its steps need one serializable transaction.";
   if (promise == Promise::linearizable && read.result.value && !read.result.siblings.empty())
     return "A user read " + std::to_string(read.result.siblings.size() + 1) +
            " conflicting values of " + read.key + " at once.";
@@ -109,62 +129,12 @@ std::string describe_anomaly(const Accesses& accesses, const Access& read,
          (proof->is_read() ? "seen" : "written") + " a newer one.";
 }
 
-// The weaker promises are defined only for plain reads and writes. With counters, sets or transactions,
-// they are kept if the history is even linearizable.
-check::Verdict check_history(const check::History& history, Promise promise) {
-  using Answer = check::Verdict::Answer;
-  check::Verdict verdict;
-  try {
-    verdict = check::check_promise(history, promise, check::Model::kv,
-                                   {.configurations = 10'000, .smallest = false});
-  } catch (const check::BadHistory& bad) {
-    verdict.answer = Answer::unknown;
-    verdict.reason = bad.what();
-  }
-  const bool is_weaker = promise != Promise::linearizable && promise != Promise::serializable;
-  if (verdict.answer == Answer::unknown && is_weaker &&
-      check_history(history, Promise::linearizable).answer == Answer::kept)
-    return {};
-  return verdict;
-}
-
-Finding try_episodes(Experiment& experiment, Promise promise,
-                     const std::vector<Episode>& episodes) {
-  Ledger ledger(experiment);
-  play(experiment, episodes);
-  std::optional<std::uint64_t> quiet;
-  if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
-  Finding result{.run = experiment.evidence("A search for stale reads", experiment.now())};
-  if (!ledger.violation().empty())
-    return {.is_broken = true,
-            .sentence = "An invariant is violated: " + ledger.violation() + ".",
-            .run = result.run};
-  const outcome::Requests requests = experiment.requests(core::kStart, experiment.now());
-  if (promise == Promise::serializable && episodes.empty() && requests.failed > 0 &&
-      has_separate_shards(experiment.system()))
-    return {.is_broken = true,
-            .sentence = "Transactions are refused" + wording::because(requests.reason),
-            .run = result.run};
-  Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
-  keep_read_keys(accesses);
-  const check::Verdict verdict = check_history(history_of(accesses, quiet), promise);
-  if (verdict.answer == check::Verdict::Answer::unknown)
-    return {.sentence = verdict.reason, .run = result.run};
-  result.runs = 1;
-  result.reads = std::ranges::count_if(accesses, [&](const Access& access) {
-    if (promise == Promise::serializable)
-      return access.is_ok() && access.call.function == core::Function::txn;
-    const bool has_met_value =
-        access.result.outcome == core::Outcome::failed && access.result.reason.empty();
-    return (access.is_ok() && access.result.value) || has_met_value;
-  });
-  if (verdict.answer == check::Verdict::Answer::kept) return result;
-  const Access& read = accesses[std::min(verdict.operation, accesses.size() - 1)];
-  result.is_broken = true;
-  result.sentence = describe_anomaly(accesses, read, verdict, promise);
-  result.store = read.store;
-  result.cache = read.cache;
-  result.run = experiment.evidence("A run that is not " + core::text(promise), read.ended);
+Finding anomaly_at(Experiment& experiment, const Access& read, std::string sentence) {
+  Finding result{.is_broken = true,
+                 .sentence = std::move(sentence),
+                 .store = read.store,
+                 .cache = read.cache,
+                 .run = experiment.evidence("A run that breaks the consistency", read.ended)};
   auto& commands = result.run.commands;
   const auto is_later = [&](const auto& command) { return command.first > result.run.focus; };
   commands.emplace(
@@ -173,13 +143,102 @@ Finding try_episodes(Experiment& experiment, Promise promise,
   return result;
 }
 
+Finding judge_accesses(Experiment& experiment, const Accesses& accesses, Promise promise,
+                       std::optional<std::uint64_t> quiet = {}) try {
+  if (accesses.empty()) return {.runs = 1};
+  const check::Verdict verdict =
+      check::check_promise(history_of(accesses, quiet), promise, check::Model::kv,
+                           {.configurations = 10'000, .smallest = false});
+  if (verdict.answer == check::Verdict::Answer::unknown) return {.sentence = verdict.reason};
+  if (verdict.answer == check::Verdict::Answer::broken) {
+    const Access& read = accesses[std::min(verdict.operation, accesses.size() - 1)];
+    return anomaly_at(experiment, read, describe_anomaly(accesses, read, verdict, promise));
+  }
+  const auto has_seen_value = [](const Access& access) {
+    const bool has_met_value =
+        access.result.outcome == core::Outcome::failed && access.result.reason.empty();
+    return (access.is_ok() && access.result.value) || has_met_value;
+  };
+  return {.runs = 1,
+          .reads = static_cast<std::size_t>(std::ranges::count_if(accesses, has_seen_value))};
+} catch (const check::BadHistory& bad) {
+  return {.sentence = bad.what()};
+}
+
+// A run counts only if both could be decided.
+Finding both(Finding first, const Finding& second) {
+  if (first.is_broken) return first;
+  if (second.is_broken || second.runs == 0) return second;
+  first.reads += second.reads;
+  return first;
+}
+
+// Whatever is linearizable keeps every weaker promise.
+Finding judge_growing_values(Experiment& experiment, const Accesses& accesses, Promise promise,
+                             std::uint64_t quiet) {
+  if (const Access* const read = find_step_back(accesses, promise, quiet))
+    return anomaly_at(
+        experiment, *read,
+        promise == Promise::convergent
+            ? describe_anomaly({}, *read, {}, promise)
+            : "A user read " + read->key +
+                  " without something that the same user had already written or seen.");
+  if (step_back_decides(accesses, promise))
+    return {.runs = 1,
+            .reads = static_cast<std::size_t>(std::ranges::count_if(accesses, &Access::is_read))};
+  const Finding strict = judge_accesses(experiment, accesses, Promise::linearizable);
+  if (!strict.is_broken) return strict;
+  return {.is_doubtful = true,
+          .sentence = "a counter or a set in " + wording::group(strict.store) +
+                      " gave an old value, and it is unclear whose writes that lacks"};
+}
+
+Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) {
+  std::optional<std::uint64_t> quiet;
+  if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
+  Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
+  if (has_named_endpoints(experiment.system())) {
+    add_unaudited_answers(ledger, experiment.system(), accesses);
+    merge_copies(ledger, accesses);
+  }
+  keep_shared_keys(accesses);
+  if (promise == Promise::linearizable) return judge_accesses(experiment, accesses, promise);
+  const Accesses growing = take_growing_values(accesses);
+  return both(judge_accesses(experiment, accesses, promise, quiet),
+              judge_growing_values(experiment, growing, promise, quiet.value_or(0)));
+}
+
+Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool has_faults) {
+  if (const auto* const violation = experiment.reports().find(record::EventKind::violation))
+    return {.is_broken = true, .sentence = "An invariant is violated: " + violation->text() + "."};
+  if (promise != Promise::serializable) return judge_each_key(experiment, ledger, promise);
+  if (has_named_endpoints(experiment.system())) {
+    const Finding keys = judge_each_key(experiment, ledger, Promise::linearizable);
+    if (keys.is_broken) return keys;
+    Finding requests =
+        judge_accesses(experiment, requests_as_transactions(ledger), Promise::linearizable);
+    requests.reads = 0;  // They are the same ones.
+    return both(keys, requests);
+  }
+  const outcome::Requests requests = experiment.requests(core::kStart, experiment.now());
+  if (!has_faults && requests.failed > 0 && has_separate_shards(experiment.system()))
+    return {.is_broken = true,
+            .sentence = "Transactions are refused" + wording::because(requests.reason)};
+  return judge_accesses(experiment, ledger.whole_calls(), promise);
+}
+
 }  // namespace
 
 Finding search_consistency(Runner& runner, const Design& design, std::size_t runs,
                            bool shrinks) try {
   const Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
-  const auto judge = [&](Experiment& experiment, const std::vector<Episode>& episodes) {
-    return try_episodes(experiment, promise, episodes);
+  const auto judge = [&](Experiment& experiment, const Episodes& episodes) {
+    Ledger ledger(experiment);
+    play(experiment, promise == Promise::convergent ? with_early_stop(episodes) : episodes);
+    Finding found = judge_run(experiment, ledger, promise, !episodes.empty());
+    if (found.run.empty())
+      found.run = experiment.evidence("A search for stale reads", experiment.now());
+    return found;
   };
   return run_search(runner,
                     {.system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
@@ -188,9 +247,10 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
                      .shrinks = shrinks,
                      .longest_wait = design.assumptions.longest_run});
 } catch (const guide::BadLab& bad) {
-  const bool needs_transactions = design.requirements.consistency == Consistency::serializable;
-  return {.sentence =
-              needs_transactions ? "the users cannot run transactions on this system" : bad.what()};
+  if (design.requirements.consistency != Consistency::serializable ||
+      has_named_endpoints(design.system))
+    return {.sentence = bad.what()};
+  return {.is_broken = true, .sentence = "The users cannot run transactions on this system."};
 }
 
 }  // namespace review

@@ -1,0 +1,22 @@
+// What handlers do with data beyond the calls that a ledger sees. No run can clear a design of these.
+#pragma once
+#include "labs/analysis/review/requirements.h"
+
+namespace review {
+
+struct BlindSpot {
+  std::string group;
+  std::string clause;       // "`api` keeps data only in its memory"
+  std::string advice;       // A sentence.
+  bool is_certain = false;  // The requirement is missed, and not only in doubt.
+};
+
+// Those that are certain come first.
+std::vector<BlindSpot> durability_blind_spots(const world::System& system);
+std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
+// A step that runs only once a value has moved further than `reach` from its initial one.
+std::optional<BlindSpot> unreached_step(const world::System& system, std::uint64_t reach);
+// Whether any store is both read and written. If none is, no read can be stale.
+bool reads_written_store(const world::System& system);
+
+}  // namespace review
