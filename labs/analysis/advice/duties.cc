@@ -2,14 +2,16 @@
 
 #include <set>
 
-#include "labs/analysis/advice/call_graph.h"
-#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/runs/call_graph.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/text.h"
 
 namespace advice {
 namespace {
+
+using review::CallGraph;
 
 constexpr std::string_view kKey = "{key}";
 
@@ -64,7 +66,7 @@ void add_effects(RequestEffects& effects, const CallGraph::Call& call,
 class DutyChecker {
  public:
   DutyChecker(const Exercise& exercise, const world::System& system)
-      : exercise_(exercise), system_(system), graph_(trace_calls(system)) {}
+      : exercise_(exercise), system_(system), graph_(review::trace_calls(system)) {}
 
   // What the request should do and does not; empty if it does.
   std::string check(std::string_view request, const std::string& duty) const;
@@ -94,7 +96,7 @@ RequestEffects DutyChecker::own_effects(const CallGraph::Visit& visit) const {
   RequestEffects effects{.reached = {group.name}};
   if (group.contract.offer.is_store() && !group.kind->calls_interfaces())
     (visit.request == handlers::kRead ? effects.read : effects.written).emplace(group.name, kKey);
-  if (!visit.handler.empty()) effects.work = review::service_time(group);
+  if (!visit.handler.empty()) effects.work = world::service_time(group);
   for (const handlers::ParallelActions& step : visit.handler) {
     core::Duration longest{};  // They share one worker.
     for (const handlers::Action& action : step)

@@ -1,8 +1,8 @@
 // What an answer to an exercise may not change.
-#include "labs/analysis/advice/call_graph.h"
 #include "labs/analysis/advice/duties.h"
-#include "labs/analysis/review/handbook.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -10,6 +10,8 @@
 
 namespace advice {
 namespace {
+
+using review::CallGraph;
 
 std::string environment_of(world::System system) {
   system.groups.clear();
@@ -26,8 +28,8 @@ std::map<std::string, std::string> fixed_settings(world::Group group) {
     if (!name.starts_with(world::kConnectionSettings) && !name.starts_with(routes::kSettingPrefix))
       settings[name] = value;
   // An endpoint that the answer adds gets the weight 0 by itself.
-  std::erase_if(settings, [](const auto& entry) {
-    return entry.first.starts_with(review::handbook().users.weights) && entry.second == "0";
+  std::erase_if(settings, [&](const auto& entry) {
+    return is_weight(group, entry.first) && entry.second == "0";
   });
   return settings;
 }
@@ -87,7 +89,7 @@ bool has_duties(const Exercise& exercise, const std::string& request) {
 
 // Another endpoint, or a pool of several groups, would let some of the load bypass the work.
 std::string diverted_load(const Exercise& exercise, const world::System& system) {
-  const CallGraph graph = trace_calls(system);
+  const CallGraph graph = review::trace_calls(system);
   for (const CallGraph::Visit& visit : graph.visits)
     if (visit.is_from_users && !has_duties(exercise, visit.request))
       return "The users would send `" + visit.request +

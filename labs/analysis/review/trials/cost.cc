@@ -1,7 +1,8 @@
 #include "labs/analysis/review/trials/cost.h"
 
-#include "labs/analysis/review/runs/groups.h"
+#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
 
 namespace review {
@@ -44,6 +45,8 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
   cost.storage = add_bytes("Storage, with all copies", stored_bytes(design), prices.storage_price);
   if (stored_bytes(design) == 0)
     cost.items.push_back({"Storage", "no size of the data is given", 0});
+  if (const double added = bytes_added(design, usual, kHoursInMonth * 3600); added > kGigabyte)
+    cost.storage += add_bytes("Storage for a month of new data", added, prices.storage_price);
   const double runs_in_month =
       usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usual.usage.length);
   cost.traffic += add_bytes("Traffic between zones", usual.usage.zone_bytes * runs_in_month,

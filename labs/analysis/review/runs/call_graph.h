@@ -2,13 +2,14 @@
 // proxies, the handlers of services, and the subscriptions to topics.
 #pragma once
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "labs/engine/world/system.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
-namespace advice {
+namespace review {
 
 struct CallGraph {
   struct Call {
@@ -26,11 +27,15 @@ struct CallGraph {
     handlers::Handler handler{};
     std::vector<Call> calls{};
     bool is_from_users = false;  // It begins here.
+    double offered_rate = 0;     // How often a second it begins here, by users or by a timer.
   };
 
   std::vector<Visit> visits;  // A call that would close a cycle is left out.
+
+  // Those of the users that wait for such a call, however deep.
+  std::set<std::string> requests_with(bool (*test)(const Call&)) const;
 };
 
-CallGraph trace_calls(const world::System& system);
+CallGraph trace_calls(const world::System& system, bool with_timers = false);
 
-}  // namespace advice
+}  // namespace review

@@ -1,15 +1,16 @@
-#include "labs/analysis/advice/call_graph.h"
+#include "labs/analysis/review/runs/call_graph.h"
 
 #include <algorithm>
 #include <map>
 
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/outcome/outcome.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
-namespace advice {
+namespace review {
 namespace {
 
 using SettingTable = std::map<std::string, std::string>;
@@ -75,6 +76,12 @@ class CallTracer {
   explicit CallTracer(const world::System& system) : groups_(system.groups) {
     for (std::size_t group = 0; group < groups_.size(); ++group) start_at(group);
   }
+  void start_timer(const Period& timer) {
+    const std::size_t group = *group_index(timer.group);
+    const std::size_t visit =
+        *trace(group, group, timer.setting.substr(handlers::kSettingPrefix.size()));
+    graph_.visits[visit].offered_rate = 1000 / core::to_ms(timer.length);
+  }
   CallGraph take() { return std::move(graph_); }
 
  private:
@@ -99,12 +106,13 @@ class CallTracer {
 
 void CallTracer::start_at(std::size_t group) {
   if (!groups_[group].kind->descriptor.generates_load()) return;
-  for (const auto& [endpoint, rate] : review::request_rates(groups_[group])) {
+  for (const auto& [endpoint, rate] : request_rates(groups_[group])) {
     std::string request = endpoint;
     if (endpoint == outcome::kReads) request = handlers::kRead;
     if (endpoint == outcome::kWrites) request = handlers::kWrite;
     const std::size_t visit = *trace(group, group, request);
     graph_.visits[visit].is_from_users = true;
+    graph_.visits[visit].offered_rate = rate;
   }
 }
 
@@ -206,6 +214,23 @@ std::optional<std::size_t> CallTracer::group_index(const std::string& name) cons
 
 }  // namespace
 
-CallGraph trace_calls(const world::System& system) { return CallTracer(system).take(); }
+std::set<std::string> CallGraph::requests_with(bool (*test)(const Call&)) const {
+  std::vector<bool> has_it;
+  std::set<std::string> requests;
+  for (const Visit& visit : visits) {
+    has_it.push_back(std::ranges::any_of(visit.calls, [&](const Call& call) {
+      return call.is_awaited && (test(call) || has_it[call.visit]);
+    }));
+    if (has_it.back() && visit.is_from_users) requests.insert(visit.request);
+  }
+  return requests;
+}
 
-}  // namespace advice
+CallGraph trace_calls(const world::System& system, bool with_timers) {
+  CallTracer tracer(system);
+  if (with_timers)
+    for (const Period& timer : timers_of(system)) tracer.start_timer(timer);
+  return tracer.take();
+}
+
+}  // namespace review
