@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -56,7 +57,7 @@ const world::Group& slowest_users(const LoadResult& load) {
       load.outcome.user_groups, {},
       [](const outcome::Endpoint& users) { return latency_ms(users.requests, 0.99); });
   if (slowest != load.outcome.user_groups.end()) return *load.system.find(slowest->name);
-  return *std::ranges::find_if(load.system.groups, is_users);
+  return *std::ranges::find_if(load.system.groups, world::is_users);
 }
 
 std::string awaited(const world::Group& group) {
@@ -65,6 +66,8 @@ std::string awaited(const world::Group& group) {
 
 std::string full_resource(const Busiest& busiest, const std::string& where) {
   if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
+  if (busiest.resource == core::Resource::network)
+    return "a link or the network card of " + where + " is saturated";
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
 }
 
@@ -120,7 +123,7 @@ std::string group_to_blame(const Baseline& baseline, const Fault& fault) {
                                     std::back_inserter(victims));
       const Impact alone =
           try_fault(baseline, {.command = "crash " + selector_of(baseline.warm->world(), victims)});
-      if (!alone.recovery || alone.backlog) return group->name;
+      if (alone.is_lasting()) return group->name;
     }
   return hit.empty() ? "" : hit.front()->name;
 }
@@ -219,29 +222,34 @@ Cause diagnose_overload(const LoadResult& load) {
                        run}};
 }
 
-Cause diagnose_latency(const LoadResult& load) {
+Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load) {
   // No user waits for a subscriber.
   const bool is_overloaded =
       !load.point.holds && (!load.queue.subscription || load.failures.are_too_many());
   if (is_overloaded || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
   const LoadPoint& point = load.point;
-  // Between regions, a queue must be long to matter.
-  if (point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable))
+  std::optional<SlowRequest> slow = trace_slow_request(runner, design, load);
+  const std::string example = slow ? " One of them takes " + slow->breakdown + "." : "";
+  // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
+  if (point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
+      (!slow || slow->shares[point.busiest] > 0.1))
     return {.weakness = {Type::bottleneck, point.busiest,
                          "Requests queue at " + wording::group(point.busiest) + ", which is " +
-                             wording::percent(point.utilization) + " busy.",
+                             wording::percent(point.utilization) + " busy." + example,
                          point.run},
             .growth = point.utilization / 0.45};
   const world::Group& hop = slowest_hop(load, slowest_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
-  return {
-      .weakness = {Type::slow_path, hop.name,
-                   is_users(hop) ? "The time goes into the way between the users and the servers."
-                                 : "The slowest requests wait for " + awaited(hop) + ".",
-                   point.run},
-      .suspects = {stores.begin(), stores.end()}};
+  return {.weakness =
+              {Type::slow_path, hop.name,
+               is_users(hop)
+                   ? "The slowest requests spend their time between the users and the servers." +
+                         example
+                   : "The slowest requests wait for " + awaited(hop) + "." + example,
+               point.run},
+          .suspects = {stores.begin(), stores.end()}};
 }
 
 Cause diagnose_staleness(const world::System& system, const Finding& search) {
@@ -255,6 +263,8 @@ Cause diagnose_staleness(const world::System& system, const Finding& search) {
 }
 
 std::string describe_harm(const Impact& impact) {
+  if (impact.recovery && !impact.stopped_job.empty())
+    return "the timer of " + wording::group(impact.stopped_job) + " gets nothing done";
   if (impact.recovery && impact.backlog)
     return "the backlog of " + wording::group(impact.backlog->subscriber) + " grows";
   const Failures failures = worst_failures(impact.outcome);
@@ -267,7 +277,13 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const auto& [fault, impact, loss] = trial;
   const bool is_node = !fault.alike.empty();
-  if (impact.recovery && !impact.backlog)
+  if (!impact.is_lasting() && !impact.late_subscriber.empty())
+    return {.weakness = {Type::slow_failover, impact.late_subscriber,
+                         fault.title + ", and messages wait " + wording::time(impact.lag) +
+                             " for " + wording::group(impact.late_subscriber) + ".",
+                         impact.run},
+            .severity = 0.5};
+  if (!impact.is_lasting())
     return {.weakness = {Type::slow_failover, is_node ? fault.target : "",
                          fault.title + ", and requests " +
                              (impact.recovery > impact.stall ? "fail" : "fail or wait") + " for " +

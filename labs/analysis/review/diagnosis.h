@@ -22,10 +22,11 @@ struct Trial {
 
 // One for each store whose share of the required data does not fit on its disks.
 Causes diagnose_data(const Design& design);
-// One for each service that writes a row and then publishes, without an outbox.
+// One for each service that writes a row and then publishes without an outbox, whether or not a
+// search hits the moment between the two.
 Causes diagnose_dual_writes(const world::System& system);
 Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
-Cause diagnose_latency(const LoadResult& load);
+Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 // What goes wrong for users or subscribers, as a clause.
 std::string describe_harm(const Impact& impact);
