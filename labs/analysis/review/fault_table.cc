@@ -33,6 +33,7 @@ std::pair<Harm, std::string> notice_of(const Baseline& baseline, const Trial& tr
   if (trial.loss && trial.loss->lost > 0)
     return {Harm::severe, strings::format_count(trial.loss->lost, "write") + " lost"};
   if (impact.backlog) return {Harm::severe, "backlog grows"};
+  if (!impact.stopped_job.empty()) return {Harm::severe, "a timer stops"};
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
   const double p99 = latency_ms(impact.outcome.all, 0.99);
@@ -51,7 +52,7 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   std::string text = trial.fault.title + ". ";
   text += impact.detection ? "Another node notices after " + wording::time(*impact.detection) + ". "
                            : "No node reports it. ";
-  if (!impact.recovery || impact.backlog)
+  if (impact.is_lasting())
     text += strings::capitalize(describe_harm(impact)) + " until the repair" +
             wording::because(impact.outcome.all.reason);
   else if (impact.recovery > core::Duration{})
@@ -74,7 +75,7 @@ FaultResult result_of(const Baseline& baseline, const Trial& trial) {
                      .harm = harm,
                      .notice = notice,
                      .detection = trial.impact.detection,
-                     .recovery = trial.impact.backlog ? std::nullopt : trial.impact.outage(),
+                     .recovery = trial.impact.is_lasting() ? std::nullopt : trial.impact.outage(),
                      .run = trial.impact.run};
   if (trial.loss && trial.loss->is_measured()) {
     result.lost_writes = trial.loss->lost;

@@ -1,6 +1,6 @@
 #include "labs/analysis/review/runs/periods.h"
 
-#include "labs/analysis/review/runs/groups.h"
+#include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
 namespace review {

@@ -8,6 +8,7 @@ namespace review {
 struct Period {
   std::string group{}, setting{};
   core::Duration length{};
+  friend bool operator==(const Period&, const Period&) = default;
 };
 
 // The handlers that run at multiples of their period, the shortest first.

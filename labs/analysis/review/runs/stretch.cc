@@ -3,9 +3,9 @@
 #include <cmath>
 #include <numeric>
 
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -49,16 +49,6 @@ double standard_error(const outcome::Requests& whole,
     squares += deviation * deviation;
   }
   return count < 2 ? 0 : std::sqrt(squares / (count - 1) / count);
-}
-
-bool is_timed(const world::System& system, const std::string& endpoint, const Latency& latency) {
-  if (!latency.endpoint.empty()) return strings::to_lower(endpoint) == latency.endpoint;
-  if (latency.of == Latency::Of::requests) return true;
-  const bool writes = endpoint == outcome::kWrites ||
-                      std::ranges::any_of(system.groups, [&](const world::Group& group) {
-                        return is_users(group) && is_writing_endpoint(group, endpoint);
-                      });
-  return writes == (latency.of == Latency::Of::writes);
 }
 
 Tail tail_of(const outcome::Requests& whole, const std::vector<outcome::Requests>& sections,
@@ -157,6 +147,16 @@ Failures worst_failures(const outcome::Outcome& outcome) {
       worst = {.name = name, .requests = requests};
   worst.is_certain = is_certain(worst.requests) || (notable > 0 && is_certain(outcome.all));
   return worst;
+}
+
+bool is_timed(const world::System& system, const std::string& endpoint, const Latency& latency) {
+  if (!latency.endpoint.empty()) return strings::to_lower(endpoint) == latency.endpoint;
+  if (latency.of == Latency::Of::requests) return true;
+  const bool writes = endpoint == outcome::kWrites ||
+                      std::ranges::any_of(system.groups, [&](const world::Group& group) {
+                        return is_users(group) && is_writing_endpoint(group, endpoint);
+                      });
+  return writes == (latency.of == Latency::Of::writes);
 }
 
 Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,

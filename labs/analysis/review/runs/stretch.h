@@ -35,6 +35,8 @@ struct Tail {
   double relative_error = 0;  // One standard error of `ms`.
   bool is_certain = true;     // On which side of the limit it is.
 };
+bool is_timed(const world::System& system, const std::string& endpoint,
+              const Requirements::Latency& latency);
 Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
                   const Requirements& requirements);
 

@@ -2,9 +2,8 @@
 
 #include <cmath>
 
-#include "labs/analysis/review/handbook.h"
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/engine/outcome/outcome.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "mechanisms/core/containers/sized_value.h"
@@ -13,14 +12,20 @@
 namespace review {
 namespace {
 
-// To a counter or a condition, it matters what a key holds at the start.
-bool has_only_gets_and_puts(world::System system) {
+// To a counter or a condition, it matters what a key holds at the start. Only the users' own keys can
+// have anything.
+bool has_only_gets_and_puts(world::System system, const std::string& store) {
   bool is_plain = true;
   for (world::Group& group : system.groups)
     change_actions(group, [&](const handlers::Action& action) {
+      const world::Group* const callee = system.find(action.group);
       core::Function function{};
-      if (action.each || (core::parse(action.operation, function) && !action.limit &&
-                          !core::kBasicOperations.contains(function)))
+      if (action.each && stores_behind(system, group).contains(store)) is_plain = false;
+      if (callee == nullptr || !stores_behind(system, *callee).contains(store) ||
+          !core::parse(action.operation, function) || action.limit ||
+          core::kBasicOperations.contains(function))
+        return;
+      if (function >= core::Function::txn || world::key_of(action).find_first_of("{k") == 0)
         is_plain = false;
     });
   return is_plain;
@@ -31,13 +36,14 @@ void preload_stores(world::System& system) {
   double keys = 0, bytes = 0;
   for (const world::Group& users : system.groups) {
     if (!is_users(users)) continue;
-    keys = std::max(keys, number_of(users, handbook().users.key_count));
-    bytes = std::max(bytes, number_of(users, handbook().users.value_size));
+    keys = std::max(keys, number_of(users, controls_of(users).key_count));
+    bytes = std::max(bytes, number_of(users, controls_of(users).value_size));
   }
-  if (bytes == 0 && std::ranges::none_of(system.groups, is_cache)) return;
-  if (!has_only_gets_and_puts(system)) return;
+  if (bytes == 0 && std::ranges::none_of(system.groups, world::is_cache)) return;
   for (world::Group& store : system.groups) {
-    if (store.preload > 0 || !store.kind->has_local_store) continue;
+    if (store.preload > 0 || !store.kind->has_local_store ||
+        !has_only_gets_and_puts(system, store.name))
+      continue;
     store.preload = static_cast<std::uint64_t>(keys);
     const double rest = bytes - static_cast<double>(store.preload_value.size());
     if (rest > 0) store.preload_value += core::size_mark(static_cast<std::uint64_t>(rest));
@@ -56,10 +62,10 @@ void buy_machines(world::System& system) {
 
 // By endpoint. Empty if the users have only one.
 std::map<std::string, double> request_weights(const world::Group& users) {
-  const std::string& prefix = handbook().users.weights;
+  const std::string_view prefix = controls_of(users).weights;
   std::map<std::string, double> weights;
   for (const auto& [setting, initial] : users.contract.default_entries)
-    if (setting.starts_with(prefix))
+    if (is_weight(users, setting))
       weights[setting.substr(prefix.size())] =
           setting_of(users, setting).empty() ? 1 : number_of(users, setting);
   return weights;
@@ -67,12 +73,12 @@ std::map<std::string, double> request_weights(const world::Group& users) {
 
 // Among themselves, the endpoints that write keep their weights, and so do the others.
 void set_write_share(world::Group& users, double share) {
-  const auto& known = handbook().users;
-  change_settings(users, known.own_mix);
-  change_settings(users, {{known.read_share, core::text(1 - share)}});
+  const auto& known = controls_of(users);
+  apply_setting_list(users, known.own_mix);
+  change_settings(users, {{std::string(known.read_share), core::text(1 - share)}});
   std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
   for (const auto& [endpoint, weight] : request_weights(users))
-    weights[is_writing_endpoint(users, endpoint)][known.weights + endpoint] = weight;
+    weights[is_writing_endpoint(users, endpoint)][std::string(known.weights) + endpoint] = weight;
   if (weights[0].empty() || weights[1].empty()) return;
   for (const bool writes : {false, true}) {
     double sum = 0;
@@ -138,6 +144,7 @@ world::System system_with_data(const Design& design) {
 world::System system_under_load(const Design& design, double rate) {
   world::System system = system_with_data(design);
   system.judge = false;
+  system.rules.clear();
   // The verdict on the load says so. The other requirements can still be tried.
   for (world::Group& group : system.groups)
     if (!world::data_error(system, group).empty()) group.change_machine("disk", "0");
@@ -158,11 +165,32 @@ world::System system_under_load(const Design& design, double rate) {
     const core::LoadSettings load = group->kind->descriptor.load;
     change_settings(*group, {{std::string(load.rate), core::text(rate * weight_of(group) / total)},
                              {std::string(load.active), "true"}});
-    change_settings(*group, handbook().users.steady);
+    apply_setting_list(*group, controls_of(*group).steady);
     for (const std::string& callee : group->to)
-      change_settings(*group, handbook().users.connections, world::connection_prefix(callee));
+      apply_setting_list(*group, controls_of(*group).connections, world::connection_prefix(callee));
     if (design.requirements.write_share) set_write_share(*group, *design.requirements.write_share);
   }
+  return system;
+}
+
+world::System with_large_values_present(world::System system) {
+  constexpr std::uint64_t kLarge = 1000;
+  const auto for_each_action = [&](const auto& visit) {
+    for (world::Group& group : system.groups) change_actions(group, visit);
+  };
+  std::set<std::pair<std::string, std::string>> large;  // Stores and keys.
+  for_each_action([&](const handlers::Action& action) {
+    const world::Group* const store = system.find(action.group);
+    if (store != nullptr && store->preload > 0 && core::full_size(store->preload_value) >= kLarge &&
+        action.operation == name_of(core::Function::put) &&
+        (action.arguments.size() < 2 || action.arguments[1] == "{value}"))
+      large.emplace(action.group, world::key_stem(action));
+  });
+  for_each_action([&](handlers::Action& action) {
+    if (large.contains({action.group, world::key_stem(action)}) && !action.arguments.empty() &&
+        action.arguments[0].ends_with("{key}"))
+      action.arguments[0] = "{key}";
+  });
   return system;
 }
 
@@ -208,10 +236,11 @@ core::SettingValues settings_for(const world::Group& users, const Pace& pace) {
   };
   const double reads = rates[std::string(outcome::kReads)];
   const double writes = rates[std::string(outcome::kWrites)];
-  if (reads > 0 && writes > 0) set_share(handbook().users.read_share, reads / (reads + writes));
+  if (reads > 0 && writes > 0)
+    set_share(std::string(controls_of(users).read_share), reads / (reads + writes));
   rates[std::string(core::kStoreRequests)] = reads + writes;
   for (const auto& [endpoint, weight] : request_weights(users))
-    set_share(handbook().users.weights + endpoint, rates[endpoint] / total);
+    set_share(std::string(controls_of(users).weights) + endpoint, rates[endpoint] / total);
   settings.emplace_back(users.kind->descriptor.load.rate,
                         core::text(total / static_cast<double>(users.count)));
   return settings;

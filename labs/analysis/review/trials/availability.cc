@@ -158,7 +158,7 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
     // It is known to hold the full load afterwards. How long a failover takes shows under less.
     experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 300});
     if (!fault.alike.empty() && number % 2 == 1) {
-      fault.command = cut_off_command(world, fault.victims);
+      fault.command = check::cut_off_command(world, fault.victims);
       fault.repair = "heal";
     }
   }
@@ -208,7 +208,7 @@ class AvailabilitySurvey {
     for (Stratum& stratum : strata_)
       if (stratum.unseen_downtime(repair_seconds()) > worth_drawing) first.push_back(&stratum);
     draw_two_of(first);
-    for (int round = 0; round < 24 && !strata_.empty(); ++round) {
+    for (int round = 0; round < 48 && !strata_.empty(); ++round) {
       const Availability so_far = lowest();
       if (!(so_far.low < required && required <= so_far.high) || required > kMaxAvailability) break;
       draw_two_of({&*std::ranges::max_element(strata_, {}, [&](const Stratum& stratum) {

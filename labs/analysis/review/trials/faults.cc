@@ -14,16 +14,12 @@ constexpr core::Duration kDetectionTime = 8s;  // Enough for health checks with 
 
 void add_node_faults(const world::World& world, const world::Group& group, FaultType type,
                      std::vector<Fault>& faults) {
-  std::map<std::pair<std::string, core::Region>, Nodes> classes;
+  const check::NodeClasses classes = check::classes_in(world, group);
   std::set<std::string> roles;
   std::set<core::Region> regions;
-  for (const core::NodeId node : nodes_of(world.system(), group.name)) {
-    if (world.node(node) == nullptr) continue;
-    const std::string role(world.node(node)->role_info().role);
-    const core::Region region = world.locations().of(node).region;
-    roles.insert(role);
-    regions.insert(region);
-    classes[{role, region}].push_back(node);
+  for (const auto& [which, nodes] : classes) {
+    roles.insert(which.first);
+    regions.insert(which.second);
   }
   for (const auto& [which, nodes] : classes) {
     const auto& [role, region] = which;
@@ -53,7 +49,7 @@ Fault group_fault(const world::World& world, const world::Group& group, FaultTyp
           .title = wording::group(group.name) + (is_slow ? " is 100 ms slower" : " is cut off"),
           .victims = nodes,
           .command = is_slow ? "delay " + selector_of(world, nodes) + " 50ms"
-                             : cut_off_command(world, nodes),
+                             : check::cut_off_command(world, nodes),
           .repair = is_slow ? "delay all off" : "heal"};
 }
 
@@ -108,7 +104,7 @@ std::vector<Fault> partition_faults(const world::World& world) {
                       .target = place,
                       .title = "A partition cuts off " + place,
                       .victims = std::ranges::any_of(nodes, is_user) ? beyond : nodes,
-                      .command = cut_off_command(world, nodes),
+                      .command = check::cut_off_command(world, nodes),
                       .repair = "heal"});
   }
   return faults;
@@ -136,8 +132,8 @@ std::vector<Fault> pair_faults(const world::World& world) {
 
 std::optional<core::Duration> detection_time(const Experiment& experiment, const Fault& fault,
                                              core::Time began) {
-  const std::optional<core::Time> noticed =
-      experiment.detections().first_after(began, fault.victims);
+  const std::optional<core::Time> noticed = experiment.detections().first_after(
+      began, [&](core::NodeId node) { return std::ranges::count(fault.victims, node) == 0; });
   return noticed ? std::optional(*noticed - began) : std::nullopt;
 }
 
@@ -207,14 +203,37 @@ Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
   return impact;
 }
 
+// Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.
+std::optional<outcome::Subscription> starved_subscription(const LoadResult& load,
+                                                          const outcome::Outcome& calm) {
+  const auto is_relay = [](const world::Group& group) {
+    return group.kind->descriptor.reads_change_feed;
+  };
+  if (std::ranges::none_of(load.system.groups, is_relay) || calm.all.served == 0)
+    return std::nullopt;
+  for (const outcome::Subscription& before : calm.subscriptions)
+    for (const outcome::Subscription& now : load.outcome.subscriptions) {
+      const double expected = static_cast<double>(before.published * load.outcome.all.served) /
+                              static_cast<double>(calm.all.served);
+      if (std::tie(now.broker, now.topic, now.subscriber) ==
+              std::tie(before.broker, before.topic, before.subscriber) &&
+          static_cast<double>(now.published) <
+              std::min(0.75 * expected, expected - 5 * std::sqrt(expected)))
+        return now;
+    }
+  return std::nullopt;
+}
+
 // Subscribers get as long as the users to find out what has happened.
 void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
                     Impact& impact) {
   LoadResult load = measure_until_stable(experiment, baseline.design, kBriefEffort);
-  if (!load.point.holds && load.outcome.from < began + baseline.patience) {
+  const auto starved = [&] { return starved_subscription(load, baseline.calm.outcome); };
+  if ((!load.point.holds || starved()) && load.outcome.from < began + baseline.patience) {
     experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));
     load = measure_until_stable(experiment, baseline.design, kBriefEffort);
   }
+  impact.backlog = starved();
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;
@@ -251,6 +270,39 @@ void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time b
          !is_worse(experiment.account().between(onset, onset + step), baseline.calm.outcome))
     onset += step;
   impact.onset = onset - began;
+}
+
+// The run that meets the fault may fail, and a lock may take a while to pass on.
+void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time began,
+                Impact& impact) {
+  const core::Duration work = longest_work(experiment.system());
+  for (const Period& job : baseline.jobs) {
+    const auto has_run = [&] { return experiment.has_run_job(job, began + work + 1s); };
+    const core::Time due = began + 3 * baseline.patience + job.length + 4 * work;
+    if (!has_run()) slow_down_for(experiment, due - began);
+    while (!has_run() && experiment.now() < due) experiment.run_for(1s);
+    if (!has_run()) impact.stopped_job = job.group;
+  }
+}
+
+// Under the usual limit, it is enough that no backlog grows by then. A few messages that were under way
+// may come again much later, so a subscriber is late only if a fifth of the new ones still wait.
+void check_subscribers(const Experiment& experiment, const Baseline& baseline, core::Time began,
+                       Impact& impact) {
+  const core::Duration within =
+      baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
+  if (within == core::Duration{} || within >= baseline.patience) return;
+  const core::Time until = std::min(experiment.now(), began + baseline.patience);
+  check::Lags lags = check::longest_lags(experiment.account(), began, until);
+  const core::Time limit = began + within + outcome::kTick;
+  if (limit > until) return;
+  for (const outcome::Subscription& messages : experiment.account().subscriptions(began, limit)) {
+    const bool is_stalled = messages.oldest_age > within + longest_work(experiment.system()) / 2 &&
+                            5 * messages.waiting > messages.published;
+    if (!is_stalled) continue;
+    impact.late_subscriber = messages.subscriber;
+    impact.lag = lags[strings::to_lower(messages.subscriber)];
+  }
 }
 
 }  // namespace
@@ -315,25 +367,8 @@ Fault overlap(const world::World& world, const Fault& first, const Fault& second
           .alike = second.alike};
 }
 
-std::string cut_off_command(const world::World& world, const Nodes& nodes) {
-  Nodes others;
-  for (const record::NodeInfo& node : world.nodes())
-    if (std::ranges::count(nodes, node.id) == 0) others.push_back(node.id);
-  return "partition " + selector_of(world, nodes) + " | " + selector_of(world, others);
-}
-
-std::string cut_from_peers_command(const world::World& world, const Nodes& nodes) {
-  const world::System& system = world.system();
-  std::set<core::NodeId> peers;
-  for (const core::NodeId node : nodes)
-    for (const core::NodeId peer : nodes_of(system, group_of(system, node).name))
-      if (std::ranges::count(nodes, peer) == 0) peers.insert(peer);
-  return "partition " + selector_of(world, nodes) + " | " +
-         selector_of(world, {peers.begin(), peers.end()});
-}
-
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual)
-    : design(reviewed) {
+    : design(reviewed), jobs(usual.jobs) {
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
     warm.emplace(runner, design, design.requirements.load);
     const bool is_real_mix = floor <= warm->rarest_rate();
@@ -395,6 +430,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
                       : wait_out(experiment, baseline, began,
                                  fault.type == FaultType::restart ? Nodes{} : fault.victims);
   if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
+  check_subscribers(experiment, baseline, began, impact);
+  if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {

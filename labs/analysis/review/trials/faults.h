@@ -1,7 +1,8 @@
 // What can go wrong in a system, and what its users then go through.
 #pragma once
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/trials/load.h"
+#include "labs/analysis/trials/fault_schedule.h"
+#include "labs/engine/world/groups/groups.h"
 
 namespace review {
 
@@ -19,9 +20,6 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type);
 Fault with_victim(const world::World& world, Fault fault, core::NodeId node);
 // The second strikes before the first is repaired. Both must be crashes.
 Fault overlap(const world::World& world, const Fault& first, const Fault& second);
-std::string cut_off_command(const world::World& world, const Nodes& nodes);
-// Cuts nodes off from the rest of their groups only. It is refused if there is no rest.
-std::string cut_from_peers_command(const world::World& world, const Nodes& nodes);
 
 // The system under its usual load, from which every fault starts. An outage could pass between two rare
 // requests, so those are more frequent here, as far as that does no harm by itself.
@@ -31,9 +29,10 @@ struct Baseline {
   const Design& design;
   std::optional<Experiment> warm;
   LoadResult calm;
-  double write_rate = 0;    // Per second, before any request was made more frequent.
-  core::Duration quiet;     // After this long without failures, the users have recovered,
-  core::Duration patience;  // and they are watched for this long at full load.
+  std::vector<Period> jobs;  // As in LoadResult.
+  double write_rate = 0;     // Per second, before any request was made more frequent.
+  core::Duration quiet;      // After this long without failures, the users have recovered,
+  core::Duration patience;   // and they are watched for this long at full load.
 };
 
 // What a fault has cost one class of requests, beyond its failures in the calm system.
@@ -50,9 +49,13 @@ struct Impact {
   core::Duration stall{};  // but the first of them have waited this much longer than usual.
   core::Duration onset{};  // If all seemed well at first: when lasting failures began.
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
-  Busiest busiest{};                               // Near the end.
+  std::string stopped_job{};                       // A group whose timer no longer does its work.
+  std::string late_subscriber{};  // One that has taken longer to resume than it may,
+  core::Duration lag{};           // and how long its messages have waited.
+  Busiest busiest{};              // Near the end.
   Evidence run{};
 
+  bool is_lasting() const { return !recovery || backlog || !stopped_job.empty(); }
   std::optional<core::Duration> outage() const {
     return recovery ? std::optional(*recovery + stall) : std::nullopt;
   }

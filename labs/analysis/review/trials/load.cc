@@ -2,9 +2,9 @@
 
 #include <cmath>
 
-#include "labs/analysis/review/runs/groups.h"
-#include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
 
 namespace review {
@@ -31,7 +31,7 @@ bool is_good(const LoadPoint& point, const Design& design) {
 }
 
 bool has_caches(const world::System& system) {
-  return std::ranges::any_of(system.groups, is_cache);
+  return std::ranges::any_of(system.groups, world::is_cache);
 }
 
 core::Duration affordable_time(const Experiment& experiment) {
@@ -132,6 +132,38 @@ void add_rare_requests(const Experiment& warm, const Design& design, LoadResult&
   add_stretch(all, std::move(rare), design);
 }
 
+// More frequent requests would keep their own cache warm, so these are also timed at their real rate.
+void add_rare_cached_requests(const Experiment& warm, const Design& design, LoadResult& all) {
+  constexpr double kRare = 1, kRequests = 50;
+  const std::set<std::string> cached =
+      trace_calls(warm.system()).requests_with([](const CallGraph::Call& call) {
+        return call.is_cached;
+      });
+  for (const world::Group& users : warm.system().groups)
+    for (const auto& [endpoint, rate] : request_rates(users)) {
+      if (!is_users(users) || !cached.contains(endpoint) || rate >= kRare ||
+          !is_timed(warm.system(), endpoint, *design.requirements.latency))
+        continue;
+      Design focused = design;
+      focused.requirements.latency->endpoint = strings::to_lower(endpoint);
+      Experiment experiment = warm;
+      experiment.set_pace({.ceiling = kRare});
+      const LoadResult cold =
+          measure_window(experiment, focused,
+                         std::min(from_seconds(kRequests / rate), design.assumptions.longest_run));
+      if (cold.tail.ms > all.tail.ms) all.set_tail(cold);
+    }
+}
+
+// What one run has sent beyond the steady state is spread over its period.
+void add_traffic_of_job(const Usage& during, core::Duration period, Usage& steady) {
+  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes}) {
+    const double extra =
+        during.*bytes - steady.*bytes * seconds(during.length) / seconds(steady.length);
+    steady.*bytes += std::max(0.0, extra) * seconds(steady.length) / seconds(period);
+  }
+}
+
 // Under the full load, for one period or else for as long as the longest job takes.
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all) {
@@ -146,10 +178,11 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
       experiment.set_pace({});
       warm_up(experiment, design);
     }
-    experiment.run_for(std::max(due - experiment.now(), core::Duration{}));
+    experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
     const core::Duration job = 2s + 2 * longest_work(experiment.system());
     LoadResult during = measure_window(
         experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
+    add_traffic_of_job(during.usage, timer.length, all.usage);
     during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
     add_stretch(all, std::move(during), design);
@@ -167,6 +200,19 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
   later.occasion = "Over " + wording::time(experiment.now() - core::kStart) + " under a light load";
   later.depends_on_rate = false;
   add_stretch(all, std::move(later), design);
+}
+
+std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
+  std::vector<Period> timers = timers_of(experiment.system());
+  std::erase_if(timers, [&](const Period& timer) {
+    const core::Duration wait = timer.length + 5 * longest_work(experiment.system()) + 1s;
+    if (!experiment.has_run_job(timer, core::kStart) && wait <= design.assumptions.longest_run) {
+      slow_down_for(experiment, wait);
+      experiment.run_for(wait);
+    }
+    return !experiment.has_run_job(timer, core::kStart);
+  });
+  return timers;
 }
 
 LoadResult measure_with_timers(Experiment& experiment, const Design& design, const Effort& effort) {
@@ -227,12 +273,7 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
-  for (const outcome::Subscription& messages : load.outcome.subscriptions)
-    for (const outcome::Backlog& backlog : experiment.account().backlog_series(
-             messages, from, outcome::kTick, length / outcome::kTick))
-      if (messages.published > 0)
-        load.lags[messages.subscriber] =
-            std::max(load.lags[messages.subscriber], backlog.oldest_age);
+  load.lags = check::longest_lags(experiment.account(), from, until);
   load.point = {.rate = experiment.rate(),
                 .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
                 .median_ms = load.tail.median_ms,
@@ -309,7 +350,10 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
                                         .is_precise = design.requirements.latency.has_value()});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   if (all.point.holds) add_rare_requests(experiment, design, all);
+  if (all.point.holds && design.requirements.latency)
+    add_rare_cached_requests(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
+  if (all.point.holds) all.jobs = working_jobs(experiment, design);
   return all;
 }
 

@@ -3,6 +3,7 @@
 // a window may have missed: rare requests, timers, and whatever expires.
 #pragma once
 #include "labs/analysis/review/report.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/stretch.h"
 
 namespace review {
@@ -17,9 +18,9 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
-  std::map<std::string, core::Duration>
-      lags{};             // By subscriber: the longest that a message has waited.
-  double write_rate = 0;  // Per second, as the users are set.
+  check::Lags lags{};
+  std::vector<Period> jobs{};  // The timers that have done their work.
+  double write_rate = 0;       // Per second, as the users are set.
   Usage usage{};
   world::System system{};       // As it ran.
   bool depends_on_rate = true;  // Otherwise it would fail under a light load too.
