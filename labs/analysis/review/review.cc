@@ -165,7 +165,8 @@ class Reviewer {
   // What no requirement has asked for.
   void explore() {
     begin("Searching for doubled and lost updates", 0.81);
-    add_weaknesses(examination_.wrong_effects());
+    for (const core::Weakness hazard : hazards_of(examination_.design().system))
+      add_weaknesses(examination_.wrong_effects(hazard));
     add_weaknesses(diagnose_dual_writes(examination_.design().system));
     if (!examination_.usual().point.holds) return;
     begin("Trying ten times the load", 0.82);
@@ -192,7 +193,7 @@ class Reviewer {
     if (type == FaultType::slow || type == FaultType::cut_off)
       return diagnose_side_effects(baseline, trial);
     Causes causes;
-    if ((!trial.impact.recovery || trial.impact.backlog) &&
+    if (trial.impact.is_lasting() &&
         (type == FaultType::node_dies || examination_.trials(type).size() > 1))
       causes.push_back(diagnose_outage(baseline, trial));
     const auto& survival = examination_.design().requirements.survival;

@@ -3,9 +3,10 @@
 #include <cmath>
 
 #include "labs/analysis/fuzz/system_target.h"
-#include "labs/analysis/review/runs/ledger.h"
-#include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/gaps.h"
+#include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/trials/effects.h"
+#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -53,6 +54,10 @@ Judgment judge_load(Examination& examination) {
                                    : core::text(cause.weakness.type);
     return missed_for({cause}, figure, 1 + load.failures.requests.failed_share());
   }
+  if (Causes full = diagnose_growth(examination.design(), examination.usual()); !full.empty()) {
+    full.front().weakness.run = point.load_run;
+    return missed_for(full, "the data outgrows it", 1);
+  }
   return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
@@ -91,11 +96,12 @@ Judgment judge_latency(Examination& examination) {
                 Status::not_measured, figure,
                 sentence + " That is too close to the limit to tell. Give it more headroom.",
                 load.point.run),
-            .causes = {diagnose_latency(load)},
+            .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
             .shortfall = tail_ms};
   Judgment missed = missed_for(
-      {load.point.holds || load.queue.subscription ? diagnose_latency(load)
-                                                   : overload_at(examination, load)},
+      {load.point.holds || load.queue.subscription
+           ? diagnose_latency(examination.runner(), examination.design(), load)
+           : overload_at(examination, load)},
       figure,
       std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
   if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
@@ -159,16 +165,21 @@ Judgment judge_availability(Examination& examination) {
   return result;
 }
 
-// Why the system's own parts do not promise the required consistency. Empty if they do, or do not say.
-std::string declared_doubt(const Design& design) {
-  if (std::string unseen = unseen_writes(design.system); !unseen.empty()) return unseen;
-  if (design.requirements.consistency == Consistency::eventual) return "";
-  if (std::string unseen = unseen_reads(design.system); !unseen.empty()) return unseen;
-  if (design.requirements.consistency != Consistency::linearizable) return "";
+Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& run) {
+  return missed_for({{.weakness = {type, spot.group, spot.clause + ". " + spot.advice, run}}},
+                    core::text(type), 1);
+}
+
+// Why a search that finds nothing is not enough.
+std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
+  std::vector<BlindSpot> doubts =
+      consistency_blind_spots(design.system, *design.requirements.consistency);
+  if (design.requirements.consistency != Consistency::linearizable) return doubts;
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)
-      return guarantee.reason;
-  return "";
+      doubts.push_back({"", guarantee.reason,
+                        "Change that, or raise the assumption `search_runs` to see an anomaly."});
+  return doubts;
 }
 
 // Over copies that may lag, an anomaly can take three faults in the right order.
@@ -183,26 +194,39 @@ bool needs_long_search(const Design& design) {
 Judgment judge_consistency(Examination& examination) {
   const Design& design = examination.design();
   // To its user, a request is one operation, which takes effect at one moment.
-  if (design.requirements.consistency >= Consistency::linearizable)
-    if (const Causes& wrong = examination.wrong_effects(); !wrong.empty())
-      return missed_for(wrong, core::text(wrong.front().weakness.type), 1);
-  const std::string doubt = declared_doubt(design);
+  for (const core::Weakness hazard : hazards_of(design.system))
+    if (design.requirements.consistency >= Consistency::linearizable &&
+        hazard != core::Weakness::dual_write && !examination.wrong_effects(hazard).empty())
+      return missed_for(examination.wrong_effects(hazard), core::text(hazard), 1);
   Finding search =
       search_consistency(examination.runner(), design,
                          design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1),
                          examination.is_thorough());
   if (search.is_broken)
     return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
+  const std::vector<BlindSpot> doubts = doubts_about_consistency(design);
+  if (!doubts.empty() && doubts[0].is_certain)
+    return missed_for(doubts[0], Weakness::Type::stale_reads, search.run);
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
                             ", in " + strings::format_integer(search.runs, "run") +
                             " with random faults";
-  if (search.reads > 0 && 2 * search.runs > design.assumptions.search_runs && doubt.empty())
+  if (!doubts.empty())
+    search.sentence = found + ", but " + doubts[0].clause + ". " + doubts[0].advice;
+  else if (search.is_doubtful || 2 * search.runs <= design.assumptions.search_runs)
+    search.sentence =
+        "It could not be checked: " + search.sentence + ". " +
+        (search.is_doubtful ? "Read it from a linearizable store."
+                            : "Review fewer endpoints at a time, or write a business rule.");
+  else if (search.reads > 0)
     return {.verdict = verdict_of(Status::met, "no anomaly", found + ".", search.run)};
-  search.sentence =
-      !search.sentence.empty() ? "It could not be checked: " + search.sentence + "."
-      : search.reads == 0
-          ? "No request reads what another has written to a store, so there is nothing to check."
-          : found + ", but nothing guarantees that (" + doubt + ").";
+  else if (!reads_written_store(design.system))
+    return {.verdict = verdict_of(Status::met, "no anomaly",
+                                  "Nothing reads a store that is written, so no read can be stale.",
+                                  search.run)};
+  else
+    search.sentence =
+        "No request has read a key that another has written. Let both use the same keys, such as "
+        "`{key}`.";
   Judgment result = missed_for({diagnose_staleness(design.system, search)}, "", 1);
   result.verdict.status = Status::not_measured;
   return result;
@@ -226,7 +250,8 @@ Causes failures_to_survive(Examination& examination, FaultType type) {
     // Without errors, a wait is all right.
     const auto outage =
         required.within > core::Duration{} ? trial.impact.outage() : trial.impact.recovery;
-    if (!outage || *outage > required.within || trial.impact.backlog)
+    if (trial.impact.is_lasting() || outage > required.within ||
+        !trial.impact.late_subscriber.empty())
       causes.push_back(diagnose_outage(examination.baseline(), trial));
     if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
       causes.push_back(diagnose_loss(examination.design().system, trial));
@@ -256,15 +281,18 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                : slowest.stall > core::Duration{}
                                    ? "No request fails, but some wait " + time + "."
                                    : "No request fails.";
-  const std::string unseen = unseen_writes(examination.design().system);
+  const std::vector<BlindSpot> unseen = durability_blind_spots(examination.design().system);
+  if (!unseen.empty() && unseen[0].is_certain && !required.may_lose_writes)
+    return missed_for(unseen[0], Weakness::Type::lost_writes, slowest.run);
   const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
   if ((examination.baseline().write_rate > 0 || !unseen.empty()) && !is_checked &&
       !required.may_lose_writes)
     return {
         .verdict = verdict_of(Status::not_measured, figure,
                               recovery + " But " +
-                                  (unseen.empty() ? "not all writes could be read back" : unseen) +
-                                  ". If that is all right, add \", may lose writes\".",
+                                  (unseen.empty() ? "not all writes could be read back."
+                                                  : unseen[0].clause + ". " + unseen[0].advice) +
+                                  " If a loss is all right, add \", may lose writes\".",
                               slowest.run),
         .shortfall = 1};
   const std::string writes = lost > 0
@@ -293,7 +321,7 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
   return describe_survival(examination, types);
 }
 
-Judgment judge_rule(Examination& examination, const check::Rule& rule) {
+Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const Design& design = examination.design();
   const Finding found =
       search_broken_rule(examination.runner(), design, rule, examination.is_thorough());
@@ -309,7 +337,7 @@ Judgment judge_rule(Examination& examination, const check::Rule& rule) {
                                strings::format_integer(found.runs, "run") + " with random faults.",
                            found.run)};
   const std::string gap =
-      rule.type < check::Rule::Type::constant_sum
+      !rule.needs_final_values()
           ? "No value of " + keys + " came near " + std::to_string(rule.amount) +
                 ". Check the keys, or use a bound that a hundred requests can reach, in the "
                 "handler too."
@@ -322,8 +350,10 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
   const LoadResult& load = examination.peak();
   const Evidence& run = load.point.load_run;
   if (!load.point.holds) return missed_for({overload_at(examination, load)}, "overloaded", kFarOff);
-  for (const auto& [group, lag] : load.lags) {
-    if (strings::to_lower(group) != subscriber) continue;
+  for (const world::Group& candidate : load.system.groups) {
+    const std::string& group = candidate.name;
+    if (strings::to_lower(group) != subscriber || !load.lags.contains(subscriber)) continue;
+    const core::Duration lag = load.lags.at(subscriber);
     const std::string sentence = load.occasion + ", " + wording::group(group) + " is up to " +
                                  wording::time(lag) + " behind.";
     if (lag <= limit) return {.verdict = verdict_of(Status::met, "kept", sentence, run)};
@@ -339,9 +369,10 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
 Judgment judge_rules(Examination& examination) {
   const Requirements& required = examination.design().requirements;
   std::vector<Judgment> each;
-  for (const check::Rule& rule : required.rules) each.push_back(judge_rule(examination, rule));
-  for (const auto& [subscriber, limit] : required.max_lags)
-    each.push_back(judge_lag(examination, subscriber, limit));
+  for (const world::Rule& rule : required.rules)
+    each.push_back(rule.type == world::Rule::Type::max_lag
+                       ? judge_lag(examination, rule.subscriber, rule.lag)
+                       : judge_rule(examination, rule));
   std::ranges::stable_sort(each, {}, [](const Judgment& one) {
     return std::pair(one.verdict.status != Status::missed, one.verdict.status == Status::met);
   });
@@ -384,54 +415,6 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
   return judge_budget(examination);
 }
 
-std::string gap_in_time(const Period& period, const Assumptions& assumed) {
-  if (period.length <= assumed.longest_run) return "";
-  return "But no run has outlasted " + wording::group(period.group + "." + period.setting) +
-         ". Shorten it, or raise the assumption `longest_run` above " +
-         wording::time(period.length) + ".";
-}
-
-// What the runs have left out that could overturn this verdict, and what to do. Empty if nothing.
-std::string gap_in_trials(Examination& examination, Topic topic) {
-  const Design& design = examination.design();
-  for (const BadRequirement& bad : design.unread)
-    if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
-      return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
-  if (topic == Topic::consistency ||
-      (topic == Topic::rules && design.requirements.max_lags.empty())) {
-    const std::vector<Period> timers = timers_of(design.system);
-    return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
-  }
-  const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
-  const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
-  const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
-  if (required > design.assumptions.simulated_rate)
-    return "Only " + wording::rate(load.point.rate) + " were run. At " + wording::rate(required) +
-           ", " + wording::group(load.point.busiest) + " would be about " +
-           wording::percent(load.point.utilization * required / load.point.rate) +
-           " busy. Raise the assumption `simulated_rate`, or review one cell with its share of the "
-           "load.";
-  if (const double share = load.write_rate / load.point.rate;
-      std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
-    return "But the users send " + wording::percent(share) +
-           " writes. Set the rate of each group of users, and leave the share out of the load.";
-  if (topic == Topic::budget)
-    return load.outcome.all.failed_share() < 0.1
-               ? ""
-               : "But failed requests cause less traffic. Make it hold the load first.";
-  if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
-    return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
-  if (!diagnose_data(design).empty())
-    return "But that was with disks of any size. Make the data fit first.";
-  if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())
-    return gap;
-  if (!is_at_peak &&
-      examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
-    return "But some requests are too rare to meet a fault, and too costly to send more often. "
-           "Review them by themselves.";
-  return "";
-}
-
 std::string title_of(Topic topic, const Requirements& requirements) {
   if (topic == Topic::survival && requirements.survival->is_of_two_nodes)
     return "Survives two nodes";
@@ -448,7 +431,7 @@ std::vector<Verdict> pending_verdicts(const Design& design) {
                             required.availability.has_value(),
                             required.consistency.has_value(),
                             required.survival.has_value(),
-                            !required.rules.empty() || !required.max_lags.empty(),
+                            !required.rules.empty(),
                             required.budget.has_value()};
   std::vector<Verdict> verdicts;
   for (std::size_t i = 0; i < is_given.size(); ++i) {

@@ -1,0 +1,79 @@
+#include "labs/analysis/review/gaps.h"
+
+#include "labs/analysis/review/runs/blind_spots.h"
+#include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+std::string gap_in_time(const Period& period, const Assumptions& assumed) {
+  if (period.length <= assumed.longest_run) return "";
+  return "But no run has outlasted " + wording::group(period.group + "." + period.setting) +
+         ". Shorten it, or raise the assumption `longest_run` above " +
+         wording::time(period.length) + ".";
+}
+
+std::string gap_under_load(Examination& examination, Topic topic) {
+  const Design& design = examination.design();
+  const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
+  const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
+  const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
+  if (required > design.assumptions.simulated_rate)
+    return "Only " + wording::rate(load.point.rate) + " were run. At " + wording::rate(required) +
+           ", " + wording::group(load.point.busiest) + " would be about " +
+           wording::percent(load.point.utilization * required / load.point.rate) +
+           " busy. Raise the assumption `simulated_rate`, or review one cell with its share of the "
+           "load.";
+  if (const double share = load.write_rate / load.point.rate;
+      std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
+    return "But the users send " + wording::percent(share) +
+           " writes. Set the rate of each group of users, and leave the share out of the load.";
+  if (topic == Topic::budget)
+    return load.outcome.all.failed_share() < 0.1
+               ? ""
+               : "But failed requests cause less traffic. Make it hold the load first.";
+  if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
+    return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
+  if (!diagnose_data(design).empty())
+    return "But that was with disks of any size. Make the data fit first.";
+  if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())
+    return gap;
+  for (const Period& timer : timers_of(load.system))
+    if ((topic == Topic::load || topic == Topic::survival) &&
+        std::ranges::count(load.jobs, timer) == 0)
+      return "But " + wording::group(timer.group + "." + timer.setting) +
+             " has never reached its last step. Open the run to see why.";
+  if (std::string gap =
+          topic <= Topic::availability ? gap_in_growth(design, examination.usual()) : "";
+      !gap.empty())
+    return gap;
+  if (!is_at_peak &&
+      examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
+    return "But some requests are too rare to meet a fault, and too costly to send more often. "
+           "Review them by themselves.";
+  return "";
+}
+
+}  // namespace
+
+std::string gap_in_trials(Examination& examination, Topic topic) {
+  const Design& design = examination.design();
+  for (const BadRequirement& bad : design.unread)
+    if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
+      return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
+  // In a search, all requests go to a few keys.
+  const bool is_search = topic == Topic::rules || topic == Topic::consistency;
+  if (const auto spot = unreached_step(design.system, is_search ? 100 : 10))
+    return "But " + spot->clause + ". " + spot->advice;
+  if (topic == Topic::consistency ||
+      (topic == Topic::rules &&
+       std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
+                          &world::Rule::type) == 0)) {
+    const std::vector<Period> timers = timers_of(design.system);
+    return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
+  }
+  return gap_under_load(examination, topic);
+}
+
+}  // namespace review
