@@ -187,7 +187,8 @@ void print_candidate(const advice::Candidate& candidate, ReviewPrinter& printer)
   verdicts.title = candidate.title + ". " + verdicts.title;
   printer.print(verdicts);
   reports::Table reasons = reports::reasons_table(candidate);
-  reasons.rows.push_back({{"Labs"}, {strings::join(candidate.labs, ", ")}});
+  if (!candidate.labs.empty())
+    reasons.rows.push_back({{"Labs"}, {strings::join(candidate.labs, ", ")}});
   reasons.rows.push_back({{"Cost"}, reports::monthly_cost(candidate.report)});
   printer.print(reasons);
 }
@@ -206,7 +207,8 @@ int advise_and_report(const AdviseArguments& a) {
   const advice::Advice answer = advice::advise(
       review::read_entries(text, review::kRequirementsBlock),
       review::read_entries(text, review::kAssumptionsBlock),
-      {.threads = a.jobs, .go_on = [] { return !interrupted; }, .on_progress = on_progress});
+      {.threads = a.jobs, .go_on = [] { return !interrupted; }, .on_progress = on_progress},
+      review::block_text(text, review::kSystemBlock));
   printer.print(reports::requirements_table(text));
   bool passes = false;
   for (const advice::Candidate& candidate : answer.candidates) {

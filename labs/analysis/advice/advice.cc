@@ -2,12 +2,15 @@
 
 #include "labs/analysis/advice/conflicts.h"
 #include "labs/analysis/advice/selection.h"
+#include "labs/analysis/advice/sizing.h"
+#include "labs/analysis/review/runs/ledger.h"
+#include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"
 
 namespace advice {
 namespace {
 
-constexpr int kMaxRepairs = 2;
+constexpr int kMaxRepairs = 2, kMaxRepairsOfDrawn = 5;
 constexpr double kFirstReviews = 0.7;  // Their share of the progress. The rest is for repairs.
 
 // The requirements that are not met, other than the budget.
@@ -17,10 +20,41 @@ std::ptrdiff_t count_defects(const review::Report& report) {
   });
 }
 
+// Among equals, the order of the selection stands.
 auto rank_of(const Candidate& candidate) {
   const review::Report& report = candidate.report;
-  return std::tuple(!report.passes(), !report.is_complete, count_defects(report),
-                    report.cost ? report.cost->total() : 0);
+  return std::tuple(!candidate.is_drawn, !report.passes(), !report.is_complete,
+                    count_defects(report));
+}
+
+// Empty unless it has users and something that serves them.
+std::optional<world::System> whole_system(const std::string& drawn) try {
+  world::System system = guide::parse_system_toml(drawn, catalog::kind_resolver());
+  const auto is_served = [](const world::Group& group) {
+    return is_users(group) && !group.to.empty();
+  };
+  return std::ranges::any_of(system.groups, is_served) ? std::optional(std::move(system))
+                                                       : std::nullopt;
+} catch (const guide::BadLab&) {
+  return std::nullopt;
+}
+
+// The architectures only get and put, so they are no alternative to a system with endpoints of its own.
+std::vector<Candidate> first_drafts(const Needs& needs, const std::string& drawn) {
+  const std::optional<world::System> own = whole_system(drawn);
+  std::vector<Candidate> drafts;
+  if (fits_in_a_system(needs) && !(own && review::has_named_endpoints(*own)))
+    drafts = select_candidates(needs);
+  if (!own) return drafts;
+  drafts.resize(std::min<std::size_t>(drafts.size(), 2));
+  drafts.insert(
+      drafts.begin(),
+      {.title = "Based on your design",
+       .text = review::with_block("# Based on your design\n", review::kSystemBlock, drawn),
+       .reasons =
+           {"It is the system that you have drawn, changed only where a requirement is missed."},
+       .is_drawn = true});
+  return drafts;
 }
 
 review::Report review_text(const std::string& text, const review::Options& options) {
@@ -28,7 +62,9 @@ review::Report review_text(const std::string& text, const review::Options& optio
 }
 
 // Not if it is over the budget already, and a cheaper one needs no repair.
-bool is_worth_repairing(const review::Report& report, const std::vector<Candidate>& candidates) {
+bool is_worth_repairing(const Candidate& candidate, const std::vector<Candidate>& candidates) {
+  const review::Report& report = candidate.report;
+  if (candidate.is_drawn) return report.is_complete && !report.passes();
   if (!report.is_complete || count_defects(report) == 0) return false;
   const review::Verdict& last = report.verdicts.back();
   if (last.topic != review::Topic::budget || last.status == review::Status::met) return true;
@@ -51,18 +87,20 @@ bool repair(Candidate& candidate, const review::Options& options) {
   with_fixes.tries_fixes = true;
   const review::Report examined = review_text(candidate.text, with_fixes);
   for (const review::Verdict& verdict : examined.verdicts) {
-    if (!verdict.fix || !verdict.fix->is_enough || verdict.topic == review::Topic::budget ||
-        !keeps_kinds(candidate, *verdict.fix))
+    if (!verdict.fix) continue;
+    if (!candidate.is_drawn &&
+        (verdict.topic == review::Topic::budget || !keeps_kinds(candidate, *verdict.fix)))
       continue;
     std::string text =
         review::with_block(candidate.text, review::kSystemBlock, verdict.fix->system);
     review::Report report = review_text(text, options);
-    if (!report.is_complete || count_defects(report) >= count_defects(candidate.report)) continue;
+    if (!report.is_complete ||
+        (!report.passes() && count_defects(report) >= count_defects(candidate.report)))
+      continue;
     candidate.text = std::move(text);
     candidate.report = std::move(report);
-    candidate.reasons.push_back(
-        "That draft missed \"" + verdict.title +
-        "\", so the review changed it: " + strings::join(verdict.fix->changes, ". ") + ".");
+    candidate.reasons.push_back("To meet \"" + verdict.title +
+                                "\": " + strings::join(verdict.fix->changes, ". ") + ".");
     return true;
   }
   return false;
@@ -71,10 +109,10 @@ bool repair(Candidate& candidate, const review::Options& options) {
 }  // namespace
 
 Advice advise(const review::Entries& requirements, const review::Entries& assumptions,
-              const Options& options) {
+              const Options& options, const std::string& drawn) {
   const Needs needs(review::parse_requirements(requirements),
                     review::parse_assumptions(assumptions));
-  Advice advice{.candidates = select_candidates(needs), .conflicts = find_conflicts(needs)};
+  Advice advice{.candidates = first_drafts(needs, drawn), .conflicts = find_conflicts(needs)};
   for (Candidate& candidate : advice.candidates) {
     candidate.text = review::with_entries(candidate.text, review::kRequirementsBlock, requirements);
     candidate.text = review::with_entries(candidate.text, review::kAssumptionsBlock, assumptions);
@@ -85,7 +123,7 @@ Advice advise(const review::Entries& requirements, const review::Entries& assump
                               .is_thorough = false,
                               .tries_fixes = false,
                               .go_on = options.go_on};
-  const double each = 1 / static_cast<double>(advice.candidates.size());
+  const double each = 1 / std::max(1.0, static_cast<double>(advice.candidates.size()));
   for (Candidate& candidate : advice.candidates) {
     review::Options watched = quiet;
     watched.on_progress = [&, before = advice.progress](const review::Report& report) {
@@ -98,9 +136,8 @@ Advice advise(const review::Entries& requirements, const review::Entries& assump
   }
   for (Candidate& candidate : advice.candidates) {
     if (!advice.conflicts.empty() || !options.go_on()) break;
-    for (int round = 0; round < kMaxRepairs; ++round)
-      if (!is_worth_repairing(candidate.report, advice.candidates) || !repair(candidate, quiet))
-        break;
+    for (int round = 0; round < (candidate.is_drawn ? kMaxRepairsOfDrawn : kMaxRepairs); ++round)
+      if (!is_worth_repairing(candidate, advice.candidates) || !repair(candidate, quiet)) break;
     advice.progress = std::min(1.0, advice.progress + (1 - kFirstReviews) * each);
     options.on_progress(advice);
   }

@@ -10,6 +10,7 @@ struct Candidate {
   std::vector<std::string> reasons{}, gives_up{}, avoid{}, monitor{}, limits{};  // Sentences.
   std::vector<std::string> labs{};  // The names of those that teach its mechanisms.
   review::Report report{};
+  bool is_drawn = false;  // It has started from the person's own system.
 };
 
 // Requirements that cannot be met together.
@@ -20,7 +21,8 @@ struct Conflict {
 };
 
 struct Advice {
-  std::vector<Candidate> candidates{};  // In the end, those that pass come first, by their cost.
+  std::vector<Candidate>
+      candidates{};  // In the end, those that pass come first, the most conventional on top.
   std::vector<Conflict> conflicts{};
   double progress = 0;  // From 0 to 1.
   bool is_complete = false;
@@ -33,8 +35,9 @@ struct Options {
   std::function<void(const Advice&)> on_progress = [](const Advice&) {};
 };
 
-// Throws review::BadRequirement.
+// `drawn`: a `system` block. If it is a whole system, it becomes the first candidate, with the changes
+// that it needs. Throws review::BadRequirement.
 Advice advise(const review::Entries& requirements, const review::Entries& assumptions,
-              const Options& options = {});
+              const Options& options = {}, const std::string& drawn = "");
 
 }  // namespace advice

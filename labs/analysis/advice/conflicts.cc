@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/advice/sizing.h"
 #include "labs/text/format.h"
 
 namespace advice {
@@ -102,6 +103,16 @@ std::optional<Conflict> distance_conflict(const Needs& needs) {
           " for the round trip. Allow more time for writes, or ask for eventual consistency."};
 }
 
+std::optional<Conflict> size_conflict(const Needs& needs) {
+  if (fits_in_a_system(needs)) return std::nullopt;
+  return Conflict{.topics = {Topic::load},
+                  .sentence = "Three copies of this much data need about " +
+                              strings::format_integer(nodes_for_data(needs)) +
+                              " of the largest machines, which is more than one system can have "
+                              "here. Keep large values in an object store and only their names in "
+                              "this system, or split it into cells and design one of them."};
+}
+
 const review::Verdict* verdict_with(const review::Report& report, Topic topic, Status status) {
   const auto found = std::ranges::find(report.verdicts, topic, &review::Verdict::topic);
   return found != report.verdicts.end() && found->status == status ? &*found : nullptr;
@@ -113,7 +124,7 @@ std::vector<Conflict> find_conflicts(const Needs& needs) {
   const auto beyond_region = copy_conflict(needs, review::Disaster::region);
   std::vector<Conflict> conflicts;
   for (const auto& conflict :
-       {partition_conflict(needs), distance_conflict(needs),
+       {size_conflict(needs), partition_conflict(needs), distance_conflict(needs),
         beyond_region ? beyond_region : copy_conflict(needs, review::Disaster::zone)})
     if (conflict) conflicts.push_back(*conflict);
   return conflicts;

@@ -11,9 +11,9 @@ namespace {
 using review::Disaster;
 
 constexpr double kUsualWriteShare = 0.1;
-constexpr double kLargeRate = 10'000;
+constexpr double kBusyRate = 2000, kLargeRate = 10'000, kMuchData = 4e12;
 // For hops within a region, and queues.
-constexpr core::Duration kLocalDelays = std::chrono::milliseconds(8);
+constexpr core::Duration kLocalDelays = std::chrono::milliseconds(14);
 
 core::Duration farthest(core::Region from, const std::vector<core::Region>& regions) {
   core::Duration longest{};
@@ -22,14 +22,14 @@ core::Duration farthest(core::Region from, const std::vector<core::Region>& regi
   return longest;
 }
 
-// The largest unit whose failures the system cannot afford to wait out.
+// The largest unit whose failures the system cannot afford to wait out. The smallest has two nodes.
 Disaster disaster_for_availability(double availability, const review::Assumptions& assumed) {
   constexpr double kMargin = 1.2;  // For failovers, and for the confidence interval.
   constexpr std::chrono::duration<double> kYear = std::chrono::days(365);
   double outages = (1 - availability) * (kYear / assumed.repair_time) / kMargin;
   for (const auto& [disaster, per_year] : {std::pair(Disaster::region, assumed.region_failures),
                                            std::pair(Disaster::zone, assumed.zone_failures),
-                                           std::pair(Disaster::node, assumed.node_failures)}) {
+                                           std::pair(Disaster::node, 2 * assumed.node_failures)}) {
     outages -= per_year;
     if (outages < 0) return disaster;
   }
@@ -80,9 +80,14 @@ Needs::Needs(const review::Requirements& given, const review::Assumptions& assum
   need_if(Need::no_errors, survival.within == core::Duration{});
   need_if(Need::four_nines, given.availability > 0.99985);
 
+  need_if(Need::busy, given.peak > kBusyRate);
   need_if(Need::large, given.peak > kLargeRate);
   need_if(Need::mostly_reads, write_share < 0.25);
   need_if(Need::global, users.size() > 1);
+  need_if(Need::much_data, given.data_bytes > kMuchData);
+  need_if(Need::cache, write_share < 0.11 && (has(Need::global) || has(Need::busy)));
+  need_if(Need::one_zone, given.latency && given.latency->limit < kLocalDelays &&
+                              !has(Need::zones) && !has(Need::global) && !has(Need::partitions));
   if (!given.latency || (!has(Need::global) && !has(Need::regions))) return;
   const core::Duration read = farthest(home, users) + kLocalDelays;
   const core::Duration write = read + round_trip_between(home, places(Layout::majority)[1].region);

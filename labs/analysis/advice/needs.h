@@ -20,17 +20,22 @@ enum class Need : std::uint8_t {
   remote_writes,  // Nor with a region.
   no_errors,      // Not even during a failover.
   four_nines,
-  large,  // More than 10,000 requests a second.
+  busy,       // More than one app server should take.
+  large,      // More than 10,000 requests a second.
+  much_data,  // More than one machine should be trusted with.
   mostly_reads,
+  cache,         // So many of them, or from so far away, that it is usual to have one.
   global,        // Users are in several regions.
   nearby_reads,  // There is no time to ask a leader in the home region.
   nearby_writes,
+  one_zone,  // There is no time to change zones at each tier, and no need to outlive one.
 };
 constexpr auto names(Need) {
-  return std::array<std::string_view, 18>{
-      "sessions",   "causal",     "strong",       "transactions", "copies",        "zones",
-      "regions",    "partitions", "durability",   "safe-writes",  "remote-writes", "no-errors",
-      "four-nines", "large",      "mostly-reads", "global",       "nearby-reads",  "nearby-writes"};
+  return std::array<std::string_view, 22>{
+      "sessions",   "causal",       "strong",        "transactions", "copies",        "zones",
+      "regions",    "partitions",   "durability",    "safe-writes",  "remote-writes", "no-errors",
+      "four-nines", "busy",         "large",         "much-data",    "mostly-reads",  "cache",
+      "global",     "nearby-reads", "nearby-writes", "one-zone"};
 }
 
 // Where a store has its nodes.

@@ -47,14 +47,22 @@ void add_part(const toml::table& part, Candidate& candidate, Blueprint& blueprin
   blueprint.write_cpu = part["write_cpu"].value_or(blueprint.write_cpu);
 }
 
+void add_with_options(const toml::table& part, const Needs& needs, Candidate& candidate,
+                      Blueprint& blueprint) {
+  add_part(part, candidate, blueprint);
+  for (const toml::table* option : matching(part, "option", needs))
+    add_part(*option, candidate, blueprint);
+}
+
 Candidate make_candidate(const toml::table& selection, const toml::table& branch,
                          const toml::table& architecture, const Needs& needs) {
   Candidate candidate;
   Blueprint blueprint{.system = text_at(selection, "system")};
   add_part(branch, candidate, blueprint);
-  add_part(architecture, candidate, blueprint);
-  for (const toml::table* option : matching(architecture, "option", needs))
-    add_part(*option, candidate, blueprint);
+  // What it stands on comes first, but its own title counts.
+  for (const std::string& name : texts_at(architecture, "includes"))
+    add_with_options(read_design_file(name + ".toml"), needs, candidate, blueprint);
+  add_with_options(architecture, needs, candidate, blueprint);
   if (shards_for(blueprint, needs) > 1 && blueprint.system.find("$shards") != std::string::npos) {
     add_part(*selection["sharded"].as_table(), candidate, blueprint);
     candidate.title += ", sharded";

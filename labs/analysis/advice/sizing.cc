@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
 
@@ -45,21 +45,23 @@ core::Duration longest_round_trip(const std::vector<core::Location>& from,
 }
 
 // A first guess, which the review then tests: each request passes each tier once. A tier grows by one
-// node in each of its places at a time.
-std::vector<std::string> counts_for_peak(const world::System& system, const Needs& needs) {
-  std::vector<std::string> counts;
-  for (const world::Group& group : system.groups) {
-    const double workers = review::number_of(group, group.kind->descriptor.workers.count);
+// node in each of its places at a time. One that is nearly idle gets small machines.
+void fit_tiers_to_peak(world::System& system, const Needs& needs) {
+  for (world::Group& group : system.groups) {
+    const double workers = number_of(group, group.kind->descriptor.workers.count);
     if (workers == 0 || !group.kind->calls_interfaces()) continue;
-    const core::Duration time =
-        review::service_time(group) + 4 * group.kind->descriptor.costs.message;
-    const double full_nodes = needs.requirements.peak * core::to_ms(time) / 1000 / workers;
+    const core::Duration time = service_time(group) + 4 * group.kind->descriptor.costs.message;
+    const double cores = needs.requirements.peak * core::to_ms(time) / 1000;
     const std::size_t places = std::max<std::size_t>(group.place.size(), 1);
-    const std::size_t needed = places * units_for(full_nodes / static_cast<double>(places));
-    if (needed > group.count)
-      counts.push_back(group.name + ".count=" + std::to_string(std::min(needed, kMaxTierNodes)));
+    // Users go to the nearest region, and may all have the same one.
+    const double spread = spans_regions(system) && group.place.front().zone == core::Zone::any
+                              ? 1
+                              : static_cast<double>(places);
+    const double per_node = std::min<double>(workers, world::MachineSpec{}.cores);
+    group.count =
+        std::clamp(places * units_for(cores / per_node / spread), group.count, kMaxTierNodes);
+    if (cores < 1 && !is_cache(group)) group.change_machine("size", "small");
   }
-  return counts;
 }
 
 // A node does nothing else while it reads a page. Unless that would take only a small part of its time,
@@ -108,6 +110,14 @@ void fit_machines_to_data(world::System& system, const Needs& needs) {
 
 }  // namespace
 
+std::size_t nodes_for_data(const Needs& needs) {
+  return 3 *
+         units_for(needs.requirements.data_bytes /
+                   static_cast<double>(world::MachineSpec::of_size(world::MachineSize::huge).disk));
+}
+
+bool fits_in_a_system(const Needs& needs) { return nodes_for_data(needs) <= kMaxStoreNodes; }
+
 std::size_t shards_for(const Blueprint& blueprint, const Needs& needs) {
   return needs.has(Need::transactions) ? 1 : groups_for(blueprint, needs);  // None can span shards.
 }
@@ -122,6 +132,7 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
   const core::Duration election = std::max<core::Duration>(milliseconds(150), 4 * among_nodes);
   const double rate =
       std::min(needs.requirements.load, kMaxRate) / static_cast<double>(users.size());
+  const core::Duration call = longest_round_trip(users, places) + among_nodes + milliseconds(246);
   const std::pair<std::string_view, std::string> variables[] = {
       {"$user_places", place_list(users)},
       {"$user_nodes", std::to_string(users.size())},
@@ -129,16 +140,24 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
       {"$reads", core::text(std::round(1e4 * (1 - needs.write_share)) / 1e4)},
       {"$home", std::string(name_of(needs.home))},
       {"$places", place_list(places)},
+      {"$tier_places",
+       place_list(needs.has(Need::one_zone) ? std::vector{places.front()} : places)},
+      {"$tier_nodes", std::to_string(places.size())},
       {"$where", describe_places(places)},
       {"$nodes", std::to_string(places.size() * blueprint.nodes_per_place)},
       {"$all_but_one", std::to_string(places.size() * blueprint.nodes_per_place - 1)},
       {"$all_nodes",
        std::to_string(places.size() * blueprint.nodes_per_place * groups_for(blueprint, needs))},
       {"$shards", std::to_string(shards_for(blueprint, needs))},
+      {"$ranges",
+       std::to_string(shards_for(blueprint, needs) == 1 ? 1 : 4 * shards_for(blueprint, needs))},
       {"$election", core::text(election) + ".." + core::text(2 * election)},
       {"$peer_timeout", core::text(among_nodes + milliseconds(48))},
-      {"$call_timeout",
-       core::text(longest_round_trip(users, places) + among_nodes + milliseconds(246))}};
+      {"$probe_timeout",
+       core::text(longest_round_trip(users, places) + among_nodes + milliseconds(96))},
+      {"$call_timeout", core::text(call)},
+      {"$app_timeout", core::text(call + milliseconds(150))},
+      {"$user_timeout", core::text(2 * call + milliseconds(300))}};
   for (const auto& [name, value] : variables)
     text = strings::replace_all(std::move(text), name, value);
   return text;
@@ -151,7 +170,7 @@ std::string build_system(const Blueprint& blueprint, const Needs& needs) {
   for (const std::string& setting : blueprint.settings)
     settings.push_back(fill_in(setting, blueprint, needs));
   guide::apply_settings(system, settings);
-  guide::apply_settings(system, counts_for_peak(system, needs));
+  fit_tiers_to_peak(system, needs);
   fit_machines_to_data(system, needs);
   return guide::format_system_toml(std::move(system));
 }

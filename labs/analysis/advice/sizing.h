@@ -13,6 +13,9 @@ struct Blueprint {
   double read_cpu = 50, write_cpu = 150;  // In microseconds.
 };
 
+// The fewest of the largest machines that hold three copies of the data, with room to spare.
+std::size_t nodes_for_data(const Needs& needs);
+bool fits_in_a_system(const Needs& needs);
 std::size_t shards_for(const Blueprint& blueprint, const Needs& needs);
 std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& needs);
 // A `system` block.

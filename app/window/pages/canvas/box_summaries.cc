@@ -5,8 +5,8 @@
 
 #include "app/window/panels/settings/values.h"
 #include "app/window/widgets/charts.h"
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/stretch.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -26,7 +26,7 @@ std::string exact_duration_text(core::Duration length) {
 
 std::string load_source_text(const world::System& system, const world::Group& users,
                              const std::optional<review::Requirements>& required) {
-  if (!review::is_active(users)) return "initially off";
+  if (!world::is_active(users)) return "initially off";
   double rate = review::offered_rate(users), read_share = users.contract.read_share;
   if (rate == 0) return "wait for each answer";
   if (required) rate *= required->peak / review::offered_rate(system);
@@ -63,13 +63,13 @@ std::string server_text(const world::Group& group) {
   const core::Descriptor& descriptor = group.kind->descriptor;
   const auto main = std::ranges::find(group.kind->settings, descriptor.main_settings[0],
                                       &core::SettingInfo::name);
-  if (review::is_cache(group) && main != group.kind->settings.end())
+  if (world::is_cache(group) && main != group.kind->settings.end())
     return format_group_setting(group, *main);
   const auto workers =
-      static_cast<std::uint64_t>(review::number_of(group, descriptor.workers.count));
+      static_cast<std::uint64_t>(world::number_of(group, descriptor.workers.count));
   if (workers == 0) return setting_summary(group);
   return strings::format_count(workers, "worker") + " \u00b7 " +
-         exact_duration_text(review::service_time(group));
+         exact_duration_text(world::service_time(group));
 }
 
 }  // namespace
@@ -85,7 +85,7 @@ std::vector<Diagram::BoxSummary> box_summaries(
   std::vector<Diagram::BoxSummary> facts;
   for (const world::Group& group : system.groups)
     facts.push_back(
-        {review::is_users(group) ? load_source_text(system, group, required) : server_text(group),
+        {world::is_users(group) ? load_source_text(system, group, required) : server_text(group),
          health_at(review::busiest_in(run, group.name).utilization)});
   return facts;
 }

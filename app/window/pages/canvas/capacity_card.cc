@@ -9,9 +9,9 @@
 #include "app/window/pages/design/figures.h"
 #include "app/window/widgets/charts.h"
 #include "app/window/widgets/widgets.h"
-#include "labs/analysis/review/runs/groups.h"
 #include "labs/analysis/review/runs/stretch.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
 
 namespace window {
@@ -20,7 +20,7 @@ namespace {
 constexpr float kRow = 21, kHead = 34, kMarginBelow = 16;
 
 std::string group_load_text(const world::Group& group, const outcome::Outcome& run) {
-  if (review::is_users(group)) {
+  if (world::is_users(group)) {
     const outcome::Requests* const requests = run.requests_of(group.name);
     return requests == nullptr ? "off"
                                : review::wording::percent(1 - requests->failed_share()) + " served";
@@ -100,8 +100,7 @@ void CapacityCard::draw_rows(const world::System& system, float width) const {
     ImDrawList& list = *ImGui::GetWindowDrawList();
     const std::string count = group.count > 1 ? " \u00d7" + std::to_string(group.count) : "";
     draw_text(list, at, ellipsize_to_width(group.name + count, name - px(8)), theme().text);
-    if (const float y = at.y + px(9), left = at.x + name;
-        bar > px(24) && !review::is_users(group)) {
+    if (const float y = at.y + px(9), left = at.x + name; bar > px(24) && !world::is_users(group)) {
       list.AddRectFilled({left, y - px(4)}, {left + bar, y + px(4)}, theme().raised, px(2));
       const double utilization = review::busiest_in(run, group.name).utilization;
       const float filled = bar * static_cast<float>(utilization);

@@ -62,23 +62,14 @@ void AdviceView::draw(DesignFrame& frame) {
   draw_candidate(chosen_candidate(answer), frame);
 }
 
-// Until they are ranked, the best is the cheapest that has missed nothing.
+// Until they are ranked, the best is the first that has missed nothing.
 const advice::Candidate& AdviceView::chosen_candidate(const advice::Advice& answer) {
   const auto found = std::ranges::find(answer.candidates, chosen_, &advice::Candidate::title);
   if (found != answer.candidates.end()) return *found;
-  if (answer.is_complete) {
-    prices_.clear();
-    return answer.candidates.front();
-  }
-  try {
-    return *std::ranges::min_element(answer.candidates, {}, [&](const advice::Candidate& one) {
-      if (!prices_.contains(one.text))
-        prices_[one.text] = price_of_draft(draft_of_design("", one.text));
-      return std::pair(one.report.count(review::Status::missed), prices_[one.text]);
-    });
-  } catch (const guide::BadLab&) {
-    return answer.candidates.front();
-  }
+  if (answer.is_complete) return answer.candidates.front();
+  return *std::ranges::min_element(answer.candidates, {}, [](const advice::Candidate& one) {
+    return one.report.count(review::Status::missed);
+  });
 }
 
 void AdviceView::draw_tiles(const advice::Advice& answer) {

@@ -15,7 +15,6 @@ class AdviceView {
   void draw_candidate(const advice::Candidate& candidate, DesignFrame& frame);
 
   std::string chosen_;  // A title, since the order changes. Otherwise the best is shown.
-  std::map<std::string, double> prices_;  // Of the nodes, by text, until the advice is complete.
   SystemSketch sketch_;
 };
 

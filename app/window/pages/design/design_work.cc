@@ -201,9 +201,11 @@ void DesignWork::suggest() {
                          entries_or_none(text(), review::kAssumptionsBlock)};
   const bool is_complete =
       advice_ && advice_->latest() != nullptr && advice_->latest()->is_complete;
-  if (std::exchange(advised_, asked) == asked && is_complete) return;
-  const auto work = [asked](const AdviceTask::Publish& publish, const AdviceTask::GoOn& go_on) {
-    return advice::advise(asked[0], asked[1], {.go_on = go_on, .on_progress = publish});
+  const std::string drawn = is_open() ? review::block_text(text(), review::kSystemBlock) : "";
+  if (std::exchange(advised_, {asked, drawn}) == std::pair(asked, drawn) && is_complete) return;
+  const auto work = [asked, drawn](const AdviceTask::Publish& publish,
+                                   const AdviceTask::GoOn& go_on) {
+    return advice::advise(asked[0], asked[1], {.go_on = go_on, .on_progress = publish}, drawn);
   };
   advice_ = std::make_unique<AdviceTask>(work, wake_);
 }

@@ -76,7 +76,8 @@ class DesignWork {
   Version current_, other_;
   std::vector<Version> earlier_;  // The latest last. Each has its task only if that was completed.
   std::unique_ptr<AdviceTask> advice_;
-  std::array<review::Entries, 2> advised_;  // Its requirements and assumptions.
+  std::pair<std::array<review::Entries, 2>, std::string>
+      advised_;  // Its requirements, assumptions and system.
   bool shows_advice_ = false;
 };
 

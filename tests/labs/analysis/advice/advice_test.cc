@@ -154,7 +154,7 @@ TEST(Advise, CandidatesGrowWithTheLoadUpToTheLargestSystem) {
   }
 }
 
-TEST(Advise, ReviewsEveryCandidateAndPutsTheCheapestFirst) {
+TEST(Advise, ReviewsEveryCandidateAndPutsTheConventionalOneFirst) {
   std::vector<double> progress;
   const Advice given = advice::advise(
       {{"load", "100/s"}, {"budget", "$600 a month"}}, {},
@@ -165,9 +165,8 @@ TEST(Advise, ReviewsEveryCandidateAndPutsTheCheapestFirst) {
   ASSERT_EQ(given.candidates.size(), 3u);
   EXPECT_TRUE(given.candidates[0].report.passes());
   EXPECT_FALSE(given.candidates[2].report.passes());
-  EXPECT_TRUE(std::ranges::is_sorted(given.candidates, {}, [](const Candidate& candidate) {
-    return candidate.report.cost.value().total();
-  }));
+  EXPECT_EQ(given.candidates[0].title, "One app server and one database");
+  EXPECT_EQ(given.candidates[1].title, "Primary with replicas");
 }
 
 TEST(Advise, RepairsACandidateWithAFixOfTheReview) {
@@ -204,6 +203,54 @@ TEST(Advise, NamesOnlyWhatIsImpossible) {
   EXPECT_EQ(conflicts("95 % under 5 ms", "", "the loss of one region"), 0u) << "writes are too few";
   EXPECT_EQ(conflicts("99 % under 5 ms", "", "the loss of one region, may lose writes"), 0u);
   EXPECT_EQ(conflicts("99 % under 1 ms", "", "the loss of one zone"), 1u);
+}
+
+world::System system_in(const Candidate& candidate) {
+  return review::read_design("candidate", candidate.text).system;
+}
+
+TEST(Advise, NoUserTalksToAStore) {
+  for (int seed = 0; seed < kDraws; ++seed)
+    for (const Candidate& candidate : unreviewed_advice(draw_requirements(seed)).candidates) {
+      const world::System system = system_in(candidate);
+      EXPECT_EQ(system.find("users")->to,
+                std::vector<std::string>{system.find("app")->count > 1 ? "balancer" : "app"});
+    }
+}
+
+TEST(Advise, AGlobalCatalogGetsACacheInEachRegion) {
+  const Advice given = advice::advise({{"load", "300/s, 99 % reads"},
+                                       {"users", "Virginia, Ireland and Tokyo"},
+                                       {"latency", "95 % under 30 ms"}},
+                                      {});
+  EXPECT_TRUE(given.candidates[0].report.passes()) << summary_of(given);
+  const world::System system = system_in(given.candidates[0]);
+  ASSERT_NE(system.find("cache"), nullptr);
+  EXPECT_EQ(system.find("cache")->place.size(), 3u);
+}
+
+TEST(Advise, DataIsShardedOrTooMuchForOneSystem) {
+  for (const Candidate& candidate :
+       unreviewed_advice({{"load", "10/s"}, {"data", "200 TB"}}).candidates) {
+    const world::System system = system_in(candidate);
+    const world::Group& store = *system.find("store");
+    EXPECT_GE(store.count * system.machine_of(store).disk, 3 * 200'000'000'000'000u)
+        << candidate.title;
+  }
+  const Advice huge = advice::advise({{"load", "10/s"}, {"data", "900 PB"}}, {});
+  EXPECT_TRUE(huge.candidates.empty() && huge.conflicts.size() == 1);
+}
+
+TEST(Advise, StartsFromADrawnSystem) {
+  const Advice given = advice::advise(
+      {{"load", "50/s"}, {"latency", "99 % of buy under 300 ms"}, {"survive", "one node"}}, {}, {},
+      R"(group = [
+    { kind = "users", to = ["till"] },
+    { name = "till", kind = "service", count = 1, settings.workers = 1, on.buy = "work 30ms; orders.put" },
+    { name = "orders", kind = "database" }])");
+  ASSERT_EQ(given.candidates.size(), 1u);
+  EXPECT_TRUE(given.candidates[0].report.passes()) << summary_of(given);
+  EXPECT_EQ(system_in(given.candidates[0]).find("orders")->count, 3u);
 }
 
 TEST(Advise, RefusesIncompleteRequirements) {
