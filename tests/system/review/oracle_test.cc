@@ -203,11 +203,15 @@ class Oracle {
   program::Folder folder_;
 };
 
-TEST(ReviewOracle, ContradictsNoMetAndFewMisses) {
+// In two halves, for two cores.
+class ReviewOracle : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(ReviewOracle, ContradictsNoMetAndFewMisses) {
   program::How patiently;
   patiently.time = std::chrono::minutes(15);
   std::map<std::string, int> counts;
   for (std::uint64_t seed = 0; seed < trials(4, 100); ++seed) {
+    if (seed / 2 % 2 != GetParam()) continue;
     const program::Folder folder;
     const std::string design = folder.file("design.md", generate_design(seed));
     const program::Ran ran = program::faultline({"review", design, "--quick", "--json"}, patiently);
@@ -224,11 +228,12 @@ TEST(ReviewOracle, ContradictsNoMetAndFewMisses) {
       ++counts["false alarms"];
       std::cout << "A false alarm for seed " << seed << ": " << verdict["sentence"] << std::endl;
     }
+    std::cout << "Up to seed " << seed << ": " << testing::PrintToString(counts) << std::endl;
   }
-  std::cout << testing::PrintToString(counts) << "\n";
   EXPECT_TRUE(counts["met"] > 0 && counts["missed"] > 0);
   EXPECT_LE(20 * counts["false alarms"], counts["missed"]);
   EXPECT_LE(20 * counts["not measured"], counts["verdicts"]);
 }
+INSTANTIATE_TEST_SUITE_P(, ReviewOracle, testing::Values(0u, 1u));
 
 }  // namespace

@@ -77,4 +77,27 @@ inline std::string summary_of(const Report& report) {
   return text + report.load.tenfold;
 }
 
+// The users call `api`.
+inline Design small_design(const std::string& users, const std::string& groups,
+                           Entries requirements, Entries assumptions = {}) {
+  requirements.emplace("load", "100/s");
+  assumptions.emplace("search_runs", "8");
+  return design_of(
+      "group = [{ kind = 'users', to = ['api'], settings = { " + users + " } }, " + groups + "]",
+      requirements, assumptions);
+}
+inline std::string api(const std::string& more) {
+  return "{ name = 'api', kind = 'service', count = 2, " + more + " }, ";
+}
+
+inline testing::AssertionResult ends_as(Status status, const std::string& reason,
+                                        const Design& design) {
+  const Report report = quick_review(design);
+  if (report.verdicts.back().status == status &&
+      report.verdicts.back().sentence.find(reason) != std::string::npos)
+    return testing::AssertionSuccess();
+  return testing::AssertionFailure() << core::text(report.verdicts.back().status) << "\n"
+                                     << summary_of(report);
+}
+
 }  // namespace review

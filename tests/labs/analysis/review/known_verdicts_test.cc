@@ -1,4 +1,6 @@
 // Designs whose right verdict is known: those in designs/, and others of their classes.
+#include <filesystem>
+
 #include "tests/labs/analysis/review/designs.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
@@ -6,9 +8,12 @@
 namespace review {
 namespace {
 
-Design design_in(const std::string& file) {
-  return read_design(
-      "known", program::text_of(source_path("tests/labs/analysis/review/designs/" + file + ".md")));
+Design design_in(const std::string& name) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator(
+           source_path("tests/labs/analysis/review/designs")))
+    if (file.path().filename() == name + ".md")
+      return read_design("known", program::text_of(file.path()));
+  throw std::invalid_argument("there is no design " + name);
 }
 
 struct KnownDesign {
@@ -21,7 +26,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) {
   const auto& [file, expected, cause] = GetParam();
-  const Report report = quick_review(design_in((cause.empty() ? "sound/" : "unsound/") + file));
+  const Report report = quick_review(design_in(file));
   std::vector<std::string> missed;
   for (const Verdict& verdict : report.verdicts)
     if (verdict.status == Status::missed) missed.push_back(core::text(verdict.topic));
@@ -57,31 +62,50 @@ const KnownDesign kKnownDesigns[] = {
     {"write-share-of-groups", "", "1 % writes"},
     {"only-in-a-cache", "", "only in the cache"},
     {"optional-write", "", "even if its write"},
-    {"optional-read", "", "makes up"}};
+    {"cached-answers", "consistency", "old"},
+    {"copied-by-a-timer", "consistency", "from `copy`"},
+    {"two-stores-diverge", "consistency", "different values"},
+    {"optional-message", "", "even if `q.publish`"},
+    {"optional-call", "", "even if `st.save`"},
+    {"made-up-answer", "consistency", "old"},
+    {"second-timer", "survive", "timer of"},
+    {"timer-of-a-shard", "survive", "timer of"},
+    {"timer-never-ends", "", "last step"},
+    {"egress-with-a-counter", "budget", "for traffic"},
+    {"growing-storage-bill", "budget", "for storage"},
+    {"log-without-retention", "", "age of its messages"},
+    {"key-for-each-second", "load", "each disk"},
+    {"rare-and-cold", "latency", "`rep`"},
+    {"quota-never-resets", "load", "used up"},
+    {"late-branch", "", "never reach"},
+    {"unread-memory", "", ""},
+    {"derived-value", "", ""},
+    {"key-from-a-caller", "load budget", "each disk"},
+    {"key-from-a-counter", "load budget", "each disk"},
+    {"history-of-values", "load", "each disk"},
+    {"key-from-a-message", "load", "`memory`"},
+    {"wide-fan-out", "load budget", "each disk"},
+    {"growth-by-a-timer", "load", "`memory`"},
+    {"copy-in-one-store", "consistency", "an old"},
+    {"view-without-outbox", "consistency", "different values"},
+    {"two-keys-diverge", "", "drift apart"},
+    {"copied-counter", "", "only a timer"},
+    {"cached-counter", "consistency", "same user"},
+    {"fenced-counter", "rules", "reaches 11"},
+    {"misspelled-key", "", "no step writes"},
+    {"plain-counter", "", ""},
+    {"one-queue-behind-an-outbox", "survive", "`mail`"},
+    {"rendered-by-a-feed", "", "a subscriber writes"},
+    {"index-misses-deletes", "", "is deleted"},
+    {"derived-twin", "", "drift apart"},
+    {"phantom-booking", "", "searches"},
+    {"growing-fan-out", "", "fans out"},
+    {"late-slow-step", "", "never reach"},
+    {"delete-of-other-keys", "load", "each disk"},
+    {"timer-misses-the-quota", "load", "used up"},
+    {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
-
-// The users call `api`.
-Design small_design(const std::string& users, const std::string& groups, Entries requirements,
-                    Entries assumptions = {}) {
-  requirements.emplace("load", "100/s");
-  assumptions.emplace("search_runs", "8");
-  return design_of(
-      "group = [{ kind = 'users', to = ['api'], settings = { " + users + " } }, " + groups + "]",
-      requirements, assumptions);
-}
-std::string api(const std::string& more) {
-  return "{ name = 'api', kind = 'service', count = 2, " + more + " }, ";
-}
-
-testing::AssertionResult ends_as(Status status, const std::string& reason, const Design& design) {
-  const Report report = quick_review(design);
-  if (report.verdicts.back().status == status &&
-      program::has(report.verdicts.back().sentence, reason))
-    return testing::AssertionSuccess();
-  return testing::AssertionFailure() << core::text(report.verdicts.back().status) << "\n"
-                                     << summary_of(report);
-}
 
 TEST(RareEndpoint, IsJudgedByItselfForErrorsLatencyAndFaults) {
   const auto with_bank = [](const std::string& bank, const Entries& required) {
@@ -139,7 +163,7 @@ TEST(LongTrial, TimesAQueueWithinFifteenPercent) {
                                            {"1", "95/s", 921.0},
                                            {"4", "320/s", 69.0},
                                            {"10", "900/s", 62.5}}) {
-    Design design = design_in("unsound/mm1-overloaded");
+    Design design = design_in("mm1-overloaded");
     design.requirements = parse_requirements({{"load", rate}, {"latency", "99 % under 5 s"}});
     guide::apply_settings(design.system,
                           {std::string("x.workers=") + workers, "x.machine.cores=16"});

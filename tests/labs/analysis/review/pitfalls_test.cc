@@ -69,8 +69,9 @@ TEST(ReviewPitfall, ASafeStoreDoesNotVouchForWritesToMemory) {
       { name = "a", kind = "service", count = 2, on.save = ["raft.put"], on.view = ["raft.get"], on.note = ["memory.put"] })";
   EXPECT_EQ(last_status(groups, {{"load", "100/s"}, {"survive", "one node"}}),
             Status::not_measured);
-  EXPECT_EQ(last_status(groups, {{"load", "100/s"}, {"consistency", "causal"}}),
-            Status::not_measured);
+  EXPECT_EQ(last_status(edited(groups, "on.note", "on.notes = 'memory.get', on.note"),
+                        {{"load", "100/s"}, {"consistency", "causal"}}),
+            Status::missed);
 }
 
 TEST(ReviewPitfall, RareErrorsCountAgainstFourNines) {

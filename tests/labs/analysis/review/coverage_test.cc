@@ -1,0 +1,164 @@
+// "Not measured" is no way out, and neither is a flaw that shows only later or elsewhere.
+#include "labs/engine/catalog/templates.h"
+#include "tests/labs/analysis/review/designs.h"
+
+namespace review {
+namespace {
+
+const Entries kEveryRequirement{{"load", "100/s"},          {"latency", "99 % under 500 ms"},
+                                {"availability", "99.9 %"}, {"consistency", "read your own writes"},
+                                {"survive", "one node"},    {"budget", "$9000"}};
+
+class EveryTemplate : public testing::TestWithParam<std::size_t> {};
+
+TEST_P(EveryTemplate, GetsAVerdictOnEveryRequirement) {
+  const world::System system = catalog::system_from_template(catalog::templates()[GetParam()]);
+  const Report report = quick_review(
+      with_system(design_of(kOneServer, kEveryRequirement, {{"search_runs", "6"}}), system));
+  EXPECT_EQ(report.count(Status::met) + report.count(Status::missed), kEveryRequirement.size())
+      << summary_of(report);
+}
+INSTANTIATE_TEST_SUITE_P(, EveryTemplate,
+                         testing::Range(std::size_t{0}, catalog::templates().size()));
+
+constexpr char kTransfer[] = "db.txn add {key} -5 add k999 5",
+               kStatement[] = "db.txn get {key} get k999";
+
+Design bank_on(const std::string& store, const Entries& required,
+               const std::string& transfer = kTransfer, const std::string& statement = kStatement) {
+  return small_design("",
+                      api("on.transfer = '" + transfer + "', on.statement = '" + statement + "'") +
+                          "{ name = 'db', preload = 1000, preload_value = '100', " + store + " }",
+                      required);
+}
+
+TEST(ReviewedTransactions, ABankOnSpannerMeetsEveryRequirement) {
+  Entries required = kEveryRequirement;
+  required["load"] = "10/s";
+  required["consistency"] = "serializable";
+  required["rules"] = "the sum of k* is constant";
+  const Report report = quick_review(bank_on("kind = 'spanner', count = 3", required));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+}
+
+TEST(ReviewedTransactions, ARequestMustBeOneOfThemToBeSerializable) {
+  const Entries required{{"load", "10/s"}, {"consistency", "serializable"}};
+  const std::string store = "kind = 'database'";
+  EXPECT_TRUE(ends_as(Status::met, "", bank_on(store, required)));
+  EXPECT_TRUE(ends_as(Status::missed, "No order",
+                      bank_on(store, required, "db.add {key} -5; db.add k999 5")));
+  EXPECT_TRUE(ends_as(Status::missed, "No order",
+                      bank_on(store, required, kTransfer, "db.get; db.get k999")));
+  EXPECT_TRUE(
+      ends_as(Status::missed, "",
+              bank_on(store + ", count = 3, settings.isolation = 'read-committed'", required,
+                      "db.txn get {key} get k999 change {key} -5 change k999 5")));
+}
+
+TEST(ReviewedTransactions, AreReadBackAfterAFailover) {
+  const auto on = [](const std::string& kind) {
+    return bank_on("count = 3, kind = '" + kind + "'", {{"survive", "one node"}},
+                   "db.txn put {key} {id} put log:{id} 1");
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "lost", on("replica")));
+  EXPECT_TRUE(ends_as(Status::met, "No acknowledged write is lost", on("raft")));
+}
+
+TEST(HiddenFlaw, ACounterOrASetOnALaggingReplicaIsStale) {
+  for (const std::string write : {"db.add {key} 1", "db.insert {key} {id}"}) {
+    const auto on = [&](const std::string& kind) {
+      return small_design("",
+                          api("on.view = 'db.get', on.like = '" + write + "'") +
+                              "{ name = 'db', count = 3, kind = '" + kind + "' }",
+                          {{"consistency", "read your own writes"}});
+    };
+    EXPECT_TRUE(ends_as(Status::missed, "same user", on("replica"))) << write;
+    EXPECT_TRUE(ends_as(Status::met, "", on("raft"))) << write;
+  }
+}
+
+TEST(HiddenFlaw, DataGrowsUntilSomethingIsFull) {
+  const auto storing = [](const std::string& size, const std::string& steps) {
+    return small_design(
+        "keys.count = 10, value_bytes = '" + size + "'",
+        api("on.post = '" + steps + "', on.view = 'db.get'") + "{ name = 'db', kind = 'database' }",
+        {{"load", "20/s"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "each disk of `db`", storing("1MB", "db.put v:{id}")));
+  EXPECT_TRUE(ends_as(Status::missed, "`memory`", storing("1kB", "memory.put v:{id}")));
+  EXPECT_TRUE(
+      ends_as(Status::missed, "extends", storing("20", "db.get; db.put {key} {result}+{value}")));
+  EXPECT_TRUE(ends_as(Status::met, "", storing("1MB", "db.put")));
+  EXPECT_TRUE(ends_as(Status::met, "", storing("1kB", "db.put v:{id}")));
+}
+
+TEST(HiddenFlaw, ATimerMustGoOnAndCostsItsTraffic) {
+  const auto with_job = [](const std::string& job, const Entries& required) {
+    return small_design("",
+                        api("on.view = 'work 1ms'") +
+                            "{ name = 'cron', kind = 'service', place = ['us-east-1'], " + job +
+                            " }, { name = 'db', kind = 'raft', count = 3, place = ['eu-west-1'] }",
+                        required);
+  };
+  const Entries survive{{"load", "20/s"}, {"survive", "one node"}}, budget{{"budget", "$1000"}};
+  EXPECT_TRUE(ends_as(Status::missed, "timer of `cron`",
+                      with_job("count = 1, on.every-20s = 'db.put'", survive)));
+  EXPECT_TRUE(ends_as(Status::met, "", with_job("count = 2, on.every-20s = 'db.put'", survive)));
+  EXPECT_TRUE(ends_as(Status::missed, "",
+                      with_job("count = 1, on.every-60s = 'db.put dump x<400000000B>'", budget)));
+  EXPECT_TRUE(
+      ends_as(Status::met, "", with_job("count = 1, on.every-60s = 'db.put dump x'", budget)));
+}
+
+TEST(HiddenFlaw, ASubscriberResumesTooLate) {
+  const auto with_sessions_of = [](const std::string& time) {
+    return small_design(
+        "",
+        "{ name = 'api', kind = 'broker', count = 3, to = ['mail'], settings.session_timeout = '" +
+            time + "' }, { name = 'mail', kind = 'service', count = 2 }",
+        {{"survive", "one node within 4 s, may lose writes"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "for `mail`", with_sessions_of("7s")));
+  EXPECT_TRUE(ends_as(Status::met, "", with_sessions_of("1s")));
+}
+
+TEST(HiddenFlaw, DataIsWhereNoUserFindsIt) {
+  const std::string stores = "{ name = 'db', kind = 'raft' }, { name = 'copy', kind = 'raft' }";
+  const Entries own_writes{{"consistency", "read your own writes"}};
+  EXPECT_TRUE(
+      ends_as(Status::missed, "nothing fills",
+              small_design("", api("on.save = 'db.get; db.put', on.view = 'copy.get'") + stores,
+                           own_writes)));
+  for (const Entries& required : {own_writes, Entries{{"survive", "one node"}}})
+    EXPECT_TRUE(
+        ends_as(Status::missed, "memory",
+                small_design("", api("on.save = 'memory.put', on.view = 'memory.get'"), required)));
+}
+
+TEST(HiddenFlaw, AnyKindCanLiveOnItsBurst) {
+  for (const std::string kind : {"shard", "ranges"})
+    EXPECT_TRUE(ends_as(
+        Status::missed, "rate limit",
+        small_design(
+            "",
+            "{ name = 'api', count = 1, kind = '" + kind +
+                "', settings = { rate_limit = true, limit = { limit = 20, burst = 1000000 } } }",
+            {})));
+}
+
+TEST(NamedCause, IsTheResourceWhereTheTimeWent) {
+  const Entries fast{{"load", "10/s"}, {"latency", "99 % under 15 ms"}};
+  const std::string saving = api("on.save = 'db.put'");
+  EXPECT_TRUE(
+      ends_as(Status::missed, "% at the disk of",
+              small_design("", saving + "{ name = 'db', kind = 'database', machine.sync = '20ms' }",
+                           fast)));
+  EXPECT_TRUE(ends_as(Status::missed, "% on the CPU of",
+                      small_design("", api("on.view = 'work 30ms'"), fast)));
+  Design narrow = small_design("value_bytes = '20kB'", api("on.save = 'work 1ms'"), {});
+  narrow.system.link.bandwidth = 500'000;
+  EXPECT_TRUE(ends_as(Status::missed, "a link", narrow));
+}
+
+}  // namespace
+}  // namespace review
