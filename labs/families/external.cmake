@@ -7,7 +7,7 @@ set(archives mechanisms.core mechanisms.core.containers mechanisms.core.local_st
 set_target_properties(${archives} PROPERTIES ARCHIVE_OUTPUT_DIRECTORY ${engine_folder})
 install(TARGETS ${archives} DESTINATION lib/faultline)
 foreach(folder mechanisms/core mechanisms/interfaces labs/engine/catalog labs/engine/record labs/engine/world labs/analysis/check
-               labs/analysis/fuzz)
+               labs/analysis/fuzz labs/analysis/trials labs/engine/outcome)
   install(DIRECTORY ${CMAKE_SOURCE_DIR}/${folder}/ DESTINATION include/faultline/${folder} FILES_MATCHING PATTERN *.h)
 endforeach()
 
