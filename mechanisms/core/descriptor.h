@@ -60,6 +60,12 @@ struct WorkerSettings {
   std::string_view time{};   // The CPU time of one.
 };
 
+// The names of the settings that say what a kind holds at first, and for how long it keeps data.
+struct DataSettings {
+  std::string_view accounts{}, balance{};  // It opens the accounts a1, a2, .. by itself.
+  std::string_view max_age{};              // Of the messages in a log; 0: it keeps them forever.
+};
+
 // A kind's part in a store whose shards are assigned to nodes by a central driver.
 struct ShardingRole {
   bool holds_shards = false;
@@ -107,6 +113,7 @@ struct Descriptor {
   LoadSettings load{};
   WorkloadControls workload{};
   WorkerSettings workers{};
+  DataSettings data{};
   ShardingRole sharding{};
 
   Interfaces provides{};

@@ -69,7 +69,7 @@ units(sessions mechanisms/core mechanisms/core/containers mechanisms/core/timing
       mechanisms/replication/crdt mechanisms/replication/multi_leader
       mechanisms/partitioning mechanisms/serving mechanisms/balancing mechanisms/resilience mechanisms/caching/paths
       labs/engine/record labs/analysis/check labs/analysis/check/isolation labs/analysis/check/messages labs/guide labs/engine/world labs/engine/world/loopback labs/engine/world/regions ${gateways} labs/engine/session
-      labs/engine/world/attacker labs/engine/world/crypto labs/engine/world/effects labs/guide/requirements labs/engine/world/layers labs/engine/world/machine labs/engine/world/mesh labs/engine/world/topics
+      labs/engine/world/attacker labs/engine/world/crypto labs/engine/world/effects labs/engine/world/groups labs/guide/requirements labs/engine/world/layers labs/engine/world/machine labs/engine/world/mesh labs/engine/world/topics
       labs/analysis/subject labs/engine/outcome labs/engine/timeline labs/engine/catalog/body_text.cc
       labs/output/exports/derived_metrics.cc labs/output/exports/metric_stream.cc
       mechanisms/interfaces/telemetry mechanisms/serving/telemetry mechanisms/observability/logs mechanisms/observability/slo

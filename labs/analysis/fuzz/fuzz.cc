@@ -6,6 +6,7 @@
 #include "labs/analysis/check/timed_history.h"
 #include "labs/analysis/fuzz/fault_injector.h"
 #include "labs/engine/record/event.h"
+#include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/guide/requirements/rules.h"
 #include "labs/guide/system_toml.h"
@@ -64,7 +65,8 @@ class FuzzObserver : public record::Listener {
     if (e.kind == EventKind::command &&
         is_quiet_mark({reinterpret_cast<const char*>(body.data()), body.size()}))
       history.mark_quiescent();
-    if (e.kind == EventKind::invoke) begin(e.at, core::decode<core::Invocation>(body));
+    if (e.kind == EventKind::invoke)
+      begin(e.at, with_initial_values(core::decode<core::Invocation>(body)));
     if (e.kind == EventKind::complete) on_completion(e.at, core::decode<core::Completion>(body));
     if (e.kind == EventKind::show)
       unserved_[e.node] = std::find(roles_.begin(), roles_.end(), e.type) != roles_.end();
@@ -74,6 +76,16 @@ class FuzzObserver : public record::Listener {
   void update_digest(std::uint64_t x) {
     digest = (digest ^ x) * 0xff51afd7ed558ccdULL;
     digest ^= digest >> 32;
+  }
+  // A caller knows a store's initial data, but not its accounts. A power cut is judged by their balances.
+  core::Invocation with_initial_values(core::Invocation call) const {
+    if (draw_.trial.power_cut.empty() || call.function != core::Function::get) return call;
+    const std::size_t slash = call.key.find('/');
+    for (const world::Group& store : draw_.system.groups)
+      if (slash != std::string::npos && call.key.substr(0, slash) == store.name)
+        if (const auto value = initial_value(store, call.key.substr(slash + 1)))
+          call.initial[call.key] = *value;
+    return call;
   }
   void begin(core::Time at, const core::Invocation& invocation) {
     history.begin(invocation);

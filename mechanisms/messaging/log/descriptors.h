@@ -25,6 +25,7 @@ inline constexpr core::Descriptor kBroker{
                       .caption = "records behind",
                       .limit = 1000,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .data = {.max_age = "retention_age"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .properties = {core::Property::durable, core::Property::available},

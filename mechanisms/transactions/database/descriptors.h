@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kDatabase{
                       .caption = "lock waits",
                       .limit = 20}}},
     .workers = {.time = "time"},
+    .data = {.accounts = "accounts", .balance = "balance"},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},

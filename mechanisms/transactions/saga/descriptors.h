@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kSaga{
                       .title = "Steps of open sagas",
                       .caption = "open steps",
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .data = {.accounts = "accounts", .balance = "balance"},
     .provides = {core::Interface::store},
     .operations = {core::Function::statements},
     .properties = {core::Property::durable},

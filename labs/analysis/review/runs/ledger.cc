@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "labs/analysis/review/runs/transactions.h"
+#include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/audit.h"
 
@@ -154,7 +155,11 @@ Accesses Ledger::whole_calls() const {
 }
 
 Accesses Ledger::accesses() const {
-  Accesses all = split_transactions(whole_calls(), experiment_.system());
+  Accesses all = split_transactions(whole_calls());
+  for (Access& access : all)
+    if (const world::Group* const store = experiment_.system().find(access.store))
+      if (const auto value = initial_value(*store, access.key))
+        access.call.initial[access.call.key] = *value;
   trace_values(all);
   return all;
 }

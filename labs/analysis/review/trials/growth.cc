@@ -18,21 +18,13 @@ double bytes_in(const world::Group& group, const Inflows& inflows, double length
   return bytes;
 }
 
-// How long a log keeps a message, if it has been given a limit that it has not by default.
-std::optional<double> age_limit(const world::Group& group) {
-  for (const core::SettingInfo& setting : group.kind->settings)
-    if (core::Duration usual{}, own{};
-        setting.is_period && core::parse(setting.initial, usual) && usual == core::Duration{} &&
-        core::parse(setting_of(group, setting.name), own) && own > usual)
-      return seconds(own);
-  return std::nullopt;
-}
+// A log keeps what has been processed, and a queue does not.
+bool is_log(const world::Group& group) { return !group.kind->descriptor.data.max_age.empty(); }
 
-// A queue forgets what has been processed.
-bool is_log(const world::Group& group) {
-  const core::Descriptor& kind = group.kind->descriptor;
-  return kind.provides.contains(core::Interface::topic) &&
-         kind.properties.contains(core::Property::durable) && !group.contract.offer.has_one_topic;
+std::optional<double> age_limit(const world::Group& log) {
+  core::Duration age{};
+  core::parse(setting_of(log, log.kind->descriptor.data.max_age), age);
+  return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;
 }
 
 Cause outgrown(const world::Group& group, const std::string& what, double capacity,

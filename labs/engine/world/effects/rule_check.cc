@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/audit.h"
@@ -25,6 +26,7 @@ std::optional<std::int64_t> stored_number(const std::string& text) {
 std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
   if (has_stopped_) return std::nullopt;
   const core::Effects& effects = step.effects;
+  const std::size_t known_keys = values_.size();
   if (step.group.kind->descriptor.generates_load())
     for (const core::Effects::Operation& operation : effects.operations) {
       const core::BytesView body = effects.view(operation.begin, operation.end);
@@ -38,6 +40,10 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
   for (const core::ActionFact& action : effects.actions)
     if (action.type == core::ActionFact::Type::read_back) on_read_back(action);
 
+  if (rule_.needs_final_values() && step.group.cells > 1 && values_.size() > known_keys) {
+    has_stopped_ = true;
+    return Finding{step.node, "The rule \"" + name() + "\" cannot be checked across cells."};
+  }
   has_stopped_ =
       !violation_.empty() || values_.size() + tallies_.size() + requests_.size() > kMaxEntries;
   if (!violation_.empty()) return Finding{step.node, violation_, true};
@@ -71,7 +77,7 @@ void RuleCheck::on_stored(const Group& store, const core::KeyFact& fact) {
   const std::optional<std::int64_t> number = stored_number(fact.value);
   if (!number) return;
   const std::int64_t initial =
-      store.initial_data().contains(fact.key) ? stored_number(store.preload_value).value_or(0) : 0;
+      stored_number(initial_value(store, fact.key).value_or("")).value_or(0);
   const Value fresh{.store = store.name, .key = fact.key, .initial = initial, .latest = initial};
   Value& value =
       values_.try_emplace(interfaces::audited_key(store.name, fact.key), fresh).first->second;
