@@ -342,7 +342,8 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                 ". Check the keys, or use a bound that a hundred requests can reach, in the "
                 "handler too."
           : "No numbers could be read from " + keys +
-                ". Name keys that an endpoint changes, in a store that its service calls directly.";
+                ". Name keys that an endpoint changes, in a store without cells that its service "
+                "calls directly.";
   return {.verdict = verdict_of(Status::not_measured, "", gap, found.run)};
 }
 

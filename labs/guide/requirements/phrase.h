@@ -82,7 +82,9 @@ class Phrase {
     double value = 0;
     const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
     if (digits_at(0) == 0 || error != std::errc() || value > 1e15) expected("a number");
+    const bool ends_clause = *end == ';' || *end == ',';  // A `k` after that is a key.
     skip(static_cast<std::size_t>(end - rest_.data()));
+    if (ends_clause) return value;
     return value * (take("k|thousand")   ? 1e3
                     : take("m|million")  ? 1e6
                     : take("billion|bn") ? 1e9

@@ -92,6 +92,16 @@ class Planner {
     });
   }
 
+  // Whether no read between that step and the current one has replaced its result.
+  bool result_survives(std::size_t step) const {
+    for (std::size_t i = step + 1; i + 1 < plan_.steps.size(); ++i)
+      for (const PlannedAction& action : plan_.steps[i])
+        if (!action.source.is_work() && action.call.function == Function::get &&
+            !action.source.uses_result())
+          return false;
+    return true;
+  }
+
   // A rate limiter may count a request twice. A message is delivered again until its handler has
   // done all its steps, so only other handlers can stop between a row and its message for good.
   void note_hazards(PlannedAction& action) {
@@ -110,7 +120,7 @@ class Planner {
           earlier.precedes_message = true;
         if (earlier.call.connection == call.connection && earlier.call.key == call.key &&
             reads_key(earlier.call) && kUnconditional.contains(call.function) &&
-            action.source.uses_result())
+            action.source.uses_result() && result_survives(i))
           earlier.is_basis = action.rewrites = true;
       }
   }

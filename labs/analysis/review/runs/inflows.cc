@@ -36,31 +36,6 @@ bool does(const handlers::Action& action, core::Function function) {
   return action.operation == name_of(function);
 }
 
-// Whether that step of that visit can name the keys of this write. A user's `{key}` is never an ID, and a
-// timer has none, while a message can carry any.
-bool can_hit(const CallGraph::Visit& visit, const handlers::Action& other,
-             const handlers::Action& write) {
-  using Type = handlers::Trigger::Type;
-  if (other.group != write.group || world::key_stem(other) != world::key_stem(write)) return false;
-  const Type trigger = handlers::parse_trigger(visit.request).value_or(handlers::Trigger{}).type;
-  if (!world::key_of(other).ends_with("{key}") || trigger == Type::message) return true;
-  return trigger != Type::timer && world::key_of(other) == world::key_of(write);
-}
-
-// By a delete, or by a put over a value that grows.
-bool is_ever_cleared(const CallGraph& graph, const handlers::Action& write, bool is_ever_new) {
-  const bool can_be_reset =
-      !is_ever_new && (write.uses_result() || !does(write, core::Function::put));
-  for (const CallGraph::Visit& visit : graph.visits)
-    for (const handlers::ParallelActions& step : visit.handler)
-      for (const handlers::Action& other : step)
-        if (can_hit(visit, other, write) &&
-            (does(other, core::Function::del) ||
-             (can_be_reset && does(other, core::Function::put) && !other.uses_result())))
-          return true;
-  return false;
-}
-
 // A transaction becomes its puts and appends, and a message a put of a new key.
 std::vector<handlers::Action> single_writes(handlers::Action action) {
   const std::vector<std::string> words = action.arguments;
@@ -77,6 +52,35 @@ std::vector<handlers::Action> single_writes(handlers::Action action) {
       writes.push_back(action);
   }
   return writes;
+}
+
+// Whether that step of that visit can name the keys of this write. A user's `{key}` is never an ID, and a
+// timer has none, while a message can carry any.
+bool can_hit(const CallGraph::Visit& visit, const handlers::Action& other,
+             const handlers::Action& write) {
+  using Type = handlers::Trigger::Type;
+  if (other.group != write.group || world::key_stem(other) != world::key_stem(write)) return false;
+  const Type trigger = handlers::parse_trigger(visit.request).value_or(handlers::Trigger{}).type;
+  if (!world::key_of(other).ends_with("{key}") || trigger == Type::message) return true;
+  return trigger != Type::timer && world::key_of(other) == world::key_of(write);
+}
+
+// By a delete, by a put over a value that grows, or by counting a quota down.
+bool is_ever_cleared(const CallGraph& graph, const handlers::Action& write, bool is_ever_new) {
+  constexpr auto put = core::Function::put, add = core::Function::add, del = core::Function::del;
+  const bool can_be_reset = !is_ever_new && (write.uses_result() || !does(write, put));
+  const auto clears = [&](const handlers::Action& other) {
+    const bool counts_down =
+        does(other, add) && other.arguments.size() > 1 && other.arguments[1].starts_with('-');
+    return does(other, del) ||
+           (can_be_reset && (counts_down || (does(other, put) && !other.uses_result())));
+  };
+  for (const CallGraph::Visit& visit : graph.visits)
+    for (const handlers::ParallelActions& step : visit.handler)
+      for (const handlers::Action& action : step)
+        for (const handlers::Action& other : single_writes(action))
+          if (can_hit(visit, other, write) && clears(other)) return true;
+  return false;
 }
 
 class InflowTracer {
@@ -132,6 +136,7 @@ class InflowTracer {
           add_write(visit, write, own, read.contains(write.group + world::key_of(write)));
         for (const CallGraph::Call& call : visit.calls)
           if (call.step == step && call.action == action) pass_on(visit, call, own);
+        if (result_of(action, flow) && !action.uses_result()) read.clear();
         if (does(action, core::Function::get)) read.insert(action.group + world::key_of(action));
         if (const auto result = result_of(action, flow)) flow[Placeholder::result] = *result;
       }

@@ -43,8 +43,7 @@ check::Transaction telling_steps(const Access& call, const KnownKeys& keys) {
   return steps;
 }
 
-Access access_for(const RegisterStep& step, Access whole, std::uint64_t id,
-                  const world::System& system) {
+Access access_for(const RegisterStep& step, Access whole, std::uint64_t id) {
   const std::string prefix = whole.call.key.ends_with('/') ? whole.call.key : "";
   whole.key = step.name;
   whole.call = {.id = id,
@@ -55,9 +54,6 @@ Access access_for(const RegisterStep& step, Access whole, std::uint64_t id,
                 .expected = ""};
   whole.result = {.id = id, .outcome = whole.result.outcome};
   if (!step.writes() && !step.value.empty()) whole.result.value = step.value;
-  if (const world::Group* const store = system.find(whole.store);
-      store != nullptr && store->initial_data().contains(step.name))
-    whole.call.initial[whole.call.key] = store->preload_value;
   return whole;
 }
 
@@ -85,7 +81,7 @@ void add_steps(const Access& access, check::Transaction& steps) {
 
 }  // namespace
 
-Accesses split_transactions(const Accesses& calls, const world::System& system) {
+Accesses split_transactions(const Accesses& calls) {
   auto stores = known_keys(calls);
   Accesses accesses;
   std::uint64_t next_id = 1;  // Those of nodes are far higher.
@@ -93,7 +89,7 @@ Accesses split_transactions(const Accesses& calls, const world::System& system) 
     if (call.call.function != Function::txn) accesses.push_back(call);
     else if (call.result.outcome != core::Outcome::failed)
       for (const RegisterStep& step : telling_steps(call, stores[call.store]))
-        accesses.push_back(access_for(step, call, next_id++, system));
+        accesses.push_back(access_for(step, call, next_id++));
   }
   for (Access& read : accesses)
     if (auto& list = read.result.value;
@@ -102,13 +98,15 @@ Accesses split_transactions(const Accesses& calls, const world::System& system) 
   return accesses;
 }
 
-Accesses requests_as_transactions(const Ledger& ledger) {
+Accesses requests_as_transactions(const Ledger& ledger, const world::System& system) {
   std::map<std::uint64_t, std::pair<Access, check::Transaction>> joined;  // By their first event.
   for (const Access& access : ledger.accesses()) {
     if (access.result.outcome == core::Outcome::failed || (access.is_read() && !access.is_ok()))
       continue;
     const Access* const request = ledger.request_of(access);
-    const bool is_awaited = request != nullptr && request->is_ok() && access.is_ok() &&
+    // No user waits for a subscriber, however quick it is.
+    const bool is_called = !group_of(system, access.node).contract.offer.endpoints.empty();
+    const bool is_awaited = is_called && request != nullptr && request->is_ok() && access.is_ok() &&
                             access.last_event <= request->last_event;
     const Access& owner = is_awaited ? *request : access;
     const auto [entry, is_new] = joined.try_emplace(owner.first_event, owner, check::Transaction{});

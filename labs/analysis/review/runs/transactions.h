@@ -5,10 +5,10 @@
 namespace review {
 
 // Each step becomes an access with the times of its transaction, so that the checkers of single keys can judge it.
-Accesses split_transactions(const Accesses& calls, const world::System& system);
+Accesses split_transactions(const Accesses& calls);
 
 // To its user, a request is one transaction, however many calls its handlers make. So each of these has all
 // that one request has read and written before its answer. Other calls stay by themselves.
-Accesses requests_as_transactions(const Ledger& ledger);
+Accesses requests_as_transactions(const Ledger& ledger, const world::System& system);
 
 }  // namespace review

@@ -90,6 +90,14 @@ void merge_copies(const Ledger& ledger, Accesses& accesses) {
     if (!copies || (original != nullptr && original->place() != first.place())) original = nullptr;
     writers[write.place()].insert(write.trace);
   }
+  // A copy is deleted only with its original.
+  std::set<std::pair<std::uint64_t, std::string>> deletes;
+  for (const Access& write : accesses)
+    if (write.call.function == core::Function::del && ledger.request_of(write) != nullptr)
+      deletes.emplace(write.trace, write.place());
+  for (const auto& [trace, place] : deletes)
+    if (originals[place] != nullptr && !deletes.contains({trace, originals[place]->place()}))
+      originals.erase(place);
   // A key that only one request writes is a record of it, and is not meant to follow the original.
   std::erase_if(originals, [&](const auto& entry) {
     return entry.second != nullptr && writers[entry.first] == std::set{entry.second->trace};

@@ -215,8 +215,8 @@ Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool 
   if (has_named_endpoints(experiment.system())) {
     const Finding keys = judge_each_key(experiment, ledger, Promise::linearizable);
     if (keys.is_broken) return keys;
-    Finding requests =
-        judge_accesses(experiment, requests_as_transactions(ledger), Promise::linearizable);
+    Finding requests = judge_accesses(
+        experiment, requests_as_transactions(ledger, experiment.system()), Promise::linearizable);
     requests.reads = 0;  // They are the same ones.
     return both(keys, requests);
   }

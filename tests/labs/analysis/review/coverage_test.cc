@@ -55,6 +55,16 @@ TEST(ReviewedTransactions, ARequestMustBeOneOfThemToBeSerializable) {
                       "db.txn get {key} get k999 change {key} -5 change k999 5")));
 }
 
+TEST(ReviewedTransactions, KnowTheAccountsThatADatabaseOpensItself) {
+  const Entries required{{"load", "10/s"},
+                         {"consistency", "serializable"},
+                         {"survive", "a restart"},
+                         {"rules", "the sum of a* is constant"}};
+  const Report report = quick_review(
+      bank_on("kind = 'database'", required, "db.txn add a1 -5 add a2 5", "db.get a1"));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+}
+
 TEST(ReviewedTransactions, AreReadBackAfterAFailover) {
   const auto on = [](const std::string& kind) {
     return bank_on("count = 3, kind = '" + kind + "'", {{"survive", "one node"}},
@@ -144,6 +154,20 @@ TEST(HiddenFlaw, AnyKindCanLiveOnItsBurst) {
             "{ name = 'api', count = 1, kind = '" + kind +
                 "', settings = { rate_limit = true, limit = { limit = 20, burst = 1000000 } } }",
             {})));
+}
+
+TEST(HiddenFlaw, IsNotSeenWhereThereIsNone) {
+  for (const std::string handlers :
+       {"on.enter = 'db.add seats 1 limit 100000', on.leave = 'db.add seats -1'",
+        "on.submit = 'db.put doc:{key}; db.put todo:{key}', on.ack = 'db.delete todo:{key}', "
+        "on.peek = 'db.get todo:{key}'",
+        "on.save = 'db.put a:{key}', on.render = 'db.get b:{key}; db.get a:{key}; db.put b:{key} "
+        "x{result}'"}) {
+    const Report report =
+        quick_review(small_design("", api(handlers) + "{ name = 'db', kind = 'database' }",
+                                  {{"consistency", "linearizable"}}, {{"search_runs", "4"}}));
+    EXPECT_TRUE(report.passes()) << summary_of(report);
+  }
 }
 
 TEST(NamedCause, IsTheResourceWhereTheTimeWent) {

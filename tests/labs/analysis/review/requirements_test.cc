@@ -56,6 +56,7 @@ TEST(Requirements, MayBeInEverydayWords) {
             std::pair(std::string("stock:"), std::int64_t{-2}));
   EXPECT_EQ(shop.rules[2].subscriber, "mail");
   EXPECT_EQ(shop.rules[2].lag, 2min);
+  EXPECT_EQ(read("rules", "sold is at most 10; k* is at least 0").rules.at(0).amount, 10);
   for (const world::Rule& rule : shop.rules)
     EXPECT_EQ(read("rules", rule.text()).rules.at(0).text(), rule.text());
 }
