@@ -5,6 +5,7 @@
 #include "app/window/shell/step_milestones.h"
 #include "app/window/widgets/charts.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace window {
 
@@ -228,7 +229,8 @@ void Player::pause_on_violation() {
   playing_ = false;
   live_ = behind_ = false;
   at_ = *branch.status.violated;
-  pending_.enqueue(ShowToast{"A guarantee was broken: " + branch.status.violation, true});
+  pending_.enqueue(ShowToast{
+      "A guarantee was broken: " + strings::replace_all(branch.status.violation, "`", ""), true});
 }
 
 void Player::update_branch_names() {

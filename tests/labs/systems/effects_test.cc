@@ -54,6 +54,11 @@ TEST(LiveEffects, ARaceBreaksABoundAndIsNamedUnasked) {
   EXPECT_EQ(atomic.violations + atomic.alerts, "");
 }
 
+TEST(LiveEffects, ARuleAboutNoKeySaysSo) {
+  const EffectReports misspelled(lab_with_rules(kRacySale, "stock:* is never negative"));
+  EXPECT_NE(misspelled.alerts.find("nothing to check"), std::string::npos) << misspelled.alerts;
+}
+
 TEST(LiveEffects, ASumIsWrongOnlyIfItStaysSo) {
   const std::string rule = "the sum of k* is constant";
   const std::vector<std::string> crash{"crash api", "restart api"};

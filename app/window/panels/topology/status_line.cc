@@ -233,7 +233,9 @@ std::vector<StatusItem> build_status_line(const RunView& view, const ClusterLayo
   if (const auto& violated = view.status.violated;
       violated && view.at >= *violated && view.at < *violated + kViolationShown)
     items.insert(items.begin(),
-                 {.who = "", .what = "Violated: " + view.status.violation, .since = Time::min()});
+                 {.who = "",
+                  .what = "Violated: " + strings::replace_all(view.status.violation, "`", ""),
+                  .since = Time::min()});
   return items;
 }
 

@@ -51,6 +51,11 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
     return Finding{step.node, "There are too many keys to check \"" + name() + "\" any longer."};
   if (std::abs(sum_change_) <= std::ssize(requests_) * largest_step_) was_balanced_ = true;
   if (step.now < period_end_) return std::nullopt;
+  constexpr std::uint64_t kManyRequests = 200;
+  if (values_.empty() && answered_ > kManyRequests && !std::exchange(has_missed_keys_, true))
+    return Finding{step.node, "The rule \"" + name() +
+                                  "\" has had nothing to check so far, since no number was written "
+                                  "to such a key. Is it spelled correctly?"};
   const std::string wrong = end_period();
   period_end_ = wrong.empty() ? step.now + kPeriod : core::Time::max();
   if (wrong.empty()) return std::nullopt;
@@ -66,6 +71,7 @@ void RuleCheck::on_invocation(const core::Invocation& call) {
 }
 
 void RuleCheck::on_completion(const core::Completion& result) {
+  ++answered_;
   const auto request = requests_.extract(result.id);
   if (request && request.mapped() && result.outcome == core::Outcome::ok && !result.declined)
     ++tallies_[*request.mapped()].served;

@@ -65,7 +65,8 @@ class RuleCheck final : public EffectCheck {
   std::int64_t sum_change_ = 0, largest_step_ = 0;  // Over all values.
   core::Time period_end_{};                         // Time::max() after an alert.
   bool was_balanced_ = true;  // At some moment of this period, open requests could explain the sum.
-  bool is_exercised_ = false, has_stopped_ = false;
+  std::uint64_t answered_ = 0;
+  bool is_exercised_ = false, has_stopped_ = false, has_missed_keys_ = false;
   std::string violation_;
 };
 
