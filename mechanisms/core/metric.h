@@ -26,6 +26,7 @@ struct Metric {
     lost_writes,    // A counter of writes that were acknowledged, and are gone.
     lock_wait,      // In ms, of a wait that this step has ended.
     finished_job,   // A counter of the runs of a timer's handler that did all their steps.
+    unpublished,    // A gauge of the messages that are committed, and have reached no broker yet.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.
     answered_call,
     failed_call,

@@ -253,7 +253,8 @@ void Account::on_name(record::NameId id, std::string_view name) {
   impl_->names[id] = strings::truncate(name, kMaxNameBytes);
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr || metric->meaning == Meaning::none ||
-      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job)
+      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job ||
+      metric->meaning == Meaning::unpublished)
     return;
   // What a part reports of its node is also in the node's own metric.
   const bool is_about_node =

@@ -46,7 +46,6 @@ class World {
   // Throws BadCommand if it cannot be executed, in which case nothing has changed.
   void apply(const Command& command);
   void apply(std::string_view line) { apply(parse_command(line)); }
-
   // Reseeds all random generators. Pending timers and messages are unaffected.
   void reseed(std::uint64_t seed);
 
@@ -57,6 +56,7 @@ class World {
   std::vector<core::NodeId> select(const NodeSelector& who) const;
   bool has_violation() const { return violations_ > 0; }
   const std::vector<ClonePtr<EffectCheck>>& effect_checks() const { return effect_checks_; }
+  void add_effect_check(ClonePtr<EffectCheck> own) { effect_checks_.push_back(std::move(own)); }
 
   // For tests and other queries of the current state (the window reads the recording instead).
   const AnyNode* node(core::NodeId id) const { return slot(id).node.get(); }

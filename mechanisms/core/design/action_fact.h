@@ -17,6 +17,9 @@ struct ActionFact {
     published,
     undone,     // The handler has failed, and takes back what it did.
     read_back,  // An audit has read a key: see interfaces/audit.h.
+    // For these two, `action` is its position in the handler, counted from 1.
+    reached,    // An action with a condition, a fan-out or a fallback begins `count` times.
+    fell_back,  // It has failed, and the handler goes on as if it had not.
   };
 
   Type type{};
@@ -26,6 +29,7 @@ struct ActionFact {
   std::uint64_t run = 0;     // This execution of the handler.
   std::uint64_t action = 0;  // Tells the actions of a run apart, in the same way in each run.
   std::uint64_t call = 0;    // For `called`: the `origin` that the callee will report.
+  std::uint64_t count = 0;
   std::string handler{}, store{}, key{};
   std::string value{};  // That was read.
 };

@@ -102,6 +102,8 @@ struct Action : Invocation {
   bool compares_result() const { return above || up_to; }
   bool uses_result() const;  // In an argument or in a condition.
   bool is_conditional() const { return compares_result() || !when.empty() || !unless.empty(); }
+  // Only a run can tell how often it takes effect.
+  bool varies() const { return is_conditional() || fans_out() || fallback; }
   bool runs_with(const Bindings& bindings) const;
   friend bool operator==(const Action&, const Action&) = default;
 };

@@ -33,7 +33,29 @@ std::string affected_key(const Request& request) {
   return request.key;
 }
 
+std::string handler_of(const HandlerRun& run) {
+  const Request& request = run.request();
+  if (!request.endpoint.empty()) return request.endpoint;
+  return std::string(is_write(request.function) ? handlers::kWrite : handlers::kRead);
+}
+
 }  // namespace
+
+void report_step(core::Step& step, const HandlerRun& run) {
+  for (const PlannedAction& action : run.current_step()) {
+    if (!action.source.varies()) continue;
+    core::ActionFact fact{
+        .type = FactType::reached, .action = action.number, .handler = handler_of(run)};
+    for (std::size_t i = 0; i < run.task_count(); ++i) fact.count += run.task(i).action == &action;
+    step.report_action(std::move(fact));
+  }
+}
+
+void report_fallback(core::Step& step, const HandlerRun& run, std::size_t task) {
+  step.report_action({.type = FactType::fell_back,
+                      .action = run.task(task).action->number,
+                      .handler = handler_of(run)});
+}
 
 void report_call(core::Step& step, const HandlerRun& run, std::size_t task, const Request& call) {
   core::ActionFact fact = make_fact(FactType::called, run, run.task(task));
@@ -46,7 +68,7 @@ void report_reply(core::Step& step, const HandlerRun& run, std::size_t task, con
   const auto report = [&](FactType type) {
     core::ActionFact fact = make_fact(type, run, run.task(task));
     fact.run = core::fingerprint(0, run.holder());
-    fact.handler = run.request().endpoint.empty() ? handlers::kWrite : run.request().endpoint;
+    fact.handler = handler_of(run);
     fact.store = action.source.group;
     fact.key = affected_key(run.request_for(action.call, run.task(task).item));
     if (type == FactType::read) fact.value = reply.value;

@@ -44,6 +44,7 @@ class HandlerRun {
   // Whether the current step or a later one has work to do.
   bool needs_worker() const { return next_step_ <= plan_->working_steps; }
   const std::vector<Task>& begin_next_step();
+  const std::vector<PlannedAction>& current_step() const { return plan_->steps[next_step_ - 1]; }
   std::size_t task_count() const { return tasks_.size(); }
   const Task& task(std::size_t index) const { return tasks_[index]; }
   // Without an operation number, unless it is the forwarded request.

@@ -13,6 +13,7 @@ void Service::advance(Step& step, Ticket ticket) {
   while (!run.is_waiting()) {
     if (!run.has_next_step()) return finish_handler(step, ticket);
     const std::vector<HandlerRun::Task>& tasks = run.begin_next_step();
+    report_step(step, run);
     for (std::size_t i = 0; i < tasks.size(); ++i) begin_task(step, ticket, i, tasks[i]);
   }
   if (!settings_.hold_workers && !run.needs_worker()) queue_.release_worker(step, ticket);
@@ -100,8 +101,10 @@ void Service::expect_message(const HandlerRun& run, const PlannedAction& action,
 
 void Service::finish_task(Step& step, Ticket ticket, std::size_t index, Reply reply) {
   OpenRun& open = runs_.at(ticket);
-  if (!is_answered(reply.status) && open.run.task(index).action->source.fallback)
+  if (!is_answered(reply.status) && open.run.task(index).action->source.fallback) {
     step.count(kFallbacks);
+    report_fallback(step, open.run, index);
+  }
   if (open.run.task(index).action->call.function == Function::acquire)
     set_lock_state(open, reply.status == Status::ok ? LockState::holding : LockState::none);
   open.run.on_reply(index, std::move(reply));

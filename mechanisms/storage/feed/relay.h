@@ -18,10 +18,11 @@
 
 namespace feed {
 
-inline constexpr core::Metric kUnpublished{
-    "relay_unpublished", core::Metric::Kind::gauge, "messages",
-    "Messages that it has read from the store, and that no broker has acknowledged yet.",
-    core::BetterDirection::lower};
+inline constexpr core::Metric kUnpublished = core::with_meaning(
+    core::Metric::Meaning::unpublished,
+    {"relay_unpublished", core::Metric::Kind::gauge, "messages",
+     "Messages that it has read from the store, and that no broker has acknowledged yet.",
+     core::BetterDirection::lower});
 
 // From the active node to the others.
 struct RelayHeartbeat {

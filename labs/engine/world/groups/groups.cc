@@ -126,12 +126,23 @@ void apply_setting_list(Group& group, std::string_view list, const std::string& 
 }
 
 void change_actions(Group& group, const std::function<void(handlers::Action&)>& change) {
+  change_actions(
+      group, [&](handlers::Action& action, const std::string&, std::size_t) { change(action); });
+}
+
+void change_actions(
+    Group& group,
+    const std::function<void(handlers::Action&, const std::string&, std::size_t)>& change) {
   for (auto& [name, text] : group.settings) {
     handlers::Handler handler;
     if (!handlers::without_version(name).starts_with(handlers::kSettingPrefix) ||
         !handlers::parse_handler(text, handler).empty())
       continue;
-    for (handlers::ParallelActions& step : handler) std::ranges::for_each(step, change);
+    const std::string own_name(
+        handlers::without_version(name).substr(handlers::kSettingPrefix.size()));
+    std::size_t position = 0;
+    for (handlers::ParallelActions& step : handler)
+      for (handlers::Action& action : step) change(action, own_name, ++position);
     text = handlers::format_handler(handler);
   }
 }

@@ -46,6 +46,10 @@ bool change_settings(Group& group, const core::SettingValues& settings,
 // The same, from a list as in a descriptor: `n=3 r=2`.
 void apply_setting_list(Group& group, std::string_view list, const std::string& prefix = "");
 void change_actions(Group& group, const std::function<void(handlers::Action&)>& change);
+// Also with the name of its handler, and its position there, from 1.
+void change_actions(
+    Group& group,
+    const std::function<void(handlers::Action&, const std::string&, std::size_t)>& change);
 std::string key_of(const handlers::Action& action);    // With its placeholders.
 std::string key_stem(const handlers::Action& action);  // Up to the first of them.
 
