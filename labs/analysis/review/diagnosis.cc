@@ -201,6 +201,12 @@ Cause diagnose_overload(const LoadResult& load) {
                          at + wording::group(load.over_limit) + " is over its rate limit.", run}};
   if (load.queue.subscription && load.queue.rises() && !load.failures.are_too_many())
     return diagnose_backlog(load);
+  if (!load.queue.relay.empty() && load.queue.rises() && !load.failures.are_too_many())
+    return {.weakness = {Type::backlog, load.queue.relay,
+                         at + wording::group(load.queue.relay) +
+                             " publishes messages more slowly than they are committed. Look for a "
+                             "hot key or a distant broker.",
+                         run}};
   if (busiest.utilization < kNearlyFull) {
     const world::Group& hop = slowest_hop(load, slowest_users(load));
     std::string sentence = at + "requests pile up, although no node is saturated.";

@@ -1,7 +1,9 @@
 #include "labs/analysis/review/examination.h"
 
+#include "labs/analysis/review/trials/branches.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
+#include "labs/text/strings.h"
 
 namespace review {
 
@@ -49,6 +51,17 @@ const Causes& Examination::wrong_effects(core::Weakness hazard) {
   if (const Finding found = search_hazard(runner_, design_, hazard, is_thorough_); found.is_broken)
     causes.push_back({.weakness = {hazard, found.store, found.sentence, found.run}});
   return wrong_effects_[hazard] = std::move(causes);
+}
+
+const Examination::WorstCase& Examination::worst_case() {
+  if (worst_case_) return *worst_case_;
+  const Branches unsettled = unsettled_branches(runner_, design_, usual().actions);
+  if (unsettled.empty()) return worst_case_.emplace(WorstCase{});
+  std::vector<std::string> steps;
+  for (const auto& [id, action] : unsettled) steps.push_back(describe_action(id, action));
+  return worst_case_.emplace(
+      WorstCase{std::make_unique<Examination>(runner_, with_branches_taken(design_, unsettled)),
+                strings::join_list(steps)});
 }
 
 Cost Examination::cost() {

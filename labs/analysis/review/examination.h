@@ -24,6 +24,13 @@ class Examination {
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
 
+  // The design without those conditions that may hold more often than in its trials: trials/branches.h.
+  struct WorstCase {
+    std::unique_ptr<Examination> examination{};  // Null if it has none.
+    std::string steps{};                         // In words.
+  };
+  const WorstCase& worst_case();
+
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
   const std::optional<AvailabilityResult>& known_availability() const { return availability_; }
@@ -39,6 +46,7 @@ class Examination {
   std::map<FaultType, std::vector<Trial>> trials_;
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
+  std::optional<WorstCase> worst_case_;
 };
 
 }  // namespace review

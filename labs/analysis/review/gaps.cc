@@ -1,7 +1,7 @@
 #include "labs/analysis/review/gaps.h"
 
-#include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -44,6 +44,13 @@ std::string gap_under_load(Examination& examination, Topic topic) {
         std::ranges::count(load.jobs, timer) == 0)
       return "But " + wording::group(timer.group + "." + timer.setting) +
              " has never reached its last step. Open the run to see why.";
+  if (topic == Topic::load && load.slow_job)
+    return "But " + wording::group(load.slow_job->group + "." + load.slow_job->setting) +
+           " often fails, or takes longer than its period. Make it faster, or run it less often.";
+  if (const std::string step = failing_action(load.system, load.actions, 0.05);
+      !step.empty() && topic <= Topic::availability)
+    return "But " + step +
+           " often needs its fallback, even without a fault. Remove the `or` to see why.";
   if (std::string gap =
           topic <= Topic::availability ? gap_in_growth(design, examination.usual()) : "";
       !gap.empty())
@@ -55,6 +62,15 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   return "";
 }
 
+std::string gap_in_branches(Examination& examination, Topic topic) {
+  const Examination::WorstCase& worst = examination.worst_case();
+  if (!worst.examination) return "";
+  if (judge(*worst.examination, topic).verdict.status == Status::met) return "";
+  return "But short runs seldom or never reach " + worst.steps +
+         ". If that always runs, this is no longer met. Remove the condition to see why, or give "
+         "the case an endpoint of its own.";
+}
+
 }  // namespace
 
 std::string gap_in_trials(Examination& examination, Topic topic) {
@@ -62,10 +78,6 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   for (const BadRequirement& bad : design.unread)
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
       return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
-  // In a search, all requests go to a few keys.
-  const bool is_search = topic == Topic::rules || topic == Topic::consistency;
-  if (const auto spot = unreached_step(design.system, is_search ? 100 : 10))
-    return "But " + spot->clause + ". " + spot->advice;
   if (topic == Topic::consistency ||
       (topic == Topic::rules &&
        std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
@@ -73,7 +85,8 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     const std::vector<Period> timers = timers_of(design.system);
     return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   }
-  return gap_under_load(examination, topic);
+  const std::string gap = gap_under_load(examination, topic);
+  return gap.empty() ? gap_in_branches(examination, topic) : gap;
 }
 
 }  // namespace review

@@ -66,7 +66,8 @@ Judgment judge_load(Examination& examination) {
 }
 
 bool waits_grow(const LoadResult& load) {
-  return (load.queue.rises() && !load.queue.subscription) || !load.over_limit.empty();
+  return (load.queue.rises() && !load.queue.subscription && load.queue.relay.empty()) ||
+         !load.over_limit.empty();
 }
 
 Judgment judge_latency(Examination& examination) {
@@ -204,7 +205,8 @@ Judgment judge_consistency(Examination& examination) {
                          examination.is_thorough());
   if (search.is_broken)
     return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
-  const std::vector<BlindSpot> doubts = doubts_about_consistency(design);
+  std::vector<BlindSpot> doubts = doubts_about_consistency(design);
+  if (const auto untaken = untaken_call(design.system, search.actions)) doubts.push_back(*untaken);
   if (!doubts.empty() && doubts[0].is_certain)
     return missed_for(doubts[0], Weakness::Type::stale_reads, search.run);
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
@@ -266,10 +268,14 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   std::size_t read_back = 0, unread = 0;
   std::uint64_t lost = 0;
   bool is_seamless = true;
+  std::string degraded;
   for (const FaultType type : types) {
     for (const Trial& trial : examination.trials(type)) {
       if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
       if (trial.impact.recovery > core::Duration{}) is_seamless = false;
+      if (!trial.impact.fallback.empty())
+        degraded = " " + trial.fault.title + ": " + trial.impact.fallback +
+                   " then uses its fallback until the repair.";
       if (!trial.loss) continue;
       ++(trial.loss->is_measured() ? read_back : unread);
       lost = std::max(lost, trial.loss->lost);
@@ -299,7 +305,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                  ? " It loses up to " + strings::format_integer(lost, "write") + "."
                              : is_checked ? " No acknowledged write is lost."
                                           : "";
-  return {.verdict = verdict_of(Status::met, figure, recovery + writes, slowest.run)};
+  return {.verdict = verdict_of(Status::met, figure, recovery + writes + degraded, slowest.run)};
 }
 
 Judgment judge_survival(Examination& examination, std::size_t first) {
@@ -330,6 +336,11 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
         {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
         "broken", 1);
   const std::string keys = wording::group(rule.prefix + "*");
+  if (const auto untaken = untaken_call(design.system, found.actions))
+    return {.verdict = verdict_of(Status::not_measured, "",
+                                  "No run breaks the rule for " + keys + ", but " +
+                                      untaken->clause + ". " + untaken->advice,
+                                  found.run)};
   if (2 * found.runs > design.assumptions.search_runs)
     return {.verdict =
                 verdict_of(Status::met, "kept",

@@ -17,7 +17,8 @@ struct DataUse {
   handlers::Action action;
   Function function;
   std::string handler;
-  Trigger trigger;
+  Trigger trigger;           // What has started the chain of calls.
+  bool is_indirect = false;  // Its own handler is not the first of that chain.
 
   bool searches() const { return function == Function::scan || function == Function::find; }
   bool writes() const { return function != Function::get && !searches(); }
@@ -63,6 +64,28 @@ void add_uses(const world::System& system, const world::Group& service, const st
     }
 }
 
+// An endpoint that a subscriber or a timer calls does its work as late as they do.
+void add_indirect_uses(const world::System& system, DataUses& uses) {
+  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
+  const DataUses direct = uses;
+  std::vector<std::set<Trigger>> origins(graph.visits.size());
+  for (std::size_t i = graph.visits.size(); i-- > 0;) {
+    const CallGraph::Visit& visit = graph.visits[i];
+    if (visit.offered_rate > 0 && !visit.is_from_users) origins[i].insert(Trigger::timer);
+    for (const CallGraph::Call& call : visit.calls) {
+      origins[call.visit].insert(origins[i].begin(), origins[i].end());
+      if (!call.is_awaited) origins[call.visit].insert(Trigger::message);
+    }
+    for (DataUse use : direct) {
+      if (use.service != &system.groups[visit.group] || use.handler != visit.request ||
+          use.trigger != Trigger::call)
+        continue;
+      use.is_indirect = true;
+      for (const Trigger origin : origins[i]) uses.emplace_back(use).trigger = origin;
+    }
+  }
+}
+
 DataUses data_uses(const world::System& system) {
   DataUses uses;
   for (const world::Group& group : system.groups)
@@ -74,6 +97,7 @@ DataUses data_uses(const world::System& system) {
         if (name.starts_with(handlers::kSettingPrefix) && !is_idle_default)
           add_uses(system, group, name.substr(handlers::kSettingPrefix.size()), text, uses);
       }
+  add_indirect_uses(system, uses);
   return uses;
 }
 
@@ -148,8 +172,9 @@ bool are_twins(const DataUses& uses, const DataUse& one, const DataUse& other) {
       one.function == Function::put
           ? one.has_users_value() && other.has_users_value()
           : other.action.arguments == one.action.arguments && other.store != one.store;
-  return is_same && &other != &one && other.is_beside(one) && other.function == one.function &&
-         !other.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& read) {
+  return is_same && other.action != one.action && other.is_beside(one) &&
+         other.function == one.function && !other.is_volatile() &&
+         std::ranges::any_of(uses, [&](const DataUse& read) {
            return !read.writes() && read.store == other.store &&
                   world::key_stem(read.action) == world::key_stem(other.action);
          });
@@ -176,7 +201,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   for (const DataUse& write : uses) {
     if (!feeds(write, read)) continue;
     is_fed = true;
-    if (write.trigger == Trigger::timer && write.action.uses_result() &&
+    if (write.trigger == Trigger::timer && (write.action.uses_result() || write.is_indirect) &&
         required >= Consistency::read_your_writes)
       return read.spot(reads + ", which only a timer brings up to date",
                        "Read the original, or ask for eventual consistency.");
@@ -309,27 +334,13 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   return certain_first(std::move(spots));
 }
 
-std::optional<BlindSpot> unreached_step(const world::System& system, std::uint64_t reach) {
-  for (const CallGraph::Visit& visit : trace_calls(system, /*with_timers=*/true).visits) {
-    std::optional<std::uint64_t>
-        start;  // Of the last value that was read, unless it begins anew each second.
-    for (const handlers::ParallelActions& step : visit.handler)
-      for (const handlers::Action& action : step) {
-        const std::string& group = system.groups[visit.group].name;
-        if (start &&
-            (action.above > *start + reach || action.up_to.value_or(*start) + reach < *start))
-          return BlindSpot{
-              group,
-              wording::group(group) + " has a step that a short run may never reach, " +
-                  wording::group(handlers::format_action(action)),
-              "Try it with a threshold within " + std::to_string(reach) + " of the initial value."};
-        if (action.is_work() || action.compares_result()) continue;
-        start = 0;
-        if (const world::Group* const store = system.find(action.group))
-          core::parse(store->preload_value, *start);
-        if (world::key_of(action).find("{second}") != std::string::npos) start.reset();
-      }
-  }
+std::optional<BlindSpot> untaken_call(const world::System& system, const ActionCounts& counts) {
+  for (const auto& [id, action] : varying_actions(system))
+    if (action.is_conditional() && !action.is_work() && counts.of(id).reached > 0 &&
+        counts.of(id).begun == 0)
+      return BlindSpot{
+          id.group, "those runs never reach " + describe_action(id, action),
+          "Try it with a condition that a hundred requests to the first few keys can meet."};
   return std::nullopt;
 }
 

@@ -1,6 +1,7 @@
 // What handlers do with data beyond the calls that a ledger sees. No run can clear a design of these.
 #pragma once
 #include "labs/analysis/review/requirements.h"
+#include "labs/analysis/review/runs/action_tally.h"
 
 namespace review {
 
@@ -14,8 +15,8 @@ struct BlindSpot {
 // Those that are certain come first.
 std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
-// A step that runs only once a value has moved further than `reach` from its initial one.
-std::optional<BlindSpot> unreached_step(const world::System& system, std::uint64_t reach);
+// A call that the runs with these counts have always skipped.
+std::optional<BlindSpot> untaken_call(const world::System& system, const ActionCounts& counts);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 

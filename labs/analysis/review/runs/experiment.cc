@@ -21,6 +21,9 @@ bool shows_detection(const core::Metric& metric) { return metric.shows_detection
 bool counts_jobs(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::finished_job;
 }
+bool counts_unpublished(const core::Metric& metric) {
+  return metric.meaning == core::Metric::Meaning::unpublished;
+}
 
 bool is_report(const record::Event& event) {
   return event.kind == record::EventKind::violation ||
@@ -51,10 +54,12 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       account_(make_account(world_)),
       detections_(system, shows_detection),
       jobs_(system, counts_jobs),
+      unpublished_(system, counts_unpublished, /*resolution=*/std::chrono::milliseconds(20)),
       reports_(is_report),
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
     if (is_active(group)) users_.push_back(group.name);
+  if (!varying_actions(system).empty()) world_.add_effect_check(ActionTally().clone());
   add_own_listeners();
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }
@@ -74,6 +79,7 @@ Experiment::Experiment(const Experiment& other)
       account_(other.account_),
       detections_(other.detections_),
       jobs_(other.jobs_),
+      unpublished_(other.unpublished_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
       has_users_(other.has_users_) {
@@ -83,7 +89,8 @@ Experiment::Experiment(const Experiment& other)
 void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
-  world_.add_listener(&jobs_);
+  for (MetricEvents* events : {&jobs_, &unpublished_})
+    if (events->has_metrics()) world_.add_listener(events);
   if (system().judge) world_.add_listener(&reports_);
   if (!has_users_) world_.add_listener(&early_calls_);
 }
@@ -144,6 +151,28 @@ bool Experiment::has_run_job(const Period& timer, core::Time since) const {
     if (!jobs_.first_after(since, is_member, handler)) return false;
   }
   return true;
+}
+
+double Experiment::finished_share(const Period& timer, core::Time since) const {
+  const std::string handler = timer.setting.substr(handlers::kSettingPrefix.size());
+  const auto is_member = [&](core::NodeId node) {
+    return group_of(system(), node).name == timer.group;
+  };
+  double periods = 0, finished = 0;
+  for (core::Time begin = since + timer.length - (since - core::kStart) % timer.length;
+       begin + timer.length <= now(); begin += timer.length) {
+    ++periods;
+    finished += jobs_.first_after(begin - core::Duration(1), is_member, handler).value_or(now()) <
+                begin + timer.length;
+  }
+  return periods > 0 ? finished / periods : 1;
+}
+
+ActionCounts Experiment::action_counts() const {
+  for (const auto& check : world_.effect_checks())
+    if (const auto* const tally = dynamic_cast<const ActionTally*>(check.get()))
+      return tally->counts();
+  return {};
 }
 
 bool Experiment::give(const std::string& command) try {

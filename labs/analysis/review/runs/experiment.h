@@ -6,6 +6,7 @@
 #include "labs/analysis/compare/parallel_for.h"
 #include "labs/analysis/review/evidence.h"
 #include "labs/analysis/review/requirements.h"
+#include "labs/analysis/review/runs/action_tally.h"
 #include "labs/analysis/review/runs/kept_events.h"
 #include "labs/analysis/review/runs/metric_events.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -78,6 +79,10 @@ class Experiment final : public check::TrialRun {
   const MetricEvents& detections() const { return detections_; }
   // Whether that timer has done all its steps since then, in each shard and cell of its group.
   bool has_run_job(const Period& timer, core::Time since) const;
+  // Of its whole periods since then, the share in which some node has finished it.
+  double finished_share(const Period& timer, core::Time since) const;
+  const MetricEvents& unpublished() const { return unpublished_; }
+  ActionCounts action_counts() const;
   Usage usage() const { return account_.usage(); }
   outcome::Requests requests(core::Time from, core::Time until) const {
     return account_.requests(from, until);
@@ -94,7 +99,7 @@ class Experiment final : public check::TrialRun {
   Evidence evidence_;
   world::SimulatedWorld world_;
   outcome::Account account_;
-  MetricEvents detections_, jobs_;
+  MetricEvents detections_, jobs_, unpublished_;
   KeptEvents reports_, early_calls_;
   bool has_users_ = false;
   bool is_counted_ = false;  // Among the runs: once it is evidence for anything.

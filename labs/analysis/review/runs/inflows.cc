@@ -66,36 +66,35 @@ bool can_hit(const CallGraph::Visit& visit, const handlers::Action& other,
 }
 
 // By a delete, by a put over a value that grows, or by counting a quota down.
-bool is_ever_cleared(const CallGraph& graph, const handlers::Action& write, bool is_ever_new) {
+bool clears(const handlers::Action& other, const handlers::Action& write, bool is_ever_new) {
   constexpr auto put = core::Function::put, add = core::Function::add, del = core::Function::del;
   const bool can_be_reset = !is_ever_new && (write.uses_result() || !does(write, put));
-  const auto clears = [&](const handlers::Action& other) {
-    const bool counts_down =
-        does(other, add) && other.arguments.size() > 1 && other.arguments[1].starts_with('-');
-    return does(other, del) ||
-           (can_be_reset && (counts_down || (does(other, put) && !other.uses_result())));
-  };
-  for (const CallGraph::Visit& visit : graph.visits)
-    for (const handlers::ParallelActions& step : visit.handler)
-      for (const handlers::Action& action : step)
-        for (const handlers::Action& other : single_writes(action))
-          if (can_hit(visit, other, write) && clears(other)) return true;
-  return false;
+  const bool counts_down =
+      does(other, add) && other.arguments.size() > 1 && other.arguments[1].starts_with('-');
+  return does(other, del) ||
+         (can_be_reset && (counts_down || (does(other, put) && !other.uses_result())));
+}
+
+double amount_of(const handlers::Action& action) {
+  double amount = 1;
+  if (does(action, core::Function::add) && action.arguments.size() > 1)
+    core::parse(action.arguments[1], amount);
+  return std::abs(amount);
 }
 
 class InflowTracer {
  public:
-  InflowTracer(const world::System& system, const outcome::Outcome& measured)
+  InflowTracer(const world::System& system, const ActionCounts& measured)
       : system_(system), measured_(measured), graph_(trace_calls(system, /*with_timers=*/true)) {
     for (const world::Group& users : system.groups)
       stored_bytes_ = std::max(stored_bytes_, number_of(users, controls_of(users).value_size));
   }
 
-  // The first pass counts each fan-out once, to learn how many of the measured calls it leaves unexplained.
+  // The first pass finds out how often the steps run that read or clear the data.
   Inflows run() {
     for (int pass = 0; pass < 2; ++pass) {
       inflows_.clear();
-      earlier_ = std::exchange(calls_, {});
+      known_uses_ = std::exchange(uses_, {});
       visits_left_ = 100'000;
       for (const CallGraph::Visit& visit : graph_.visits)
         if (visit.offered_rate > 0 &&
@@ -106,8 +105,10 @@ class InflowTracer {
   }
 
  private:
-  struct CallRates {
-    double plain = 0, fanned = 0;
+  struct Use {
+    const CallGraph::Visit* visit;
+    handlers::Action action;
+    double rate;
   };
 
   Flow first_flow(const CallGraph::Visit& visit) const {
@@ -127,13 +128,18 @@ class InflowTracer {
     if (visit.handler.empty())
       for (const CallGraph::Call& call : visit.calls) pass_on(visit, call, flow);
     std::set<std::string> read;
+    ActionId id{system_.groups[visit.group].name, visit.request};
     for (std::size_t step = 0; step < visit.handler.size(); ++step)
       for (const handlers::Action& action : visit.handler[step]) {
-        if (action.is_work() || action.is_conditional()) continue;
+        ++id.position;
         Flow own = flow;
-        own.rate *= width_of(system_.groups[visit.group].name, action, flow.rate);
-        for (const handlers::Action& write : single_writes(action))
+        if (measured_.of(id).reached > 0) own.rate *= measured_.of(id).frequency();
+        if (action.is_work() || (own.rate == 0 && action.is_conditional())) continue;
+        if (action.fans_out() && !action.is_conditional()) own.rate = std::max(own.rate, flow.rate);
+        for (const handlers::Action& write : single_writes(action)) {
+          uses_.push_back({&visit, write, own.rate});
           add_write(visit, write, own, read.contains(write.group + world::key_of(write)));
+        }
         for (const CallGraph::Call& call : visit.calls)
           if (call.step == step && call.action == action) pass_on(visit, call, own);
         if (result_of(action, flow) && !action.uses_result()) read.clear();
@@ -153,13 +159,22 @@ class InflowTracer {
     return Shape{stored_bytes_, flow[Placeholder::key].variants};
   }
 
-  double width_of(const std::string& caller, const handlers::Action& action, double rate) {
-    const std::pair line(caller, action.group);
-    (action.fans_out() ? calls_[line].fanned : calls_[line].plain) += rate;
-    const outcome::Connection* const calls = measured_.find_connection(caller, action.group);
-    if (!action.fans_out() || calls == nullptr || earlier_[line].fanned == 0) return 1;
-    return std::max(
-        1.0, (measured_.per_second(calls->calls) - earlier_[line].plain) / earlier_[line].fanned);
+  // How many of these writes are undone each second. A reset, or a sweep, undoes any number.
+  double clearing_rate(const handlers::Action& write, bool is_ever_new) const {
+    double rate = 0;
+    for (const auto& [visit, other, own] : known_uses_) {
+      if (!can_hit(*visit, other, write) || !clears(other, write, is_ever_new)) continue;
+      if (other.each || (!is_ever_new && !does(other, core::Function::add))) return kCountless;
+      rate += own * amount_of(other) / std::max(1.0, amount_of(write));
+    }
+    return rate;
+  }
+
+  double reading_rate(const handlers::Action& write) const {
+    double rate = 0;
+    for (const auto& [visit, other, own] : known_uses_)
+      if (does(other, core::Function::get) && can_hit(*visit, other, write)) rate += own;
+    return rate;
   }
 
   void pass_on(const CallGraph::Visit& visit, const CallGraph::Call& call, const Flow& flow) {
@@ -189,9 +204,10 @@ class InflowTracer {
     constexpr double kLargestValue = 100e6;  // No store hands out much more for one key in time.
     const world::Group* const store = system_.find(action.group);
     const Shape key = flow.shape_of(world::key_of(action));
+    const double cleared = clearing_rate(action, key.variants >= kWeek);
     core::Function function{};
     if (!core::parse(action.operation, function) || !kStoring.contains(function) ||
-        is_ever_cleared(graph_, action, key.variants >= kWeek) ||
+        cleared > 0.95 * flow.rate ||
         (store != nullptr && store->contract.offer.has_endpoint(action.operation)))
       return;
     const std::string text = action.arguments.size() > 1 ? action.arguments[1]
@@ -203,32 +219,32 @@ class InflowTracer {
     Inflow inflow{.writer = &system_.groups[visit.group],
                   .store = action.group,
                   .stem = world::key_stem(action),
-                  .rate = flow.rate,
+                  .rate = flow.rate - cleared,
                   .bytes = key.bytes + value.bytes,
                   .keys = key.variants,
                   .extends = rebuilds || function == append ||
-                             (function == insert && value.variants >= kWeek)};
+                             (function == insert && value.variants >= kWeek),
+                  .read_rate = reading_rate(action)};
     if (inflow.extends)
       inflow.max_value =
           rebuilds ? static_cast<double>(inflow.writer->contract.max_built_value) : kLargestValue;
     if (action.limit && key.variants < kWeek && (store == nullptr || !is_cache(*store)))
-      inflow.quota = static_cast<double>(*action.limit);
+      inflow.quota = static_cast<double>(*action.limit) / amount_of(action);
     inflows_.push_back(std::move(inflow));
   }
 
   const world::System& system_;
-  const outcome::Outcome& measured_;
+  const ActionCounts& measured_;
   const CallGraph graph_;
-  double stored_bytes_ = 0;  // Of a value that a read finds.
-  int visits_left_ = 0;      // The paths through a graph can be very many.
-  std::map<std::pair<std::string, std::string>, CallRates> calls_,
-      earlier_;  // In this pass and the last.
+  double stored_bytes_ = 0;             // Of a value that a read finds.
+  int visits_left_ = 0;                 // The paths through a graph can be very many.
+  std::vector<Use> uses_, known_uses_;  // In this pass and the last.
   Inflows inflows_;
 };
 
 }  // namespace
 
-Inflows inflows_of(const world::System& system, const outcome::Outcome& measured) {
+Inflows inflows_of(const world::System& system, const ActionCounts& measured) {
   return InflowTracer(system, measured).run();
 }
 

@@ -2,7 +2,9 @@
 
 namespace review {
 
-MetricEvents::MetricEvents(const world::System& system, bool (*is_wanted)(const core::Metric&)) {
+MetricEvents::MetricEvents(const world::System& system, bool (*is_wanted)(const core::Metric&),
+                           core::Duration resolution)
+    : resolution_(resolution) {
   for (const core::Metric* metric : system.metrics())
     if (is_wanted(*metric)) names_.insert(metric->name);
 }
@@ -16,14 +18,26 @@ void MetricEvents::on_name(record::NameId id, std::string_view name) {
 }
 
 void MetricEvents::on_event(const record::Event& event, core::BytesView) {
-  if (event.kind == record::EventKind::metric && parts_[event.type]) events_.push_back(event);
+  if (event.kind != record::EventKind::metric || !parts_[event.type]) return;
+  if (!events_.empty() && events_.back().node == event.node &&
+      event.at - events_.back().at < resolution_)
+    events_.back().value = event.value;
+  else events_.push_back(event);
+}
+
+std::map<core::NodeId, double> MetricEvents::values_at(core::Time at) const {
+  std::map<core::NodeId, double> values;
+  for (const record::Event& event : events_)
+    if (event.at <= at) values[event.node] = event.value;
+  return values;
 }
 
 std::optional<core::Time> MetricEvents::first_after(core::Time at,
                                                     const std::function<bool(core::NodeId)>& counts,
                                                     std::string_view part) const {
-  for (const record::Event& event : events_)
-    if (event.at > at && parts_[event.type] == part && counts(event.node)) return event.at;
+  for (auto event = std::ranges::upper_bound(events_, at, {}, &record::Event::at);
+       event != events_.end(); ++event)
+    if (parts_[event->type] == part && counts(event->node)) return event->at;
   return std::nullopt;
 }
 

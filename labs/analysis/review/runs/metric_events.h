@@ -1,6 +1,7 @@
 // When nodes have reported certain metrics, such as those that show that a failure was noticed.
 #pragma once
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <vector>
@@ -12,7 +13,10 @@ namespace review {
 
 class MetricEvents : public record::Listener {
  public:
-  MetricEvents(const world::System& system, bool (*is_wanted)(const core::Metric&));
+  // Of a node's samples that follow each other within `resolution`, it keeps the last value.
+  MetricEvents(const world::System& system, bool (*is_wanted)(const core::Metric&),
+               core::Duration resolution = {});
+  bool has_metrics() const { return !names_.empty(); }
 
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& event, core::BytesView body) override;
@@ -21,8 +25,10 @@ class MetricEvents : public record::Listener {
   std::optional<core::Time> first_after(core::Time at,
                                         const std::function<bool(core::NodeId)>& counts,
                                         std::string_view part = {}) const;
+  std::map<core::NodeId, double> values_at(core::Time at) const;
 
  private:
+  core::Duration resolution_;
   std::set<std::string_view> names_;
   std::vector<std::optional<std::string>> parts_;  // By name. Nullopt: it is not wanted.
   std::vector<record::Event> events_;

@@ -118,6 +118,37 @@ Direction subscription_direction(const Experiment& experiment, const outcome::Ou
   return direction_of(lengths, whole.published);
 }
 
+// By relay: the messages that it holds at the end of each section.
+std::map<std::string, std::vector<double>> relay_backlogs(const Experiment& experiment,
+                                                          const outcome::Outcome& outcome) {
+  std::map<std::string, std::vector<double>> backlogs;
+  const core::Duration step = (outcome.until - outcome.from) / kSections;
+  for (int i = 0; i < kSections; ++i)
+    for (const auto& [node, messages] :
+         experiment.unpublished().values_at(outcome.from + (i + 1) * step))
+      if (experiment.world().node(node) != nullptr)
+        backlogs.try_emplace(group_of(experiment.system(), node).name, kSections)
+            .first->second[i] += messages;
+  return backlogs;
+}
+
+std::uint64_t published_by(const world::Group& relay, const outcome::Outcome& outcome) {
+  std::uint64_t messages = 1;
+  for (const core::Connection& to : relay.connections)
+    if (const outcome::Connection* const line = outcome.find_connection(relay.name, to.group);
+        line != nullptr && to.offer.is_topic())
+      messages += line->calls;
+  return messages;
+}
+
+// A relay with too much to publish stops reading its store, and from then on its backlog seems steady.
+Direction relay_direction(const std::vector<double>& lengths, std::uint64_t published,
+                          const outcome::Outcome& outcome) {
+  if (std::ranges::min(lengths) > 100 + 2 * outcome.per_second(published))
+    return Direction::growing;
+  return direction_of(lengths, published);
+}
+
 }  // namespace
 
 RequestClasses request_classes(const outcome::Outcome& outcome) {
@@ -189,7 +220,21 @@ QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& out
     trends.push_back({endpoint_direction(experiment, outcome, endpoint)});
   for (std::size_t i = 0; i < outcome.subscriptions.size(); ++i)
     trends.push_back({subscription_direction(experiment, outcome, i), outcome.subscriptions[i]});
+  for (const auto& [relay, lengths] : relay_backlogs(experiment, outcome))
+    trends.push_back(
+        {.direction = relay_direction(
+             lengths, published_by(*experiment.system().find(relay), outcome), outcome),
+         .relay = relay});
   return std::ranges::max(trends, {}, &QueueTrend::direction);
+}
+
+core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome& outcome) {
+  double longest = 0;
+  for (const auto& [relay, lengths] : relay_backlogs(experiment, outcome))
+    longest = std::max(
+        longest, std::reduce(lengths.begin(), lengths.end()) / kSections /
+                     outcome.per_second(published_by(*experiment.system().find(relay), outcome)));
+  return from_seconds(longest);
 }
 
 Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {

@@ -45,11 +45,15 @@ struct QueueTrend {
   enum class Direction : std::uint8_t { steady, shrinking, wandering, rising, growing };
   Direction direction{};  // Only the last is beyond chance.
   std::optional<outcome::Subscription> subscription{};
+  std::string relay{};  // Or the group that has yet to publish them.
 
   bool rises() const { return direction >= Direction::rising; }
   bool grows() const { return direction == Direction::growing; }
 };
 QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome);
+
+// How long a committed message has waited on average for a relay to publish it, by Little's law.
+core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome& outcome);
 
 // The group of the busiest node.
 struct Busiest {

@@ -41,7 +41,49 @@ std::map<Question, const Access*> sources_of_answers(const Ledger& ledger,
   return sources[0];
 }
 
+// The fixed text around a value that a handler passes on, as in `<b>{value}</b>`.
+struct Wrapping {
+  std::string before, after;
+
+  bool fits(const std::string& value) const {
+    return value.size() >= before.size() + after.size() && value.starts_with(before) &&
+           value.ends_with(after);
+  }
+  void remove_from(std::string& value) const {
+    if (fits(value))
+      value = value.substr(before.size(), value.size() - before.size() - after.size());
+  }
+};
+
+std::vector<Wrapping> wrappings_in(world::System system) {
+  std::vector<Wrapping> wrappings;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      for (const std::string& word : action.arguments)
+        for (const std::string_view content : {"{value}", "{result}"})
+          if (const std::size_t at = word.find(content); at != word.npos && word != content)
+            wrappings.push_back({word.substr(0, at), word.substr(at + content.size())});
+    });
+  return wrappings;
+}
+
 }  // namespace
+
+void unwrap_values(const world::System& system, Accesses& accesses) {
+  for (const Wrapping& wrapping : wrappings_in(system)) {
+    std::map<std::string, bool> is_wrapped;  // By place: whether all its writes are.
+    for (const Access& write : accesses)
+      if (!write.is_read() && write.call.function != core::Function::del)
+        is_wrapped.emplace(write.place(), true).first->second &=
+            write.call.function == core::Function::put && wrapping.fits(write.call.value);
+    for (Access& access : accesses) {
+      if (!is_wrapped[access.place()]) continue;
+      wrapping.remove_from(access.call.value);
+      if (access.result.value) wrapping.remove_from(*access.result.value);
+      for (std::string& sibling : access.result.siblings) wrapping.remove_from(sibling);
+    }
+  }
+}
 
 void add_unaudited_answers(const Ledger& ledger, const world::System& system, Accesses& accesses) {
   const std::set<std::string> endpoints = endpoints_with_shortcuts(system);

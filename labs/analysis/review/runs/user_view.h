@@ -12,4 +12,7 @@ void add_unaudited_answers(const Ledger& ledger, const world::System& system, Ac
 // Its reads then count as reads of the original.
 void merge_copies(const Ledger& ledger, Accesses& accesses);
 
+// A value with fixed text around it, such as a rendered page, is a copy too. This removes that text.
+void unwrap_values(const world::System& system, Accesses& accesses);
+
 }  // namespace review

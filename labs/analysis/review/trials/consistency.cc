@@ -199,6 +199,7 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
   Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
   if (has_named_endpoints(experiment.system())) {
     add_unaudited_answers(ledger, experiment.system(), accesses);
+    unwrap_values(experiment.system(), accesses);
     merge_copies(ledger, accesses);
   }
   keep_shared_keys(accesses);

@@ -234,6 +234,8 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
     load = measure_until_stable(experiment, baseline.design, kBriefEffort);
   }
   impact.backlog = starved();
+  add_timers(experiment, baseline.design, baseline.patience, load);
+  impact.fallback = failing_action(load.system, load.actions, 0.1);
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;

@@ -50,6 +50,7 @@ struct Impact {
   core::Duration onset{};  // If all seemed well at first: when lasting failures began.
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
   std::string stopped_job{};                       // A group whose timer no longer does its work.
+  std::string fallback{};         // An optional step that goes on failing, in words.
   std::string late_subscriber{};  // One that has taken longer to resume than it may,
   core::Duration lag{};           // and how long its messages have waited.
   Busiest busiest{};              // Near the end.

@@ -75,7 +75,7 @@ std::string growing_fan_out(world::System system, const Inflows& inflows) {
 
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(system, usual.outcome);
+  const Inflows inflows = inflows_of(system, usual.actions);
   Causes causes;
   for (const Inflow& inflow : inflows) {
     const std::string writer = wording::group(inflow.writer->name);
@@ -100,11 +100,21 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   if (!diagnose_growth(design, usual).empty())
     return "But that is before the data has outgrown the system. Make it hold the load first.";
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(system, usual.outcome);
+  const Inflows inflows = inflows_of(system, usual.actions);
   for (const world::Group& group : system.groups)
     if (is_log(group) && full_node(system, group, inflows))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
+  for (const Inflow& inflow : inflows) {
+    constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
+    const double bytes = inflow.bytes_after(kWeek) / inflow.keys;
+    if (inflow.extends && inflow.read_rate > 0 &&
+        bytes * std::max(10.0, inflow.read_rate) > kNoticeable)
+      return "But a value that is read from " + wording::group(inflow.store) + " grows to " +
+             strings::format_bytes(bytes) +
+             " in a week, and was still small. Add a step that resets it, or give each entry its "
+             "own key.";
+  }
   if (const std::string keys = growing_fan_out(system, inflows); !keys.empty())
     return "But a step fans out over " + wording::group(keys) +
            ", which grows without end and was still short. Bound it, or give it initial data "
@@ -114,7 +124,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 
 double bytes_added(const Design& design, const LoadResult& usual, double length) {
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(system, usual.outcome);
+  const Inflows inflows = inflows_of(system, usual.actions);
   double bytes = 0;
   for (const world::Group& group : system.groups)
     if (group.kind->has_local_store || is_log(group))

@@ -95,6 +95,8 @@ void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   for (const auto& [subscriber, lag] : stretch.lags)
     all.lags[subscriber] = std::max(all.lags[subscriber], lag);
   stretch.lags = all.lags;
+  all.actions.add(stretch.actions);
+  stretch.actions = all.actions;
   if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
     all = std::move(stretch);
 }
@@ -164,42 +166,50 @@ void add_traffic_of_job(const Usage& during, core::Duration period, Usage& stead
   }
 }
 
-// Under the full load, for one period or else for as long as the longest job takes.
-void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
-                LoadResult& all) {
-  for (const Period& timer : timers_of(experiment.system())) {
-    if (timer.length <= all.usage.length || timer.length > design.assumptions.longest_run) continue;
-    if (!all.point.holds) return;
-    const core::Duration wait = timer.length - (experiment.now() - core::kStart) % timer.length;
-    const core::Time due = experiment.now() + wait;
-    if (wait > warm_time) {
-      slow_down_for(experiment, wait - warm_time);
-      experiment.run_for(wait - warm_time);
-      experiment.set_pace({});
-      warm_up(experiment, design);
-    }
-    experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
-    const core::Duration job = 2s + 2 * longest_work(experiment.system());
-    LoadResult during = measure_window(
-        experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
-    add_traffic_of_job(during.usage, timer.length, all.usage);
-    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
-    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
-    add_stretch(all, std::move(during), design);
-  }
+// In the long run each cached value misses once in its lifetime, and many may expire at once.
+void add_expiry_under_load(Experiment experiment, const Design& design, core::Duration length,
+                           LoadResult& all) {
+  LoadResult whole = measure_window(experiment, design, length);
+  whole.occasion += ", once cached values expire";
+  whole.point.holds = !fails_for_certain(whole);
+  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes})
+    all.usage.*bytes = std::max(all.usage.*bytes,
+                                whole.usage.*bytes * seconds(all.usage.length) / seconds(length));
+  add_stretch(all, std::move(whole), design);
 }
 
-// Caches are colder under a light load, so this stretch says nothing about latency.
+// Caches are colder under a light load. So this stretch tells only whether misses are too slow, and thus
+// whether a longer run under the full load is worth its time.
 void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) {
   const core::Duration horizon =
       std::min(horizon_of(experiment.system()).length, design.assumptions.longest_run);
   if (horizon <= all.usage.length) return;
+  const Experiment warm = experiment;
   slow_down_for(experiment, horizon);
   LoadResult later = measure_window(experiment, design, horizon * 11 / 10 + 2s);
-  if (!fails_for_certain(later)) return;
-  later.occasion = "Over " + wording::time(experiment.now() - core::kStart) + " under a light load";
-  later.depends_on_rate = false;
-  add_stretch(all, std::move(later), design);
+  if (fails_for_certain(later)) {
+    later.occasion =
+        "Over " + wording::time(experiment.now() - core::kStart) + " under a light load";
+    later.depends_on_rate = false;
+    return add_stretch(all, std::move(later), design);
+  }
+  const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
+  if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
+    add_expiry_under_load(warm, design, horizon + 1s, all);
+}
+
+// A timer skips its turn while its last run is still going on.
+std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Period>& jobs,
+                                    core::Time since) {
+  for (const Period& job : jobs) {
+    const core::Duration wait = since + 6 * job.length - experiment.now();
+    if (wait > 0s && job.length < 10 * longest_work(experiment.system())) {
+      slow_down_for(experiment, wait);
+      experiment.run_for(wait);
+    }
+    if (experiment.finished_share(job, since) < 0.7) return job;
+  }
+  return std::nullopt;
 }
 
 std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
@@ -257,6 +267,7 @@ void LoadResult::set_tail(const LoadResult& other) {
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
   const core::Time from = experiment.now(), until = from + length;
   const Usage before = experiment.usage();
+  const ActionCounts actions_before = experiment.action_counts();
   experiment.run_for(length);
   LoadResult load{.occasion = "At " + wording::rate(experiment.rate()),
                   .write_rate = experiment.write_rate(),
@@ -273,7 +284,9 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
+  load.actions = experiment.action_counts().since(actions_before);
   load.lags = check::longest_lags(experiment.account(), from, until);
+  for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
   load.point = {.rate = experiment.rate(),
                 .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
                 .median_ms = load.tail.median_ms,
@@ -342,8 +355,35 @@ void slow_down_for(Experiment& experiment, core::Duration length) {
                        .ceiling = std::max(0.5, kRequestsOfEachKind / seconds(length))});
 }
 
+// Under the full load, for one period or else for as long as the longest job takes.
+void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
+                LoadResult& all) {
+  const Pace full = experiment.pace();
+  for (const Period& timer : timers_of(experiment.system())) {
+    if (timer.length <= all.usage.length || timer.length > design.assumptions.longest_run) continue;
+    if (!all.point.holds) return;
+    const core::Duration wait = timer.length - (experiment.now() - core::kStart) % timer.length;
+    const core::Time due = experiment.now() + wait;
+    if (wait > warm_time) {
+      slow_down_for(experiment, wait - warm_time);
+      experiment.run_for(wait - warm_time);
+      experiment.set_pace(full);
+      warm_up(experiment, design);
+    }
+    experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
+    const core::Duration job = 2s + 2 * longest_work(experiment.system());
+    LoadResult during = measure_window(
+        experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
+    add_traffic_of_job(during.usage, timer.length, all.usage);
+    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
+    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
+    add_stretch(all, std::move(during), design);
+  }
+}
+
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
   Experiment experiment(runner, design, rate);
+  const core::Time began = experiment.now();
   LoadResult all = measure_with_timers(experiment, design,
                                        {.requests = requests_for(design, 20),
                                         .events = 4'000'000,
@@ -354,6 +394,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
     add_rare_cached_requests(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
+  all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;
 }
 

@@ -19,8 +19,10 @@ struct LoadResult {
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
   check::Lags lags{};
-  std::vector<Period> jobs{};  // The timers that have done their work.
-  double write_rate = 0;       // Per second, as the users are set.
+  std::vector<Period> jobs{};        // The timers that have done their work,
+  std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
+  ActionCounts actions{};
+  double write_rate = 0;  // Per second, as the users are set.
   Usage usage{};
   world::System system{};       // As it ran.
   bool depends_on_rate = true;  // Otherwise it would fail under a light load too.
@@ -44,6 +46,10 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design, co
 void warm_up(Experiment& experiment, const Design& design);
 // To a load that is cheap to simulate for that long, and still has every kind of request.
 void slow_down_for(Experiment& experiment, core::Duration length);
+
+// Goes on from that steady state to the next run of each timer, and keeps the worst stretch.
+void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
+                LoadResult& all);
 
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);

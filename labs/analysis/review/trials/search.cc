@@ -41,7 +41,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   }
   const auto judge = [&](const Episodes& episodes) {
     Experiment experiment = start;
-    return search.judge(experiment, episodes);
+    Finding found = search.judge(experiment, episodes);
+    found.actions = experiment.action_counts();
+    return found;
   };
   const Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
   Finding result = judge(episodes);
@@ -92,6 +94,7 @@ Finding run_search(Runner& runner, const Search& search) {
       total.runs += result.runs;
       total.reads += result.reads;
       total.run = result.run;
+      total.actions.add(result.actions);
       if (!result.sentence.empty()) total.sentence = result.sentence;
     }
   }

@@ -14,6 +14,7 @@ struct Finding {
   std::string sentence{};           // What broke. Or why nothing could be judged, if that is known.
   std::string store{}, cache{};     // Where it broke.
   Evidence run{};
+  ActionCounts actions{};
 };
 
 struct Search {

@@ -156,6 +156,81 @@ TEST(HiddenFlaw, AnyKindCanLiveOnItsBurst) {
             {})));
 }
 
+const std::string kDatabase = "{ name = 'db', kind = 'database' }";
+
+TEST(HiddenFlaw, ABranchBecomesCommonAsTheDataAges) {
+  const auto running = [](const std::string& steps) {
+    return small_design("keys.count = 1000000, keys.skew = 0",
+                        api("on.hit = '" + steps + "'") + kDatabase,
+                        {{"latency", "99 % under 50 ms"}});
+  };
+  for (const char* steps : {"db.add n:{key}; wait 90ms above 1", "wait 90ms when {second}=9999*",
+                            "db.get; wait 90ms unless {result}=; db.put"})
+    EXPECT_TRUE(ends_as(Status::not_measured, "always runs", running(steps))) << steps;
+  EXPECT_TRUE(ends_as(Status::met, "", running("db.add n:{key}; wait 9ms above 5000")));
+}
+
+TEST(HiddenFlaw, AFallbackHidesThatACallAlwaysFails) {
+  const auto with_tips = [](const std::string& errors, const Entries& required) {
+    return small_design("",
+                        api("on.view = 'tips.list or none'") +
+                            "{ name = 'tips', kind = 'service', count = 1, on.list = 'work 1ms', "
+                            "settings.errors = " +
+                            errors + " }",
+                        required);
+  };
+  EXPECT_TRUE(ends_as(Status::not_measured, "needs its fallback", with_tips("1", {})));
+  EXPECT_TRUE(ends_as(Status::met, "", with_tips("0", {})));
+}
+
+TEST(HiddenFlaw, AJobTakesLongerThanItsPeriod) {
+  const auto taking = [](const std::string& time) {
+    return small_design("", api("on.view = 'work 1ms', on.every-10s = 'wait " + time + "'"), {});
+  };
+  EXPECT_TRUE(ends_as(Status::not_measured, "longer than its period", taking("14s")));
+  EXPECT_TRUE(ends_as(Status::met, "", taking("8s")));
+}
+
+TEST(HiddenFlaw, ExpiredValuesMissTooOften) {
+  const auto cached_for = [](const std::string& time) {
+    return small_design("keys.count = 200, keys.skew = 0",
+                        api("on.view = 'db.get via hot'") +
+                            "{ name = 'db', kind = 'database', settings.time = '60ms' }, { name = "
+                            "'hot', kind = 'cache', count = 1, settings.ttl = '" +
+                            time + "' }",
+                        {{"latency", "99 % under 30 ms"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "expire", cached_for("120s")));
+  EXPECT_TRUE(ends_as(Status::met, "", cached_for("600s")));
+}
+
+TEST(HiddenFlaw, MessagesPileUpBeforeTheyArePublished) {
+  const auto with_key = [](const std::string& key) {
+    return small_design("keys.skew = 0, keys.count = 1000",
+                        api("place = ['us-east-1'], on.save = 'db.put; events.publish saved " +
+                            key + " via outbox'") +
+                            kDatabase +
+                            ", { name = 'events', kind = 'queue', machine.sync = '20ms' }, { name "
+                            "= 'mail', kind = 'service', on.'events.saved' = 'work 1ms' }",
+                        {});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "more slowly than they are committed", with_key("all")));
+  EXPECT_TRUE(ends_as(Status::met, "", with_key("{key}")));
+}
+
+TEST(HiddenFlaw, GrowthIsWhatRunsLessWhatIsCleared) {
+  EXPECT_TRUE(ends_as(Status::missed, "each disk",
+                      small_design("value_bytes = '1MB'",
+                                   api("on.save = 'db.put v:{id} unless {key}=k1'") + kDatabase,
+                                   {{"load", "20/s"}})));
+  EXPECT_TRUE(ends_as(
+      Status::missed, "used up",
+      small_design(
+          "request = { enter = 2, leave = 1 }",
+          api("on.enter = 'db.add seats 1 limit 100000', on.leave = 'db.add seats -1'") + kDatabase,
+          {})));
+}
+
 TEST(HiddenFlaw, IsNotSeenWhereThereIsNone) {
   for (const std::string handlers :
        {"on.enter = 'db.add seats 1 limit 100000', on.leave = 'db.add seats -1'",

@@ -1,0 +1,60 @@
+#include "labs/analysis/review/runs/action_tally.h"
+
+#include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
+
+namespace review {
+
+std::map<ActionId, handlers::Action> varying_actions(world::System system) {
+  std::map<ActionId, handlers::Action> actions;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action, const std::string& handler,
+                              std::size_t position) {
+      if (action.varies()) actions.emplace(ActionId{group.name, handler, position}, action);
+    });
+  return actions;
+}
+
+std::string describe_action(const ActionId& id, const handlers::Action& action) {
+  return "the step " + wording::group(handlers::format_action(action)) + " of " +
+         wording::group(id.group);
+}
+
+void ActionCounts::add(const ActionId& id, const ActionCount& more, double sign) {
+  ActionCount& count = counts_[id];
+  count.reached += sign * more.reached;
+  count.begun += sign * more.begun;
+  count.fell_back += sign * more.fell_back;
+}
+
+void ActionCounts::add(const ActionCounts& more) {
+  for (const auto& [id, count] : more.counts_) add(id, count);
+}
+
+ActionCounts ActionCounts::since(const ActionCounts& earlier) const {
+  ActionCounts difference = *this;
+  for (const auto& [id, count] : earlier.counts_) difference.add(id, count, -1);
+  return difference;
+}
+
+std::string failing_action(const world::System& system, const ActionCounts& counts, double share) {
+  for (const auto& [id, action] : varying_actions(system))
+    if (const ActionCount count = counts.of(id);
+        count.begun > 0 && count.fell_back >= share * count.begun)
+      return describe_action(id, action);
+  return "";
+}
+
+std::optional<world::EffectCheck::Finding> ActionTally::after(const Step& step) {
+  using Type = core::ActionFact::Type;
+  for (const core::ActionFact& fact : step.effects.actions) {
+    if (fact.type != Type::reached && fact.type != Type::fell_back) continue;
+    counts_.add({step.group.name, fact.handler, fact.action},
+                fact.type == Type::reached
+                    ? ActionCount{.reached = 1, .begun = static_cast<double>(fact.count)}
+                    : ActionCount{.fell_back = 1});
+  }
+  return std::nullopt;
+}
+
+}  // namespace review

@@ -1,0 +1,65 @@
+#include "labs/analysis/review/trials/branches.h"
+
+#include <cmath>
+
+#include "labs/engine/world/groups/groups.h"
+
+namespace review {
+namespace {
+
+bool tests(const handlers::Action& action, handlers::Placeholder placeholder) {
+  return (action.when + action.unless)
+             .find(handlers::kPlaceholders[static_cast<std::size_t>(placeholder)]) !=
+         std::string::npos;
+}
+
+// With only two keys, each is used as often in a minute as it would otherwise be in hours.
+ActionCounts counts_with_aged_keys(Runner& runner, const Design& design) {
+  world::System system = system_under_load(design, design.requirements.load);
+  for (world::Group& users : system.groups)
+    change_settings(users, {{std::string(controls_of(users).key_count), "2"}});
+  Experiment experiment(runner, system);
+  experiment.set_pace({.factor = std::min(1.0, 50 / design.requirements.load), .floor = 1});
+  experiment.start_users();
+  experiment.run_for(std::chrono::seconds(60));
+  const ActionCounts young = experiment.action_counts();
+  experiment.run_for(std::chrono::seconds(20));
+  return experiment.action_counts().since(young);
+}
+
+}  // namespace
+
+Branches unsettled_branches(Runner& runner, const Design& design, const ActionCounts& measured) {
+  using enum handlers::Placeholder;
+  constexpr double kEnough = 5;
+  Branches unsettled;
+  std::optional<ActionCounts> aged;
+  for (const auto& [where, action] : varying_actions(design.system)) {
+    const ActionCount count = measured.of(where);
+    if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1) continue;
+    bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
+                      !tests(action, id);
+    // A value may be a result that was passed on.
+    if (is_settled && (action.compares_result() || tests(action, result) || tests(action, value))) {
+      if (!aged) aged = counts_with_aged_keys(runner, design);
+      const double expected = count.frequency() * aged->of(where).reached;
+      is_settled = aged->of(where).begun <= 1.1 * expected + 3 * std::sqrt(expected);
+    }
+    if (!is_settled) unsettled.emplace(where, action);
+  }
+  return unsettled;
+}
+
+Design with_branches_taken(const Design& design, const Branches& branches) {
+  world::System system = design.system;
+  for (world::Group& group : system.groups)
+    change_actions(group,
+                   [&](handlers::Action& action, const std::string& handler, std::size_t position) {
+                     if (!branches.contains({group.name, handler, position})) return;
+                     action.above = action.up_to = std::nullopt;
+                     action.when = action.unless = "";
+                   });
+  return with_system(design, system);
+}
+
+}  // namespace review
