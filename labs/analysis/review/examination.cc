@@ -30,9 +30,12 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
     if ((is_thorough_ || design_.requirements.survival) && start.write_rate > 0 &&
         endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);
+    if (trial.impact.lost_messages > (trial.loss ? trial.loss->lost : 0))
+      trial.loss = WriteLoss{.lost = trial.impact.lost_messages, .run = trial.impact.run};
     return trial;
   };
-  return trials_[type] = runner_.map(distinct_faults(start.warm->world(), type), run_trial);
+  return trials_[type] =
+             runner_.map(distinct_faults(start.warm->world(), type, start.calm.outcome), run_trial);
 }
 
 const AvailabilityResult& Examination::availability() {

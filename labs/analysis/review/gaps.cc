@@ -78,6 +78,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   for (const BadRequirement& bad : design.unread)
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
       return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
+  // A cached value may be stale until it expires.
+  if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
+    return gap_in_time(horizon_of(design.system), design.assumptions);
   if (topic == Topic::consistency ||
       (topic == Topic::rules &&
        std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,

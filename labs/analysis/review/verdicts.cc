@@ -118,6 +118,15 @@ Judgment judge_without_baseline(Examination& examination) {
       .shortfall = kFarOff};
 }
 
+Cause diagnose_calm_errors(const LoadResult& calm) {
+  if (calm.periodic_failures.empty()) return diagnose_overload(calm);
+  return {.weakness = {Weakness::Type::errors, "",
+                       "Some requests fail every " +
+                           wording::time(calm.periodic_failures.begin()->first) +
+                           ", when a timer runs or something expires.",
+                       calm.point.load_run}};
+}
+
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
@@ -155,7 +164,7 @@ Judgment judge_availability(Examination& examination) {
   for (std::size_t i = 0; i < worst.size() && (i == 0 || excess > 0); ++i) {
     const auto& [fault, impact] = worst[i];
     result.causes.push_back(fault.victims.empty()
-                                ? diagnose_overload(calm)
+                                ? diagnose_calm_errors(calm)
                                 : diagnose_outage(examination.baseline(), {fault, impact}));
     excess -= figures.causes[i].downtime_seconds;
   }
@@ -206,7 +215,7 @@ Judgment judge_consistency(Examination& examination) {
   if (search.is_broken)
     return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
   std::vector<BlindSpot> doubts = doubts_about_consistency(design);
-  if (const auto untaken = untaken_call(design.system, search.actions)) doubts.push_back(*untaken);
+  if (const auto spot = one_sided_branch(design.system, search.actions)) doubts.push_back(*spot);
   if (!doubts.empty() && doubts[0].is_certain)
     return missed_for(doubts[0], Weakness::Type::stale_reads, search.run);
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
@@ -336,11 +345,13 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
         {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
         "broken", 1);
   const std::string keys = wording::group(rule.prefix + "*");
-  if (const auto untaken = untaken_call(design.system, found.actions))
-    return {.verdict = verdict_of(Status::not_measured, "",
-                                  "No run breaks the rule for " + keys + ", but " +
-                                      untaken->clause + ". " + untaken->advice,
-                                  found.run)};
+  for (const auto& spot :
+       {one_sided_branch(design.system, found.actions), rule_blind_spot(design.system, rule)})
+    if (spot)
+      return {.verdict = verdict_of(Status::not_measured, "",
+                                    "No run breaks the rule for " + keys + ", but " + spot->clause +
+                                        ". " + spot->advice,
+                                    found.run)};
   if (2 * found.runs > design.assumptions.search_runs)
     return {.verdict =
                 verdict_of(Status::met, "kept",

@@ -27,6 +27,7 @@ std::string headline(const review::Report& report) {
   const std::size_t all = report.verdicts.size();
   if (all == 0) return "Not reviewed yet";
   if (report.passes() && all == 1) return "Meets its requirement";
+  if (report.passes() && all == 2) return "Meets both requirements";
   if (report.passes()) return "Meets all " + strings::format_integer(all, "requirement");
   std::string line = "Meets " + std::to_string(report.count(review::Status::met)) + " of " +
                      strings::format_integer(all, "requirement");

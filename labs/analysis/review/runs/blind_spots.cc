@@ -1,111 +1,53 @@
 #include "labs/analysis/review/runs/blind_spots.h"
 
-#include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/effects/initial_value.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
 
 using core::Function;
-using Trigger = handlers::Trigger::Type;
+using Timing = DataUse::Timing;
 
-// An action of a handler at a store, a cache or the node's memory. Rate limiters are left out.
-struct DataUse {
-  const world::Group* service;
-  const world::Group* store;  // Null for the memory.
-  handlers::Action action;
-  Function function;
-  std::string handler;
-  Trigger trigger;           // What has started the chain of calls.
-  bool is_indirect = false;  // Its own handler is not the first of that chain.
-
-  bool searches() const { return function == Function::scan || function == Function::find; }
-  bool writes() const { return function != Function::get && !searches(); }
-  bool reads() const {
-    const auto has = [&](const char* statement) {
-      return std::ranges::count(action.arguments, statement) > 0;
-    };
-    return !writes() || (function == Function::txn && (has("get") || has("list") || has("scan")));
-  }
-  std::string value() const {
-    return action.arguments.size() > 1 ? action.arguments[1] : "{value}";
-  }
-  bool has_users_value() const { return value().find("{value}") != std::string::npos; }
-  bool is_beside(const DataUse& other) const {
-    return service == other.service && handler == other.handler;
-  }
-  bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
-  BlindSpot spot(const std::string& does, std::string advice, bool is_certain = false) const {
-    return {service->name, wording::group(service->name) + " " + does, std::move(advice),
-            is_certain};
-  }
-};
-using DataUses = std::vector<DataUse>;
-
-void add_uses(const world::System& system, const world::Group& service, const std::string& name,
-              const std::string& text, DataUses& uses) {
-  const auto trigger = handlers::parse_trigger(name);
-  handlers::Handler handler;
-  if (!trigger || !handlers::parse_handler(text, handler).empty()) return;
-  for (const handlers::ParallelActions& step : handler)
-    for (const handlers::Action& action : step) {
-      const world::Group* const store = system.find(action.group);
-      Function function = trigger->type == Trigger::read ? Function::get : Function::put;
-      if (action.operation != handlers::kForward && !core::parse(action.operation, function))
-        continue;
-      // Users who get and put see for themselves what the memory does.
-      const bool has_data = store == nullptr
-                                ? has_named_endpoints(system)
-                                : store->contract.offer.has_keys() &&
-                                      !store->contract.offer.has_endpoint(action.operation);
-      if (has_data && !action.limit && function != Function::acquire)
-        uses.push_back({&service, store, action, function, name, trigger->type});
-    }
+BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
+                  bool is_certain = false) {
+  return {use.service->name, wording::group(use.service->name) + " " + does, std::move(advice),
+          is_certain};
 }
 
-// An endpoint that a subscriber or a timer calls does its work as late as they do.
-void add_indirect_uses(const world::System& system, DataUses& uses) {
-  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
-  const DataUses direct = uses;
-  std::vector<std::set<Trigger>> origins(graph.visits.size());
-  for (std::size_t i = graph.visits.size(); i-- > 0;) {
-    const CallGraph::Visit& visit = graph.visits[i];
-    if (visit.offered_rate > 0 && !visit.is_from_users) origins[i].insert(Trigger::timer);
-    for (const CallGraph::Call& call : visit.calls) {
-      origins[call.visit].insert(origins[i].begin(), origins[i].end());
-      if (!call.is_awaited) origins[call.visit].insert(Trigger::message);
-    }
-    for (DataUse use : direct) {
-      if (use.service != &system.groups[visit.group] || use.handler != visit.request ||
-          use.trigger != Trigger::call)
-        continue;
-      use.is_indirect = true;
-      for (const Trigger origin : origins[i]) uses.emplace_back(use).trigger = origin;
-    }
-  }
+bool is_read_again(const DataUses& uses, const DataUse& use) {
+  return std::ranges::any_of(
+      uses, [&](const DataUse& other) { return other.reads() && other.meets(use); });
 }
 
-DataUses data_uses(const world::System& system) {
+// The reads and writes of handlers. Their `source` is no longer valid.
+DataUses handlers_uses(const world::System& system) {
+  const DataUses all = trace_data(system);
   DataUses uses;
-  for (const world::Group& group : system.groups)
-    for (const auto* entries : {&group.settings, &group.contract.default_entries})
-      for (const auto& [name, text] : *entries) {
-        // A subscriber that is told nothing keeps its messages in its memory, which nobody reads.
-        const bool is_idle_default =
-            entries != &group.settings && stores_behind(system, group).count(group.name) > 0;
-        if (name.starts_with(handlers::kSettingPrefix) && !is_idle_default)
-          add_uses(system, group, name.substr(handlers::kSettingPrefix.size()), text, uses);
-      }
-  add_indirect_uses(system, uses);
+  for (const DataUse& use : all) {
+    // Users who get and put see for themselves what the memory does.
+    const bool has_data =
+        use.store == nullptr ? has_named_endpoints(system) : use.store->contract.offer.has_keys();
+    // Such as a rate limiter, or a subscriber that is told nothing and keeps its messages.
+    const bool is_scratch =
+        (use.action.limit ||
+         (use.store == nullptr &&
+          setting_of(*use.service, std::string(handlers::kSettingPrefix) + use.step.handler)
+              .empty())) &&
+        !is_read_again(all, use);
+    if (use.step.position > 0 && (use.reads() || use.writes()) && has_data && !is_scratch)
+      uses.push_back(use);
+  }
   return uses;
 }
 
 // Another store in which a handler writes the same keys. Null if there is none.
 const world::Group* other_home(const DataUses& uses, const DataUse& use) {
   for (const DataUse& other : uses)
-    if (other.writes() && !other.is_volatile() && other.store != use.store &&
-        world::key_of(other.action) == world::key_of(use.action))
+    if (other.writes() && !other.is_volatile() && other.store != use.store && other.key == use.key)
       return other.store;
   return nullptr;
 }
@@ -146,38 +88,32 @@ bool is_written(const world::System& system, const DataUses& uses, const world::
          });
 }
 
-// A volatile copy of what its handler has just read from a store, or written to one.
+// A volatile copy of what its request has read from a store, or written to one.
 bool is_mere_copy(const DataUses& uses, const DataUse& use) {
   return std::ranges::any_of(uses, [&](const DataUse& other) {
-    return other.is_beside(use) && !other.is_volatile() &&
-           world::key_of(other.action) == world::key_of(use.action) &&
-           (use.value() == "{result}" || (other.writes() && other.value() == use.value()));
+    return other.request == use.request && !other.is_volatile() && other.key == use.key &&
+           (use.value == "{result}" || (other.writes() && other.value == use.value));
   });
 }
 
-// Whether that write can give this read anything.
-bool feeds(const DataUse& write, const DataUse& read) {
-  const std::string stem = world::key_stem(read.action);
-  const auto fits = [&](const std::string& key) {
-    return key.starts_with(stem) || stem.starts_with(key.substr(0, key.find('{')));
-  };
-  return write.writes() && write.store == read.store &&
-         (write.function == Function::txn ? std::ranges::any_of(write.action.arguments, fits)
-                                          : fits(world::key_of(write.action)));
-}
-
-// One handler makes the same update twice, and users read both.
-bool are_twins(const DataUses& uses, const DataUse& one, const DataUse& other) {
-  const bool is_same =
-      one.function == Function::put
-          ? one.has_users_value() && other.has_users_value()
-          : other.action.arguments == one.action.arguments && other.store != one.store;
-  return is_same && other.action != one.action && other.is_beside(one) &&
-         other.function == one.function && !other.is_volatile() &&
-         std::ranges::any_of(uses, [&](const DataUse& read) {
-           return !read.writes() && read.store == other.store &&
-                  world::key_stem(read.action) == world::key_stem(other.action);
-         });
+// One request makes the same update in two places, and no transaction ties them together.
+bool has_twin(const DataUses& uses, const DataUse& one) {
+  return std::ranges::any_of(uses, [&](const DataUse& other) {
+    if (other.request != one.request || other.step == one.step || other.function != one.function ||
+        other.is_volatile() || other.meets(one) || other.service == one.store ||
+        one.service == other.store)
+      return false;
+    const bool is_same =
+        one.function == Function::put
+            ? (mentions(one.value, "{value}") && mentions(other.value, "{value}")) ||
+                  (one.key == other.key && one.value == other.value)
+            : one.key == other.key && one.value == other.value;
+    // A subscriber tries until it has succeeded, which harms only what counts twice.
+    if (one.timing != Timing::awaited || other.timing != Timing::awaited)
+      return is_same && one.timing != Timing::awaited &&
+             (one.function == Function::add || one.function == Function::append);
+    return is_same && is_read_again(uses, other);
+  });
 }
 
 // Users can delete something, while nothing ever deletes what this subscriber writes.
@@ -185,56 +121,89 @@ bool misses_deletes(const DataUses& uses, const DataUse& write) {
   bool deletes_other = false;
   for (const DataUse& use : uses) {
     if (use.function != Function::del || use.is_volatile()) continue;
-    if (feeds(use, write)) return false;
-    deletes_other |= use.trigger == Trigger::call && world::key_of(use.action).ends_with("{key}");
+    if (use.meets(write)) return false;
+    deletes_other |= use.timing == Timing::awaited && mentions(use.key, "{key}");
   }
   return deletes_other;
 }
 
-// The checkers follow plain copies. They cannot tell how a value that is made of another should look.
-std::optional<BlindSpot> doubt_about_derived(const world::System& system, const DataUses& uses,
-                                             const DataUse& read, Consistency required) {
-  const std::string reads = "reads " + wording::group(world::key_of(read.action));
-  const bool has_dual_write =
-      std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0;
-  bool is_fed = false;
-  for (const DataUse& write : uses) {
-    if (!feeds(write, read)) continue;
-    is_fed = true;
-    if (write.trigger == Trigger::timer && (write.action.uses_result() || write.is_indirect) &&
-        required >= Consistency::read_your_writes)
-      return read.spot(reads + ", which only a timer brings up to date",
-                       "Read the original, or ask for eventual consistency.");
-    if (write.trigger == Trigger::message && required >= Consistency::read_your_writes)
-      return read.spot(reads + ", which a subscriber writes after the user's answer",
-                       "Read the original, or ask for eventual consistency.");
-    if (write.trigger == Trigger::message && write.function == Function::put &&
-        misses_deletes(uses, write))
-      return read.spot(reads + ", which stays when its original is deleted",
-                       "Publish deletes too, and let the subscriber apply them.");
-    if (write.trigger == Trigger::message && has_dual_write)
-      return read.spot(reads + ", which depends on a message that may not follow its row",
-                       "Publish that `via outbox`.");
-    if (std::ranges::any_of(uses,
-                            [&](const DataUse& other) { return are_twins(uses, write, other); }))
-      return read.spot(reads + ", which is updated in two places that can drift apart",
-                       "Keep it in one, or update both in one transaction.");
-  }
-  const auto writes_there = [&](const DataUse& other) {
-    return other.writes() && other.store == read.store;
-  };
-  if (is_fed || read.function != Function::get || std::ranges::none_of(uses, writes_there) ||
-      unaudited_writer(system, uses, *read.store) != nullptr)
-    return std::nullopt;
-  return read.spot(reads + ", which no step writes",
-                   "Check its spelling, or add the step that writes it.");
+// Its order among the other writes of its key matters, and its value does not tell a checker whose copy it is.
+bool is_untraceable(const DataUses& uses, const DataUse& write) {
+  if (write.function != Function::put || write.has_new_keys()) return false;
+  const auto placeholders = std::ranges::count(write.value, '{');
+  if (placeholders == 0)
+    return std::ranges::any_of(uses, [&](const DataUse& other) {
+      return other.writes() && other.meets(write) && other.value != write.value;
+    });
+  if (placeholders > 1) return true;
+  if (mentions(write.value, "{value}")) return false;
+  return !mentions(write.value, "{result}") ||
+         std::ranges::none_of(uses, [&](const DataUse& original) {
+           return original.timing == Timing::awaited && original.function == Function::put &&
+                  mentions(original.value, "{value}") && original.request == write.request;
+         });
 }
 
-bool is_read_again(const DataUses& uses, const DataUse& use) {
-  return std::ranges::any_of(uses, [&](const DataUse& other) {
-    return other.reads() && other.store == use.store &&
-           (use.store != nullptr || other.service == use.service);
-  });
+// The checkers follow plain copies. They cannot tell how a value that is made of another should look.
+std::optional<BlindSpot> doubt_about_derived(const world::System& system, const DataUses& uses,
+                                             const DataUse& read, const DataUse& write,
+                                             Consistency required) {
+  const auto spot = [&](const std::string& clause, const char* advice) {
+    return spot_at(read, "reads " + wording::group(read.key) + ", which " + clause, advice);
+  };
+  constexpr const char* kReadOriginal = "Read the original, or ask for eventual consistency.";
+  const bool must_be_fresh = required >= Consistency::read_your_writes;
+  const bool is_derived = mentions(write.value, "{result}") || mentions(write.value, kNewNumber) ||
+                          mentions(write.key + write.value, "{item}");
+  if (write.timing == Timing::timer && write.function != Function::del && is_derived &&
+      must_be_fresh)
+    return spot("only a timer brings up to date", kReadOriginal);
+  if (has_twin(uses, write))
+    return spot("is updated in two places that can drift apart",
+                "Keep it in one, or update both in one transaction.");
+  if (write.timing != Timing::message) return std::nullopt;
+  if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);
+  if (write.function == Function::put && misses_deletes(uses, write))
+    return spot("stays when its original is deleted",
+                "Publish deletes too, and let the subscriber apply them.");
+  if (std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0)
+    return spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
+  if (is_untraceable(uses, write))
+    return spot("ends up wrong if messages come out of order",
+                "Let the subscriber put `{value}`, so that this can be checked.");
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> doubt_about_writers(const world::System& system, const DataUses& uses,
+                                             const DataUse& read, Consistency required) {
+  bool is_fed = false, has_other_writes = false;
+  for (const DataUse& write : uses) {
+    if (!write.writes()) continue;
+    has_other_writes |= write.store == read.store;
+    if (!write.meets(read)) continue;
+    is_fed = true;
+    if (const auto spot = doubt_about_derived(system, uses, read, write, required)) return spot;
+  }
+  const bool is_initial =
+      initial_value(*read.store, read.key == "{key}" ? "k0" : read.key).has_value();
+  if (is_fed || is_initial || read.searches() || !has_other_writes ||
+      unaudited_writer(system, uses, *read.store) != nullptr)
+    return std::nullopt;
+  return spot_at(read, "reads " + wording::group(read.key) + ", which no step writes",
+                 "Check its spelling, or add the step that writes it.");
+}
+
+// A subscriber marks a message as seen, and only then does its work. After a crash, the mark turns the
+// second delivery away.
+bool is_early_mark(const DataUses& uses, const DataUse& mark) {
+  return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
+         std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
+           return later.request == mark.request && later.writes() && later.step != mark.step &&
+                  later.is_guarded &&
+                  (later.service == mark.service ||
+                   std::ranges::count(mark.service->to, later.service->name) > 0) &&
+                  (mark.function == Function::create || later.action.is_conditional());
+         });
 }
 
 // Messages, and calls of endpoints that write.
@@ -257,41 +226,51 @@ std::vector<BlindSpot> optional_effects(const world::System& system) {
 std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& use) {
   const std::string store = wording::group(use.action.group);
   if (!use.is_volatile() && use.action.fallback)
-    return use.spot("reports success even if its write to " + store + " fails", "Remove its `or`.");
+    return spot_at(use, "reports success even if its write to " + store + " fails",
+                   "Remove its `or`.");
   if (!use.is_volatile() || use.function == Function::del || is_mere_copy(uses, use))
     return std::nullopt;
-  return use.spot(use.store == nullptr ? "keeps data only in its memory, which a crash empties"
-                                       : "keeps data only in the cache " + store,
-                  "Write it to a store.", use.store == nullptr && is_read_again(uses, use));
+  return spot_at(use,
+                 use.store == nullptr ? "keeps data only in its memory, which a crash empties"
+                                      : "keeps data only in the cache " + store,
+                 "Write it to a store.", use.store == nullptr && is_read_again(uses, use));
 }
 
 std::optional<BlindSpot> doubt_about_read(const world::System& system, const DataUses& uses,
                                           const DataUse& use, Consistency required) {
   const std::string store = wording::group(use.action.group);
   if (use.store == nullptr)
-    return use.spot(
-        "answers from the memory of one node, which a crash empties and no other node sees",
+    return spot_at(
+        use, "answers from the memory of one node, which a crash empties and no other node sees",
         "Read from a store.", true);
   if (const world::Group* const home = other_home(uses, use);
       home != nullptr && use.store->kind->has_local_store && use.store->preload == 0 &&
       !is_written(system, uses, *use.store))
-    return use.spot("reads from " + store +
-                        ", which nothing fills, while those keys are written to " +
-                        wording::group(home->name),
-                    "Read them there, or give " + store + " initial data.", true);
-  if (!use.is_volatile() && use.trigger == Trigger::call)
-    if (const auto derived = doubt_about_derived(system, uses, use, required)) return derived;
+    return spot_at(use,
+                   "reads from " + store +
+                       ", which nothing fills, while those keys are written to " +
+                       wording::group(home->name),
+                   "Read them there, or give " + store + " initial data.", true);
+  if (!use.is_volatile() && use.timing == Timing::awaited)
+    if (const auto derived = doubt_about_writers(system, uses, use, required)) return derived;
+  const auto asks_store = [&](const DataUse& other) {
+    return other.request == use.request && other.reads() && !other.is_volatile();
+  };
+  if (use.is_volatile() && std::ranges::none_of(uses, asks_store))
+    return spot_at(use, "finds nothing once " + store + " has dropped a value",
+                   "Read from the store, `via` that cache.");
   if (required == Consistency::eventual || use.is_volatile()) return std::nullopt;
   if (use.action.fallback)
-    return use.spot("makes up a value if " + store + " does not answer", "Remove its `or`.");
+    return spot_at(use, "makes up a value if " + store + " does not answer", "Remove its `or`.");
   if (const world::Group* const job = unaudited_writer(system, uses, *use.store))
-    return use.spot("reads from " + store + ", which " + wording::group(job->name) + " fills later",
-                    "Ask for eventual consistency.");
+    return spot_at(use,
+                   "reads from " + store + ", which " + wording::group(job->name) + " fills later",
+                   "Ask for eventual consistency.");
   if (use.function == Function::find ||
-      (use.searches() && (required == Consistency::serializable ||
+      (use.searches() && ((required == Consistency::serializable && !use.is_in_transaction()) ||
                           !guarantees(*use.store, core::Property::linearizable))))
-    return use.spot("searches " + store + ", and the results of searches are not checked",
-                    "Use a `get`, or a `scan` within a transaction.");
+    return spot_at(use, "searches " + store + ", and the results of searches are not checked",
+                   "Use a `get`, or a `scan` within a transaction.");
   return std::nullopt;
 }
 
@@ -303,27 +282,33 @@ std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
 }  // namespace
 
 std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
-  const DataUses uses = data_uses(system);
+  const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);
     if (use.store == nullptr && is_read_again(uses, use) && is_mere_copy(uses, use))
-      spots.push_back(use.spot("reads a copy in its memory, which a crash empties",
-                               "Read from the store, `via` a cache."));
+      spots.push_back(spot_at(use, "reads a copy in its memory, which a crash empties",
+                              "Read from the store, `via` a cache."));
+    if (is_early_mark(uses, use))
+      spots.push_back(spot_at(use,
+                              "writes " + wording::group(use.key) +
+                                  " before its work, so a crash between the two loses that work",
+                              "Make both in one transaction, or write the mark last."));
     // No fault is likely to hit the moment after such a write.
-    if (use.trigger == Trigger::timer && !use.is_volatile() &&
+    if (use.timing == Timing::timer && !use.is_volatile() &&
         !guarantees(*use.store, core::Property::durable))
-      spots.push_back(use.spot("has a timer that writes to " + wording::group(use.store->name) +
-                                   ", which does not promise to keep a write",
-                               "Use a store that does."));
+      spots.push_back(spot_at(use,
+                              "has a timer that writes to " + wording::group(use.store->name) +
+                                  ", which does not promise to keep a write",
+                              "Use a store that does."));
   }
   return certain_first(std::move(spots));
 }
 
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required) {
   if (!has_named_endpoints(system)) return {};
-  const DataUses uses = data_uses(system);
+  const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
   for (const DataUse& use : uses) {
     if (use.is_volatile() && !is_read_again(uses, use)) continue;
@@ -334,18 +319,44 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   return certain_first(std::move(spots));
 }
 
-std::optional<BlindSpot> untaken_call(const world::System& system, const ActionCounts& counts) {
-  for (const auto& [id, action] : varying_actions(system))
-    if (action.is_conditional() && !action.is_work() && counts.of(id).reached > 0 &&
-        counts.of(id).begun == 0)
+std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts) {
+  for (const auto& [id, action] : varying_actions(system)) {
+    const ActionCount count = counts.of(id);
+    if (!action.is_conditional() || action.is_work() || count.reached == 0) continue;
+    if (count.begun == 0 || count.begun == count.reached)
       return BlindSpot{
-          id.group, "those runs never reach " + describe_action(id, action),
-          "Try it with a condition that a hundred requests to the first few keys can meet."};
+          id.group,
+          std::string("those runs never ") + (count.begun == 0 ? "reach " : "skip ") +
+              describe_action(id, action),
+          "Try it with a condition that changes within a hundred requests to the first few keys."};
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    if (!use.writes() || use.step.position == 0 ||
+        !can_be_same_key(strings::to_lower(use.key), rule.prefix + "{item}"))
+      continue;
+    if (use.is_volatile() && use.function == Function::add)
+      return spot_at(use,
+                     "counts in " + wording::group(use.action.group) + ", where no rule is checked",
+                     "Count in a store.");
+    if (rule.needs_final_values() && use.action.fallback && !use.is_volatile())
+      return doubt_about_write(uses, use);
+    const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
+                             !use.has_new_keys() &&
+                             (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
+    if (!rule.needs_final_values() && nears_bound && !use.is_guarded)
+      return spot_at(use, "changes " + wording::group(use.key) + " without any check",
+                     "Use a transaction with `require`.");
+  }
   return std::nullopt;
 }
 
 bool reads_written_store(const world::System& system) {
-  const DataUses uses = data_uses(system);
+  const DataUses uses = handlers_uses(system);
   for (const world::Group& users : system.groups)
     for (const core::Connection& to : users.connections)
       if (is_users(users) && to.offer.has_keys()) return true;

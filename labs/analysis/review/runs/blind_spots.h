@@ -15,8 +15,9 @@ struct BlindSpot {
 // Those that are certain come first.
 std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
-// A call that the runs with these counts have always skipped.
-std::optional<BlindSpot> untaken_call(const world::System& system, const ActionCounts& counts);
+std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule);
+// A call whose condition has always or never held, in the runs with these counts.
+std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 

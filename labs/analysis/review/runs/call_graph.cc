@@ -94,6 +94,7 @@ class CallTracer {
   void add_call(Visit& from, std::size_t group, const std::string& request, Call call);
   void run_action(Visit& visit, std::size_t step, const handlers::Action& action);
   void deliver(Visit& visit);
+  void publish_change(Visit& visit);
   void pass_on(Visit& visit);
   std::vector<std::size_t> callees_of(const Visit& visit, const routes::Route& route) const;
   std::optional<std::size_t> group_index(const std::string& name) const;
@@ -129,6 +130,8 @@ std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t gro
   } else if (groups_[group].kind->descriptor.provides.contains(core::Interface::topic) &&
              !groups_[group].kind->calls_interfaces()) {
     deliver(visit);
+  } else if (groups_[group].kind->has_local_store) {
+    if (request == handlers::kWrite) publish_change(visit);
   } else if (texts.empty() && !groups_[group].contract.offer.is_side_cache) {
     pass_on(visit);
   }
@@ -165,8 +168,21 @@ void CallTracer::deliver(Visit& visit) {
         topic.contract.offer.has_one_topic || visit.request == handlers::kPublish;
     for (const auto& [handler, steps] : texts)
       if (const auto trigger = handlers::parse_trigger(handler);
-          trigger && trigger->group == topic.name && (takes_any || trigger->topic == visit.request))
+          trigger && trigger->type == handlers::Trigger::Type::message &&
+          (trigger->group == topic.name || trigger->group == topic.contract.offer.feed_of) &&
+          (takes_any || trigger->topic == visit.request))
         add_call(visit, *subscriber, handler, {.is_awaited = false});
+  }
+}
+
+void CallTracer::publish_change(Visit& visit) {
+  const world::Group& store = groups_[visit.group];
+  for (std::size_t broker = 0; broker < groups_.size(); ++broker) {
+    const core::Offer& offer = groups_[broker].contract.offer;
+    if (offer.feed_of == store.name)
+      add_call(visit, broker, std::string(core::kChangesTopic), {.is_awaited = false});
+    else if (offer.is_topic() && std::ranges::count(store.to, groups_[broker].name) > 0)
+      add_call(visit, broker, store.name, {.is_awaited = false});
   }
 }
 

@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/groups/groups.h"
 
@@ -65,8 +66,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
 }
 
 Experiment::Experiment(Runner& runner, const Design& design, double rate)
-    : Experiment(runner, with_large_values_present(system_under_load(
-                             design, std::min(rate, design.assumptions.simulated_rate)))) {
+    : Experiment(runner, aged_system(design, std::min(rate, design.assumptions.simulated_rate))) {
   evidence_.scale = std::max(1.0, rate / design.assumptions.simulated_rate);
 }
 

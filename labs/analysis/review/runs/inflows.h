@@ -1,34 +1,34 @@
-// How fast each step of each handler adds data, by following keys and values from the users and the timers
-// through all calls and messages. What other steps delete or reset is taken off.
+// How fast a system's steps add data, less what other steps delete or reset.
 #pragma once
 #include <limits>
 
-#include "labs/analysis/review/runs/action_tally.h"
-#include "labs/engine/world/system.h"
+#include "labs/analysis/review/runs/data_uses.h"
 
 namespace review {
 
 inline constexpr double kWeek = 7 * 86'400;  // Seconds.
 inline constexpr double kCountless = std::numeric_limits<double>::infinity();
 
-// The writes of one step, or those that users send to a store themselves.
+// All writes to the keys of one pattern.
 struct Inflow {
-  const world::Group* writer;
-  std::string store{}, stem{};  // How its keys begin.
-  double rate = 0, bytes = 0;   // Per second, and of each.
+  DataUse write;               // The first of them.
+  double rate = 0, bytes = 0;  // Per second, and of each.
   double keys = 1;
-  bool extends = false;                               // Its value, and does not replace it.
+  double entries = 1;            // That one value can come to have, if writes extend it.
+  double lifetime = kCountless;  // In seconds, until a step clears them all.
   double max_value = kCountless, quota = kCountless;  // For each key: in bytes, and in writes.
 
-  double read_rate = 0;  // Of the steps that get such a value.
-
-  double bytes_after(double length) const {
-    return bytes * (extends ? rate * length : std::min(keys, rate * length));
+  double writes_after(double length) const { return rate * std::min(length, lifetime); }
+  double entries_after(double length) const {
+    return std::min(keys * entries, writes_after(length));
   }
+  double bytes_after(double length) const { return bytes * entries_after(length); }
 };
 using Inflows = std::vector<Inflow>;
 
-// Only a run shows how wide a fan-out is and how often a condition holds, so that comes from `measured`.
-Inflows inflows_of(const world::System& system, const ActionCounts& measured);
+Inflows inflows_of(const DataUses& uses);
+double value_bytes(const DataUses& uses, const DataUse& write);
+// How many texts that pattern can stand for, within one second or one period.
+double variants_of(const std::string& pattern, const world::Group& origin);
 
 }  // namespace review

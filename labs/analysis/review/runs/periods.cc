@@ -18,7 +18,10 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
     // Users have the settings of a cache even while it is off.
     const bool is_unused = is_users(group) && !group.contract.has_cache &&
                            setting_of(group, setting.name) == setting.initial;
-    if (setting.is_period && !is_unused)
+    // A subscriber that is so far behind is a miss anyway.
+    const bool is_long_retention = setting.name == group.kind->descriptor.data.max_age &&
+                                   duration_of(group, setting.name) > std::chrono::minutes(10);
+    if (setting.is_period && !is_unused && !is_long_retention)
       periods.push_back({group.name, setting.name, duration_of(group, setting.name)});
   }
   for (const auto& [name, text] : group.settings)

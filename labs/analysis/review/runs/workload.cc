@@ -173,27 +173,6 @@ world::System system_under_load(const Design& design, double rate) {
   return system;
 }
 
-world::System with_large_values_present(world::System system) {
-  constexpr std::uint64_t kLarge = 1000;
-  const auto for_each_action = [&](const auto& visit) {
-    for (world::Group& group : system.groups) change_actions(group, visit);
-  };
-  std::set<std::pair<std::string, std::string>> large;  // Stores and keys.
-  for_each_action([&](const handlers::Action& action) {
-    const world::Group* const store = system.find(action.group);
-    if (store != nullptr && store->preload > 0 && core::full_size(store->preload_value) >= kLarge &&
-        action.operation == name_of(core::Function::put) &&
-        (action.arguments.size() < 2 || action.arguments[1] == "{value}"))
-      large.emplace(action.group, world::key_stem(action));
-  });
-  for_each_action([&](handlers::Action& action) {
-    if (large.contains({action.group, world::key_stem(action)}) && !action.arguments.empty() &&
-        action.arguments[0].ends_with("{key}"))
-      action.arguments[0] = "{key}";
-  });
-  return system;
-}
-
 double offered_rate(const world::Group& users) {
   return number_of(users, users.kind->descriptor.load.rate) * static_cast<double>(users.count);
 }

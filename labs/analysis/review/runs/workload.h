@@ -18,9 +18,6 @@ struct Pace {
 
 // Its users are where the requirements say, and keep their shares of the rate. Throws guide::BadLab.
 world::System system_under_load(const Design& design, double rate);
-// Initial data has no keys such as `video:{key}`, and a read that finds nothing costs nothing. So the keys of
-// large values lose their prefix. That suits trials of the load, but not those that look at the data.
-world::System with_large_values_present(world::System system);
 // The stores that have no `data` of their own share the rest of the required data. It may not fit.
 world::System system_with_data(const Design& design);
 

@@ -185,7 +185,17 @@ LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
   const double length = std::min(
       {3 / (1 - *required) / experiment.rarest_rate(), 100'000 / experiment.rate(), 1200.0});
   if (length <= seconds(usual.usage.length)) return usual;
-  return measure_window(experiment, baseline.design, from_seconds(length));
+  LoadResult calm = measure_window(experiment, baseline.design, from_seconds(length));
+  calm.periodic_failures = usual.periodic_failures;
+  return calm;
+}
+
+// Of a timer or an expiry that this stretch may not have met.
+double unmet_failures(const LoadResult& calm) {
+  double share = 0;
+  for (const auto& [period, failed] : calm.periodic_failures)
+    if (period > calm.usage.length) share += failed;
+  return share;
 }
 
 class AvailabilitySurvey {
@@ -238,7 +248,7 @@ class AvailabilitySurvey {
   Availability interval_of(const std::string& name, const outcome::Requests& calm) const {
     const double failed = calm.failed_share(),
                  requests = std::max(1.0, static_cast<double>(calm.ended()));
-    double downtime = failed * kSecondsInYear, unseen = 0;
+    double downtime = (failed + unmet_failures(calm_)) * kSecondsInYear, unseen = 0;
     double variance = failed * (1 - failed) / requests * kSecondsInYear * kSecondsInYear;
     double weights = variance * variance / requests;
     for (const Stratum& stratum : strata_) {
@@ -278,7 +288,9 @@ class AvailabilitySurvey {
   AvailabilityResult result() {
     AvailabilityResult found{.figures = lowest(), .worst = {}, .calm = calm_};
     const std::string name = found.figures.requests;
-    if (const double failed = request_classes(calm_.outcome)[name].failed_share(); failed > 0) {
+    if (const double failed =
+            request_classes(calm_.outcome)[name].failed_share() + unmet_failures(calm_);
+        failed > 0) {
       const Fault none{.title = "Requests fail without any fault"};
       const Incident always{.fault = none,
                             .impact = {.run = calm_.point.load_run},

@@ -4,6 +4,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
+#include "mechanisms/core/containers/sized_value.h"
 
 namespace review {
 namespace {
@@ -12,8 +13,16 @@ constexpr double kHoursInMonth = 730, kGigabyte = 1e9;
 
 double stored_bytes(const Design& design) {
   double held = 0;
-  for (const world::Group& group : system_with_data(design).groups)
-    held += static_cast<double>(group.data) * group.copies();
+  const world::System system = system_with_data(design);
+  for (const world::Group& store : system.groups) {
+    double copies = store.copies();
+    for (const world::Group& backup : system.groups)
+      copies +=
+          backup.kind->descriptor.archives_store && std::ranges::count(backup.to, store.name) > 0;
+    const double rows = static_cast<double>(design.system.find(store.name)->preload) *
+                        static_cast<double>(core::full_size(store.preload_value));
+    held += copies * std::max(static_cast<double>(store.data), rows > kGigabyte ? rows : 0);
+  }
   return std::max(held, design.requirements.data_bytes);
 }
 

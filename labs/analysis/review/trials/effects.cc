@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/effects.h"
 
+#include "labs/analysis/review/runs/ledger.h"
 #include "labs/engine/world/effects/hazard_checks.h"
 
 namespace review {
@@ -44,9 +45,15 @@ Finding search_hazard(Runner& runner, const Design& design, core::Weakness hazar
 Finding search_broken_rule(Runner& runner, const Design& design, const world::Rule& rule,
                            bool shrinks) {
   const auto system_for = [&](std::uint64_t seed) {
-    world::System system = checked_system(design, seed);
+    // A race may need more users at once than contend otherwise.
+    constexpr double kMaxRate = 2000;
+    const bool is_crowded = seed % 12 == 6;
+    world::System system =
+        is_crowded ? with_visible_accesses(design, std::min(design.requirements.peak, kMaxRate))
+                   : contended_system(design, seed);
+    system.judge = true;
     system.rules = {rule};
-    check::vary_contention(system, rule, seed);
+    if (!is_crowded) check::vary_contention(system, rule, seed);
     return system;
   };
   const auto judge = [&](Experiment& experiment, const Episodes& episodes) {
@@ -63,6 +70,7 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
   return run_search(runner, {.system = system_for,
                              .judge = judge,
                              .prefers_stores = false,
+                             .has_long_outages = rule.needs_final_values(),
                              .runs = 2 * design.assumptions.search_runs,
                              .shrinks = shrinks,
                              .longest_wait = design.assumptions.longest_run});

@@ -307,7 +307,41 @@ void check_subscribers(const Experiment& experiment, const Baseline& baseline, c
   }
 }
 
+// Messages that are few, or that were given up on, make no backlog grow.
+void check_last_messages(Experiment experiment, const Baseline& baseline, core::Time began,
+                         Impact& impact) {
+  experiment.give("load off");
+  experiment.run_for(1s);
+  const std::vector<outcome::Subscription> all = drain_subscriptions(experiment);
+  const std::vector<outcome::Subscription> later =
+      experiment.account().subscriptions(began + 1s, experiment.now());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const auto is_usual = [&](const outcome::Subscription& calm) {
+      return calm.subscriber == all[i].subscriber && calm.failed > 0;
+    };
+    if (all[i].lost > 0 && later[i].published > 0 && later[i].processed == 0)
+      impact.backlog = later[i];
+    else if (std::ranges::none_of(baseline.calm.outcome.subscriptions, is_usual))
+      impact.lost_messages += all[i].lost;
+  }
+}
+
 }  // namespace
+
+std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
+  const core::Duration patience = 70s + 3 * longest_work(experiment.system());
+  const core::Time began = experiment.now();
+  for (;; experiment.run_for(2s)) {
+    std::vector<outcome::Subscription> all =
+        experiment.account().subscriptions(core::kStart, experiment.now());
+    // A timer may have published a message in the meantime.
+    for (outcome::Subscription& messages : all)
+      if (messages.oldest_age > experiment.now() - began) messages.lost += messages.waiting;
+    if (std::ranges::none_of(all, &outcome::Subscription::lost) ||
+        experiment.now() > began + patience)
+      return all;
+  }
+}
 
 std::vector<Fault> faults_of(const world::World& world, FaultType type) {
   if (type == FaultType::two_nodes_die) return pair_faults(world);
@@ -324,7 +358,13 @@ std::vector<Fault> faults_of(const world::World& world, FaultType type) {
   return faults;
 }
 
-std::vector<Fault> distinct_faults(const world::World& world, FaultType type) {
+std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
+                                   const outcome::Outcome& calm) {
+  const auto calls_to = [&](core::NodeId node) {
+    const auto load =
+        std::ranges::find(calm.nodes, world.nodes()[node - 1].name, &outcome::NodeLoad::name);
+    return load == calm.nodes.end() ? 0 : load->calls;
+  };
   constexpr std::size_t kMaxAlike = 12;
   std::vector<Fault> faults;
   for (const Fault& fault : faults_of(world, type)) {
@@ -333,13 +373,17 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type) {
     const world::Group& group = *world.system().find(fault.target);
     const core::NodeId first = nodes_of(world.system(), group.name).front();
     const auto shard_of = [&](core::NodeId node) { return (node - first) / group.shard_size(); };
+    const core::NodeId busiest = std::ranges::max(fault.alike, {}, calls_to);
+    const bool is_hot = calls_to(busiest) > calls_to(fault.victims[0]) * 6 / 5 + 20;
+    if (is_hot) faults.push_back(with_victim(world, fault, busiest));
     for (std::size_t i = 1, added = 1; i < fault.alike.size() && added < kMaxAlike; ++i) {
       // A shard with spares stands for the others. One without may just have none of the keys in use.
       const std::size_t shard = shard_of(fault.alike[i]);
       const bool differs = shard == 0
                                ? nodes_differ(group)
                                : group.shard_size() < 3 && shard != shard_of(fault.alike[i - 1]);
-      if (differs) faults.push_back(with_victim(world, fault, fault.alike[i]));
+      if (differs && !(is_hot && fault.alike[i] == busiest))
+        faults.push_back(with_victim(world, fault, fault.alike[i]));
       added += differs;
     }
   }
@@ -434,6 +478,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
   check_subscribers(experiment, baseline, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
+  if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
+    check_last_messages(experiment, baseline, began, impact);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {

@@ -15,8 +15,10 @@ struct Fault {
 };
 // One for each role in each group, for each group, or for each place.
 std::vector<Fault> faults_of(const world::World& world, FaultType type);
-// Also one for each other node that may hold other data, as far as its role does not tell.
-std::vector<Fault> distinct_faults(const world::World& world, FaultType type);
+// Also one for each other node that may hold other data, as far as its role does not tell, and for the
+// node that gets the most calls.
+std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
+                                   const outcome::Outcome& calm);
 Fault with_victim(const world::World& world, Fault fault, core::NodeId node);
 // The second strikes before the first is repaired. Both must be crashes.
 Fault overlap(const world::World& world, const Fault& first, const Fault& second);
@@ -50,10 +52,11 @@ struct Impact {
   core::Duration onset{};  // If all seemed well at first: when lasting failures began.
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
   std::string stopped_job{};                       // A group whose timer no longer does its work.
-  std::string fallback{};         // An optional step that goes on failing, in words.
-  std::string late_subscriber{};  // One that has taken longer to resume than it may,
-  core::Duration lag{};           // and how long its messages have waited.
-  Busiest busiest{};              // Near the end.
+  std::string fallback{};           // An optional step that goes on failing, in words.
+  std::string late_subscriber{};    // One that has taken longer to resume than it may,
+  core::Duration lag{};             // and how long its messages have waited.
+  std::uint64_t lost_messages = 0;  // That subscribers have given up on, such as dead letters.
+  Busiest busiest{};                // Near the end.
   Evidence run{};
 
   bool is_lasting() const { return !recovery || backlog || !stopped_job.empty(); }
@@ -68,6 +71,8 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
 // After a recovery: sees that no queue grows, and that nothing fails once caches and credentials expire.
 void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
                       Impact& impact);
+// Gives the subscribers time to catch up. Returns the subscriptions, with all that is still missing as `lost`.
+std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment);
 // `awaits_detection`: even if the users notice nothing.
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection = false);
 

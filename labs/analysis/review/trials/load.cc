@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -97,6 +98,7 @@ void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   stretch.lags = all.lags;
   all.actions.add(stretch.actions);
   stretch.actions = all.actions;
+  stretch.periodic_failures = all.periodic_failures;
   if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
     all = std::move(stretch);
 }
@@ -157,6 +159,14 @@ void add_rare_cached_requests(const Experiment& warm, const Design& design, Load
     }
 }
 
+void add_periodic_failures(const LoadResult& during, core::Duration period, LoadResult& all) {
+  const double extra =
+      during.failures.requests.failed_share() - 2 * all.failures.requests.failed_share();
+  if (extra > 0)
+    all.periodic_failures.emplace(
+        period, extra * std::min(1.0, seconds(during.usage.length) / seconds(period)));
+}
+
 // What one run has sent beyond the steady state is spread over its period.
 void add_traffic_of_job(const Usage& during, core::Duration period, Usage& steady) {
   for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes}) {
@@ -193,9 +203,32 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
     later.depends_on_rate = false;
     return add_stretch(all, std::move(later), design);
   }
+  add_periodic_failures(later, horizon, all);
   const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
   if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
     add_expiry_under_load(warm, design, horizon + 1s, all);
+}
+
+// The messages of a job come all at once, and must be done before the next ones come.
+void add_job_backlogs(Experiment& experiment, const Design& design, LoadResult& all) {
+  for (const DataUse& use : trace_data(experiment.system())) {
+    if (use.function != core::Function::send || use.timing != DataUse::Timing::timer ||
+        use.period > design.assumptions.longest_run || use.step.position == 0)
+      continue;
+    const core::Duration allowed =
+        use.period + outcome::kLongWait + 2 * longest_work(experiment.system());
+    slow_down_for(experiment, allowed);
+    LoadResult later = measure_window(experiment, design, allowed);
+    for (const auto& [subscriber, lag] : later.lags)
+      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+    for (const outcome::Subscription& messages : later.outcome.subscriptions) {
+      if (later.lags[strings::to_lower(messages.subscriber)] <= allowed) continue;
+      later.queue = {QueueTrend::Direction::growing, messages};
+      later.point.holds = later.depends_on_rate = false;
+      later.occasion = "With each run of a timer of " + wording::group(use.origin->name);
+      return add_stretch(all, std::move(later), design);
+    }
+  }
 }
 
 // A timer skips its turn while its last run is still going on.
@@ -375,6 +408,7 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
     LoadResult during = measure_window(
         experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
     add_traffic_of_job(during.usage, timer.length, all.usage);
+    add_periodic_failures(during, timer.length, all);
     during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
     add_stretch(all, std::move(during), design);
@@ -393,6 +427,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds && design.requirements.latency)
     add_rare_cached_requests(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
+  if (all.point.holds) add_job_backlogs(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;

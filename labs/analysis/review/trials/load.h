@@ -22,6 +22,8 @@ struct LoadResult {
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   ActionCounts actions{};
+  // By the period of a timer or a lifetime: the share of the requests that fail because of it.
+  std::map<core::Duration, double> periodic_failures{};
   double write_rate = 0;  // Per second, as the users are set.
   Usage usage{};
   world::System system{};       // As it ran.

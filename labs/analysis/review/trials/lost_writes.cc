@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/lost_writes.h"
 
 #include "labs/analysis/check/durability.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/workload.h"
 
@@ -68,20 +69,24 @@ void add_lost_messages(Experiment& experiment, Nodes victims, WriteLoss& loss) {
   };
   if (std::erase_if(victims, is_broker) == 0) return;
   if (!victims.empty()) experiment.give("restart " + selector_of(experiment.world(), victims));
-  const auto subscriptions = [&] {
-    return experiment.account().subscriptions(core::kStart, experiment.now());
-  };
-  // A timer may have published a message just now.
-  const auto missing = [](const outcome::Subscription& messages) {
-    return messages.lost + (messages.oldest_age > outcome::kLongWait ? messages.waiting : 0);
-  };
-  for (int round = 0; round < 35 && std::ranges::any_of(subscriptions(), missing); ++round)
-    experiment.run_for(2s);
-  for (const outcome::Subscription& messages : subscriptions()) {
+  for (const outcome::Subscription& messages : drain_subscriptions(experiment)) {
     loss.checked += messages.published;
-    loss.lost += missing(messages);
-    if (missing(messages) > 0) loss.store = messages.broker;
+    loss.lost += messages.lost;
+    if (messages.lost > 0) loss.store = messages.broker;
   }
+}
+
+// The loss of a write does not show if its key had that value already. Such writes get keys that are new.
+world::System with_telling_writes(world::System system) {
+  const bool repeats_values = std::ranges::any_of(trace_data(system), [](const DataUse& use) {
+    const bool is_unique = mentions(use.value, "{value}") || mentions(use.value, "{id}");
+    return use.writes() && !use.has_new_keys() &&
+           (use.function == core::Function::create ||
+            (!is_unique && use.function != core::Function::add));
+  });
+  for (world::Group& users : system.groups)
+    if (repeats_values) apply_setting_list(users, controls_of(users).no_contention);
+  return system;
 }
 
 void tell_users(Experiment& experiment, std::string_view core::WorkloadControls::*command) {
@@ -130,7 +135,7 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
                             const Fault& fault, const Impact& impact) {
   constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
   const double rate = std::min(design.requirements.load, design.assumptions.simulated_rate);
-  Experiment experiment(runner, with_visible_accesses(design, rate));
+  Experiment experiment(runner, with_telling_writes(with_visible_accesses(design, rate)));
   experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
   Ledger ledger(experiment);
   experiment.start_users();

@@ -45,7 +45,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     found.actions = experiment.action_counts();
     return found;
   };
-  const Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
+  Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
+  if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
+    episodes.front().ends += 60s;
   Finding result = judge(episodes);
   if (!result.is_broken || !shrinks) return result;
   const Episodes needed = check::shrink_list(episodes, [&](const Episodes& fewer) {

@@ -21,8 +21,9 @@ struct Search {
   std::function<world::System(std::uint64_t seed)> system;
   // Gets a run that is ready, and must play() these episodes in it.
   std::function<Finding(Experiment&, const Episodes&)> judge;
-  bool prefers_stores = true;  // As victims.
-  std::size_t runs = 0;        // The first has no faults.
+  bool prefers_stores = true;     // As victims.
+  bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
+  std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
   core::Duration longest_wait{};  // For a timer.
 };

@@ -1,0 +1,87 @@
+#include "labs/analysis/review/runs/aged_system.h"
+
+#include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/workload.h"
+#include "labs/engine/world/groups/groups.h"
+#include "mechanisms/core/containers/sized_value.h"
+#include "mechanisms/interfaces/endpoint/route.h"
+
+namespace review {
+namespace {
+
+// If they do not fit, the verdict on the load says so.
+void add_week_of_rows(const Inflows& inflows, const world::System& system, world::Group& store) {
+  const std::uint64_t initial = store.data;
+  double bytes = 0;
+  for (const Inflow& inflow : inflows)
+    if (inflow.write.store != nullptr && inflow.write.store->name == store.name &&
+        inflow.write.key != "{key}")
+      bytes += inflow.bytes_after(kWeek);
+  if (bytes < 1e9) return;
+  store.data += static_cast<std::uint64_t>(std::min(bytes, 1e17));
+  if (store.data_per_node() > system.machine_of(store).disk / 10 * 9) store.data = initial;
+}
+
+bool is_large_and_read(const DataUses& uses, const DataUse& write) {
+  constexpr double kLarge = 1000;
+  const bool sets_value =
+      write.function == core::Function::put || write.function == core::Function::create;
+  return sets_value && !write.has_new_keys() && mentions(write.key, "{") &&
+         value_bytes(uses, write) >= kLarge && std::ranges::any_of(uses, [&](const DataUse& read) {
+           return read.function == core::Function::get && read.meets(write);
+         });
+}
+
+// Initial data has no keys such as `video:{key}`, so the steps that use those get the users' own.
+void add_large_values(const DataUses& uses, world::System& system, world::Group& store) {
+  const auto is_here = [&](const DataUse& use) {
+    return use.store != nullptr && use.store->name == store.name;
+  };
+  const bool has_plain_keys = std::ranges::all_of(uses, [&](const DataUse& use) {
+    return !is_here(use) || core::kBasicOperations.contains(use.function) ||
+           !can_be_same_key(use.key, "{key}");
+  });
+  for (const DataUse& write : uses) {
+    if (!has_plain_keys || !is_here(write) || !is_large_and_read(uses, write)) continue;
+    const auto bytes = static_cast<std::uint64_t>(value_bytes(uses, write));
+    if (bytes > core::full_size(store.preload_value) * 11 / 10)
+      store.preload_value = "x" + core::size_mark(bytes);
+    store.preload =
+        std::max(store.preload, static_cast<std::uint64_t>(variants_of("{key}", *write.origin)));
+    for (world::Group& group : system.groups)
+      change_actions(group, [&](handlers::Action& action) {
+        if (action.operation != name_of(core::Function::create))
+          std::ranges::replace(action.arguments, write.key, "{key}");
+      });
+  }
+  if (!world::data_error(system, store).empty()) store.change_machine("disk", "0");
+}
+
+void drain_token_buckets(world::Group& group) {
+  for (auto& [name, text] : group.settings) {
+    routes::Route route;
+    if (!name.starts_with(routes::kSettingPrefix) || !parse_route(text, route).empty() ||
+        route.burst <= route.limit + 20)
+      continue;
+    route.burst = route.limit + 20;
+    text = format_route(route);
+  }
+}
+
+}  // namespace
+
+world::System aged_system(const Design& design, double rate) {
+  const world::System usual = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(usual);
+  const Inflows inflows = inflows_of(uses);
+  world::System system = system_under_load(design, rate);
+  for (world::Group& group : system.groups) {
+    drain_token_buckets(group);
+    if (!group.kind->has_local_store) continue;
+    add_large_values(uses, system, group);
+    add_week_of_rows(inflows, system, group);
+  }
+  return system;
+}
+
+}  // namespace review

@@ -1,0 +1,11 @@
+// A new system is faster and cheaper than one that has run for a week: its reads find nothing, all its
+// data fits in memory, and its token buckets are full. Trials of the load start without those advantages.
+#pragma once
+#include "labs/analysis/review/design.h"
+
+namespace review {
+
+// Some of its keys are renamed, so it does not suit a trial that looks at the data.
+world::System aged_system(const Design& design, double rate);
+
+}  // namespace review

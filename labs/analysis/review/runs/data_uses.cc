@@ -1,0 +1,243 @@
+#include "labs/analysis/review/runs/data_uses.h"
+
+#include "labs/analysis/review/runs/call_graph.h"
+#include "labs/engine/world/groups/groups.h"
+#include "labs/text/strings.h"
+#include "mechanisms/interfaces/store/access.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+using handlers::Placeholder;
+
+// With `#` for any number, and `*` for any rest.
+std::string key_outline(const std::string& pattern) {
+  handlers::Bindings outlines;
+  outlines.fill("#");
+  for (const Placeholder any : {Placeholder::value, Placeholder::result, Placeholder::item})
+    outlines[static_cast<std::size_t>(any)] = "*";
+  outlines[static_cast<std::size_t>(Placeholder::key)] = "k#";
+  outlines[static_cast<std::size_t>(Placeholder::id)] = "#.#";
+  return handlers::substitute(strings::replace_all(pattern, kNewNumber, "#"), outlines);
+}
+
+struct KeyOperation {
+  Function function{};
+  std::string key = "{key}", value = "{value}";
+};
+
+std::vector<KeyOperation> statements_in(const std::vector<std::string>& words) {
+  using transactions::Op;
+  std::vector<KeyOperation> operations;
+  for (std::size_t i = 0; i + 1 < words.size(); ++i) {
+    transactions::Access access;
+    if (!core::parse(words[i], access.does) || access.is_application_step()) continue;
+    KeyOperation& operation = operations.emplace_back(KeyOperation{Function::get, words[++i]});
+    if (access.scans()) operation.function = Function::scan;
+    if (access.does == Op::between) operation.key.clear();
+    if (!access.writes() || i + 1 == words.size()) continue;
+    operation.value = words[++i];
+    if (!core::parse(words[i - 2], operation.function)) operation.function = Function::add;
+  }
+  return operations;
+}
+
+std::vector<KeyOperation> operations_of(const handlers::Action& action, const world::Group* callee,
+                                        Function received) {
+  std::vector<std::string> words = action.arguments;
+  KeyOperation operation{received};
+  if (callee != nullptr && callee->contract.offer.has_endpoint(action.operation)) {
+    operation.function = Function::call;
+  } else if (action.operation == handlers::kPublish) {
+    operation.function = Function::send;
+    if (!words.empty()) words.erase(words.begin());
+  } else {
+    core::parse(action.operation, operation.function);
+  }
+  if (operation.function == Function::txn) return statements_in(words);
+  if (!words.empty()) operation.key = words[0];
+  if (operation.function == Function::add && !words.empty()) operation.value = "1";
+  if (words.size() > 1) operation.value = words[1];
+  if (operation.function == Function::find ||
+      (operation.function == Function::scan && words.size() > 1))
+    operation.key.clear();
+  return {operation};
+}
+
+// Whether it can end its handler without an error of the system.
+bool can_decline(const handlers::Action& action) {
+  const auto has = [&](transactions::Op statement) {
+    return std::ranges::count(action.arguments, core::name_of(statement)) > 0;
+  };
+  return action.limit || action.operation == name_of(Function::create) ||
+         has(transactions::Op::require) || has(transactions::Op::expect);
+}
+
+class DataTracer {
+ public:
+  DataTracer(const world::System& system, const ActionCounts& measured)
+      : system_(system), measured_(measured), graph_(trace_calls(system, /*with_timers=*/true)) {}
+
+  DataUses run() {
+    for (std::size_t i = 0; i < graph_.visits.size(); ++i)
+      if (graph_.visits[i].is_from_users || graph_.visits[i].offered_rate > 0)
+        follow(graph_.visits[i], first_flow(i));
+    return std::move(uses_);
+  }
+
+ private:
+  // A request on its way. Its function, key and value are those that the current group has received.
+  struct Flow : DataUse {
+    std::string result{};
+
+    std::string resolve(const std::string& text) const {
+      constexpr std::size_t kLongest = 1000;  // Each call could double it.
+      handlers::Bindings bindings;
+      std::ranges::copy(handlers::kPlaceholders, bindings.begin());
+      bindings[static_cast<std::size_t>(Placeholder::key)] = key.substr(0, kLongest);
+      bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
+      bindings[static_cast<std::size_t>(Placeholder::result)] = result;
+      return handlers::substitute(text, bindings);
+    }
+  };
+
+  Flow first_flow(std::size_t request) const {
+    const CallGraph::Visit& visit = graph_.visits[request];
+    const world::Group& origin = system_.groups[visit.group];
+    Flow flow{{.origin = &origin,
+               .request = request,
+               .rate = is_active(origin) ? visit.offered_rate : 0,
+               .function = Function::call,
+               .key = "{key}",
+               .value = "{value}"}};
+    if (visit.request == handlers::kRead) flow.function = Function::get;
+    if (visit.request == handlers::kWrite) flow.function = Function::put;
+    if (visit.request == handlers::kPublish) flow.function = Function::send;
+    if (visit.is_from_users) return flow;
+    flow.timing = DataUse::Timing::timer;
+    flow.period = handlers::parse_trigger(visit.request)->period;
+    flow.rate = visit.offered_rate * static_cast<double>(origin.count);
+    flow.key = flow.value = visit.request;
+    return flow;
+  }
+
+  // Returns the flow as it is after the last step.
+  Flow follow(const CallGraph::Visit& visit, Flow flow) {
+    if (--visits_left_ < 0) return flow;
+    flow.service = &system_.groups[visit.group];
+    flow.step = {flow.service->name, visit.request};
+    flow.action = {};
+    flow.result.clear();
+    for (std::size_t step = 0; step < visit.handler.size(); ++step)
+      for (const handlers::Action& action : visit.handler[step]) {
+        ++flow.step.position;
+        if (!action.is_work()) take_action(visit, step, action, flow);
+      }
+    if (visit.handler.empty()) forward(visit, flow);
+    return flow;
+  }
+
+  void forward(const CallGraph::Visit& visit, Flow& flow) {
+    for (const CallGraph::Call& call : visit.calls) {
+      if (flow.reads() && !call.is_awaited) continue;
+      Flow own = flow;
+      own.store = &system_.groups[graph_.visits[call.visit].group];
+      own.rate *= call.share;
+      if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
+        own.function = Function::send;
+      if (own.function != Function::call) uses_.push_back(own);
+      make_call(call, own, flow);
+    }
+  }
+
+  void take_action(const CallGraph::Visit& visit, std::size_t step, const handlers::Action& action,
+                   Flow& flow) {
+    flow.is_guarded |= can_decline(action);
+    const Flow before = flow;
+    const world::Group* const callee = system_.find(action.group);
+    const Function received = flow.function == Function::send ? Function::put : flow.function;
+    for (const KeyOperation& operation : operations_of(action, callee, received)) {
+      Flow own = before;
+      own.rate *= frequency_of(action, own.step);
+      own.is_guarded |= action.is_conditional();
+      own.store = callee;
+      own.action = action;
+      own.function = operation.function;
+      own.key = before.resolve(operation.key);
+      own.value = before.resolve(operation.value);
+      if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
+      if (own.function == Function::add) flow.result = kNewNumber;
+      // Of a timer's nodes, only one gets past this.
+      if (own.function == Function::create && mentions(own.key, "{tick}") &&
+          own.period > core::Duration{})
+        flow.rate = std::min(flow.rate, 1000 / core::to_ms(own.period));
+      if (own.function != Function::acquire) uses_.push_back(own);
+      for (const CallGraph::Call& call : visit.calls)
+        if (call.step == step && call.action == action) make_call(call, own, flow);
+    }
+  }
+
+  void make_call(const CallGraph::Call& call, Flow sent, Flow& caller) {
+    if (!call.is_awaited && sent.timing == DataUse::Timing::awaited)
+      sent.timing = DataUse::Timing::message;
+    const Flow answer = follow(graph_.visits[call.visit], sent);
+    if (!call.is_awaited || sent.function != Function::call) return;
+    if (!call.action.is_conditional()) caller.is_guarded |= answer.is_guarded;
+    if (!answer.result.empty())
+      std::tie(caller.result, caller.source) = std::tie(answer.result, answer.source);
+  }
+
+  double frequency_of(const handlers::Action& action, const ActionId& step) const {
+    return std::max(measured_.of(step).frequency(), action.is_conditional() ? 0.0 : 1.0);
+  }
+
+  const world::System& system_;
+  const ActionCounts& measured_;
+  const CallGraph graph_;
+  int visits_left_ = 2000;  // The paths through a graph can be very many.
+  DataUses uses_;
+};
+
+}  // namespace
+
+bool can_be_same_key(const std::string& pattern, const std::string& other) {
+  const std::string a = key_outline(pattern), b = key_outline(other);
+  const auto end_of_number = [](const std::string& text, std::size_t from) {
+    return std::min(text.find_first_not_of("#0123456789", from), text.size());
+  };
+  for (std::size_t i = 0, j = 0; a[i] != '*' && b[j] != '*';) {
+    if (i == a.size() || j == b.size()) return i == a.size() && j == b.size();
+    const bool are_numbers = end_of_number(a, i) > i && end_of_number(b, j) > j;
+    if (are_numbers && (a[i] == '#' || b[j] == '#'))
+      std::tie(i, j) = std::pair(end_of_number(a, i), end_of_number(b, j));
+    else if (a[i++] != b[j++]) return false;
+  }
+  return true;
+}
+
+bool DataUse::has_new_keys() const {
+  return function == Function::send ||
+         std::ranges::any_of(
+             std::array<std::string_view, 6>{"{id}", "{value}", "{tick}", "{second}", "{token}",
+                                             kNewNumber},
+             [&](std::string_view placeholder) { return mentions(key, placeholder); });
+}
+
+bool DataUse::meets(const DataUse& other) const {
+  const auto pattern = [](const DataUse& use) {
+    return use.searches() ? use.key + "{item}" : use.key;
+  };
+  return has_same_store(other) && can_be_same_key(pattern(*this), pattern(other));
+}
+
+double DataUse::amount() const {
+  double number = 0;
+  return function == Function::add && core::parse(value, number) ? number : 1;
+}
+
+DataUses trace_data(const world::System& system, const ActionCounts& measured) {
+  return DataTracer(system, measured).run();
+}
+
+}  // namespace review

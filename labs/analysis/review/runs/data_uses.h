@@ -1,0 +1,56 @@
+// What a system does to its data, without running it. Keys and values are followed as text, from the users
+// and the timers through every call, message and change feed, down to the store. So it makes no
+// difference which service takes a step, or whether it is written as part of a transaction.
+#pragma once
+#include "labs/analysis/review/runs/action_tally.h"
+
+namespace review {
+
+// Stands for a result that is new each time, such as that of a counter. `{result}` is one that was read.
+inline constexpr std::string_view kNewNumber = "{number}";
+
+// One read or write of a key, one message or one call, as the result of one kind of request.
+struct DataUse {
+  enum class Timing : std::uint8_t { awaited, message, timer };
+
+  const world::Group* origin = nullptr;  // The users, or the service that has the timer.
+  std::size_t request = 0;               // The same for all uses that one kind of request causes.
+  Timing timing{};
+  core::Duration period{};  // Of that timer.
+  double rate = 0;          // Per second.
+  bool is_guarded = false;  // By a condition, a limit or a `create`, here or earlier.
+
+  const world::Group* service = nullptr;
+  const world::Group* store = nullptr;  // Null for the service's memory.
+  ActionId step{};  // Its position is 0 if a group without handlers passes the request on.
+  handlers::Action action{};  // As it is written.
+  core::Function function{};
+  std::string key{}, value{};           // Their placeholders are those of the origin.
+  std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
+
+  bool searches() const {
+    return function == core::Function::scan || function == core::Function::find;
+  }
+  bool reads() const { return function == core::Function::get || searches(); }
+  bool writes() const { return core::is_store_function(function) && !reads(); }
+  bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
+  bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
+  bool has_new_keys() const;  // Time and again, without end.
+  bool has_same_store(const DataUse& other) const {
+    return store == other.store && (store != nullptr || service == other.service);
+  }
+  bool meets(const DataUse& other) const;  // Both can touch the same key.
+  double amount() const;                   // What it adds to a counter, or else 1.
+};
+using DataUses = std::vector<DataUse>;
+
+// Only a run shows how often a condition holds and how wide a fan-out is. Without one, a step with a
+// condition has the rate 0.
+DataUses trace_data(const world::System& system, const ActionCounts& measured = {});
+
+bool can_be_same_key(const std::string& pattern, const std::string& other);
+inline bool mentions(std::string_view text, std::string_view placeholder) {
+  return text.find(placeholder) != text.npos;
+}
+
+}  // namespace review
