@@ -85,7 +85,10 @@ Needs::Needs(const review::Requirements& given, const review::Assumptions& assum
   need_if(Need::mostly_reads, write_share < 0.25);
   need_if(Need::global, users.size() > 1);
   need_if(Need::much_data, given.data_bytes > kMuchData);
-  need_if(Need::cache, write_share < 0.11 && (has(Need::global) || has(Need::busy)));
+  // Under a light load, a replica in each region does as well, and costs less.
+  const bool reads_repeat = given.peak >= 100 || write_share < 0.02;
+  need_if(Need::cache,
+          write_share < 0.11 && ((has(Need::global) && reads_repeat) || has(Need::busy)));
   need_if(Need::one_zone, given.latency && given.latency->limit < kLocalDelays &&
                               !has(Need::zones) && !has(Need::global) && !has(Need::partitions));
   if (!given.latency || (!has(Need::global) && !has(Need::regions))) return;

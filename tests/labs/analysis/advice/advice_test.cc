@@ -229,6 +229,14 @@ TEST(Advise, AGlobalCatalogGetsACacheInEachRegion) {
   EXPECT_EQ(system.find("cache")->place.size(), 3u);
 }
 
+TEST(Advise, TransactionsUnderAModestLoadGetAReplicatedDatabase) {
+  const Advice given = advice::advise(
+      {{"load", "30/s, 50 % writes"}, {"consistency", "serializable"}, {"survive", "one zone"}},
+      {{"search_runs", "4"}});
+  EXPECT_TRUE(given.candidates[0].report.passes()) << summary_of(given);
+  EXPECT_TRUE(given.candidates[0].title.starts_with("A relational database")) << summary_of(given);
+}
+
 TEST(Advise, DataIsShardedOrTooMuchForOneSystem) {
   for (const Candidate& candidate :
        unreviewed_advice({{"load", "10/s"}, {"data", "200 TB"}}).candidates) {
