@@ -205,7 +205,7 @@ Cause diagnose_overload(const LoadResult& load) {
     return {.weakness = {Type::backlog, load.queue.relay,
                          at + wording::group(load.queue.relay) +
                              " publishes messages more slowly than they are committed. Look for a "
-                             "hot key or a distant broker.",
+                             "slow or distant broker.",
                          run}};
   if (busiest.utilization < kNearlyFull) {
     const world::Group& hop = slowest_hop(load, slowest_users(load));
@@ -285,7 +285,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   const bool is_node = !fault.alike.empty();
   if (!impact.is_lasting() && !impact.late_subscriber.empty())
     return {.weakness = {Type::slow_failover, impact.late_subscriber,
-                         fault.title + ", and messages wait " + wording::time(impact.lag) +
+                         fault.title + ", and messages wait at least " + wording::time(impact.lag) +
                              " for " + wording::group(impact.late_subscriber) + ".",
                          impact.run},
             .severity = 0.5};

@@ -236,7 +236,8 @@ Judgment judge_consistency(Examination& examination) {
                                   search.run)};
   else
     search.sentence =
-        "No request has read a key that another has written. Let both use the same keys, such as "
+        "No `get` has found what another request has written, and scans are not checked. Let both "
+        "use the same keys, such as "
         "`{key}`.";
   Judgment result = missed_for({diagnose_staleness(design.system, search)}, "", 1);
   result.verdict.status = Status::not_measured;
@@ -345,17 +346,18 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
         {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
         "broken", 1);
   const std::string keys = wording::group(rule.prefix + "*");
-  for (const auto& spot :
-       {one_sided_branch(design.system, found.actions), rule_blind_spot(design.system, rule)})
-    if (spot)
-      return {.verdict = verdict_of(Status::not_measured, "",
-                                    "No run breaks the rule for " + keys + ", but " + spot->clause +
-                                        ". " + spot->advice,
-                                    found.run)};
-  if (2 * found.runs > design.assumptions.search_runs)
+  const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
+  std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
+  if (!spot) spot = rule_blind_spot(design.system, rule);
+  if (is_exercised && spot)
+    return {.verdict = verdict_of(Status::not_measured, "",
+                                  "No run breaks the rule for " + keys + ", but " + spot->clause +
+                                      ". " + spot->advice,
+                                  found.run)};
+  if (is_exercised)
     return {.verdict =
                 verdict_of(Status::met, "kept",
-                           "The rule for " + keys + " holds in " +
+                           "The rule \"" + rule.text() + "\" holds in " +
                                strings::format_integer(found.runs, "run") + " with random faults.",
                            found.run)};
   const std::string gap =

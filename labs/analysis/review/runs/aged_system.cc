@@ -68,6 +68,16 @@ void drain_token_buckets(world::Group& group) {
   }
 }
 
+// No run could outlast such a TTL, and a shorter one only makes for more misses.
+void shorten_long_ttls(world::Group& cache, core::Duration longest_run) {
+  constexpr core::Duration kTtl = std::chrono::minutes(30);
+  for (const core::SettingInfo& setting : cache.kind->settings)
+    if (core::Duration own{}; setting.is_period &&
+                              core::parse(setting_of(cache, setting.name), own) &&
+                              own > std::max(longest_run, kTtl))
+      change_settings(cache, {{setting.name, core::text(kTtl)}});
+}
+
 }  // namespace
 
 world::System aged_system(const Design& design, double rate) {
@@ -77,6 +87,7 @@ world::System aged_system(const Design& design, double rate) {
   world::System system = system_under_load(design, rate);
   for (world::Group& group : system.groups) {
     drain_token_buckets(group);
+    if (is_cache(group)) shorten_long_ttls(group, design.assumptions.longest_run);
     if (!group.kind->has_local_store) continue;
     add_large_values(uses, system, group);
     add_week_of_rows(inflows, system, group);

@@ -170,7 +170,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
     return spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
   if (is_untraceable(uses, write))
     return spot("ends up wrong if messages come out of order",
-                "Let the subscriber put `{value}`, so that this can be checked.");
+                "To have this checked, pass the user's `{value}` on unchanged.");
   return std::nullopt;
 }
 

@@ -65,6 +65,9 @@ class Experiment final : public check::TrialRun {
   void add_listener(record::Listener& listener) { world_.add_listener(&listener); }
 
   core::Time now() const { return world_.now(); }
+  bool sends_load(const world::Group& group) const {
+    return std::ranges::count(users_, group.name) > 0;
+  }
   const Pace& pace() const { return pace_; }
   // Requests per second at that pace: of all kinds together, and of the rarest one.
   double rate() const;

@@ -130,6 +130,16 @@ std::vector<Fault> pair_faults(const world::World& world) {
   return pairs;
 }
 
+void add_pair_in_shard(const world::World& world, const Fault& single, std::vector<Fault>& pairs) {
+  const Nodes nodes = nodes_of(world.system(), single.target);
+  const std::size_t size = world.system().find(single.target)->shard_size(),
+                    own = single.victims[0] - nodes[0];
+  const Fault pair = overlap(
+      world, single, with_victim(world, single, nodes[own / size * size + (own + 1) % size]));
+  if (size > 1 && std::ranges::count(pairs, pair.victims, &Fault::victims) == 0)
+    pairs.push_back(pair);
+}
+
 std::optional<core::Duration> detection_time(const Experiment& experiment, const Fault& fault,
                                              core::Time began) {
   const std::optional<core::Time> noticed = experiment.detections().first_after(
@@ -235,6 +245,7 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   }
   impact.backlog = starved();
   add_timers(experiment, baseline.design, baseline.patience, load);
+  add_job_backlogs(experiment, baseline.design, load);
   impact.fallback = failing_action(load.system, load.actions, 0.1);
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
@@ -287,42 +298,76 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   }
 }
 
-// Under the usual limit, it is enough that no backlog grows by then. A few messages that were under way
-// may come again much later, so a subscriber is late only if a fifth of the new ones still wait.
-void check_subscribers(const Experiment& experiment, const Baseline& baseline, core::Time began,
+// A few messages that were under way may come again much later. So a subscriber is late only if a fifth of the
+// new ones still wait, or ever more of them do.
+void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
                        Impact& impact) {
   const core::Duration within =
       baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
-  if (within == core::Duration{} || within >= baseline.patience) return;
-  const core::Time until = std::min(experiment.now(), began + baseline.patience);
-  check::Lags lags = check::longest_lags(experiment.account(), began, until);
+  if (within == core::Duration{} || impact.is_lasting()) return;
+  const outcome::Account& account = experiment.account();
   const core::Time limit = began + within + outcome::kTick;
-  if (limit > until) return;
-  for (const outcome::Subscription& messages : experiment.account().subscriptions(began, limit)) {
-    const bool is_stalled = messages.oldest_age > within + longest_work(experiment.system()) / 2 &&
-                            5 * messages.waiting > messages.published;
+  const auto is_behind = [&](const outcome::Subscription& messages) {
+    return messages.lost > 0 ||
+           messages.oldest_age > std::min(outcome::kLongWait, (experiment.now() - began) / 2);
+  };
+  while (experiment.now() < limit &&
+         std::ranges::any_of(account.subscriptions(began, experiment.now()), is_behind))
+    experiment.run_for(1s);
+  if (experiment.now() < limit) return;
+  check::Lags usual = baseline.lags;
+  const auto halfway = account.subscriptions(began, limit - within / 2),
+             at_limit = account.subscriptions(began, limit);
+  for (std::size_t i = 0; i < at_limit.size(); ++i) {
+    const outcome::Subscription& messages = at_limit[i];
+    const std::string name = strings::to_lower(messages.subscriber);
+    const std::uint64_t open = messages.waiting + messages.lost;
+    const bool is_stalled = (messages.oldest_age > within - 2 * outcome::kTick +
+                                                       longest_work(experiment.system()) / 2 ||
+                             messages.lost > 0) &&
+                            usual[name] < within / 2 &&
+                            (5 * open > messages.published ||
+                             2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10);
     if (!is_stalled) continue;
     impact.late_subscriber = messages.subscriber;
-    impact.lag = lags[strings::to_lower(messages.subscriber)];
+    impact.lag = std::max(
+        within, check::longest_lags(account, began, std::min(experiment.now(), limit + 60s))[name]);
+  }
+}
+
+bool takes_locks(const world::Group& group) {
+  return std::ranges::any_of(
+      group.connections, [](const core::Connection& to) { return to.calls && to.offer.is_lock(); });
+}
+
+// The worst moment for a node to die is when others must wait for its lock to expire.
+void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const Nodes& victims) {
+  for (const core::NodeId victim : victims) {
+    const world::Group& group = group_of(experiment.system(), victim);
+    if (!takes_locks(group)) continue;
+    const auto has_victim_at_lock = [&](const check::NodeClasses::value_type& alike) {
+      return alike.first.first != group.kind->descriptor.usual_role &&
+             std::ranges::count(alike.second, victim) > 0;
+    };
+    const core::Time until = experiment.now() + baseline.quiet;
+    while (experiment.now() < until &&
+           std::ranges::none_of(check::classes_in(experiment.world(), group), has_victim_at_lock))
+      experiment.run_for(2ms);
+    return;
   }
 }
 
 // Messages that are few, or that were given up on, make no backlog grow.
-void check_last_messages(Experiment experiment, const Baseline& baseline, core::Time began,
-                         Impact& impact) {
+void check_last_messages(Experiment experiment, core::Time began, Impact& impact) {
   experiment.give("load off");
   experiment.run_for(1s);
   const std::vector<outcome::Subscription> all = drain_subscriptions(experiment);
   const std::vector<outcome::Subscription> later =
       experiment.account().subscriptions(began + 1s, experiment.now());
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const auto is_usual = [&](const outcome::Subscription& calm) {
-      return calm.subscriber == all[i].subscriber && calm.failed > 0;
-    };
     if (all[i].lost > 0 && later[i].published > 0 && later[i].processed == 0)
       impact.backlog = later[i];
-    else if (std::ranges::none_of(baseline.calm.outcome.subscriptions, is_usual))
-      impact.lost_messages += all[i].lost;
+    else impact.lost_messages += all[i].lost;
   }
 }
 
@@ -331,15 +376,19 @@ void check_last_messages(Experiment experiment, const Baseline& baseline, core::
 std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
   const core::Duration patience = 70s + 3 * longest_work(experiment.system());
   const core::Time began = experiment.now();
-  for (;; experiment.run_for(2s)) {
+  core::Time last_progress = began;
+  for (std::uint64_t fewest = UINT64_MAX;; experiment.run_for(2s)) {
     std::vector<outcome::Subscription> all =
         experiment.account().subscriptions(core::kStart, experiment.now());
-    // A timer may have published a message in the meantime.
-    for (outcome::Subscription& messages : all)
+    std::uint64_t missing = 0;
+    for (outcome::Subscription& messages : all) {
+      // A timer may have published a message in the meantime.
       if (messages.oldest_age > experiment.now() - began) messages.lost += messages.waiting;
-    if (std::ranges::none_of(all, &outcome::Subscription::lost) ||
-        experiment.now() > began + patience)
-      return all;
+      missing += messages.lost;
+    }
+    if (missing < std::exchange(fewest, std::min(fewest, missing)))
+      last_progress = experiment.now();
+    if (missing == 0 || experiment.now() > last_progress + patience) return all;
   }
 }
 
@@ -387,6 +436,9 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
       added += differs;
     }
   }
+  if (type == FaultType::two_nodes_die)
+    for (const Fault& single : distinct_faults(world, FaultType::node_dies, calm))
+      add_pair_in_shard(world, single, faults);
   return faults;
 }
 
@@ -414,7 +466,7 @@ Fault overlap(const world::World& world, const Fault& first, const Fault& second
 }
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual)
-    : design(reviewed), jobs(usual.jobs) {
+    : design(reviewed), jobs(usual.jobs), lags(usual.lags) {
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
     warm.emplace(runner, design, design.requirements.load);
     const bool is_real_mix = floor <= warm->rarest_rate();
@@ -439,7 +491,10 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
   if (down == servers_of(experiment.system()))
     return watch(experiment, baseline, began, baseline.quiet);
   Impact impact = watch(experiment, baseline, began, baseline.patience);
-  if (impact.recovery || impact.busiest.utilization >= kNearlyFull) return impact;
+  // Workers that wait for a dead node's lock only seem overloaded.
+  const bool is_overloaded = impact.busiest.utilization >= kNearlyFull &&
+                             !takes_locks(*experiment.system().find(impact.busiest.group));
+  if (impact.recovery || is_overloaded) return impact;
   // An open breaker, a lease or a cached address may last a minute. Less load makes the wait cheap.
   const core::Time waited = experiment.now();
   const Pace pace = experiment.pace();
@@ -463,6 +518,7 @@ void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Ti
 
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection) {
   Experiment experiment = *baseline.warm;
+  await_use_of_lock(experiment, baseline, fault.victims);
   const core::Time began = experiment.now();
   experiment.give(fault.command);
   if (fault.type == FaultType::restart) {
@@ -479,7 +535,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   check_subscribers(experiment, baseline, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
-    check_last_messages(experiment, baseline, began, impact);
+    check_last_messages(experiment, began, impact);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {

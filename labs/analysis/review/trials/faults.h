@@ -32,6 +32,7 @@ struct Baseline {
   std::optional<Experiment> warm;
   LoadResult calm;
   std::vector<Period> jobs;  // As in LoadResult.
+  check::Lags lags;          // Likewise.
   double write_rate = 0;     // Per second, before any request was made more frequent.
   core::Duration quiet;      // After this long without failures, the users have recovered,
   core::Duration patience;   // and they are watched for this long at full load.

@@ -57,16 +57,25 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
                   capacity, bytes_per_node(group, inflows, 1), total / capacity);
 }
 
+Inflow hottest_key_of(Inflow inflow, double share) {
+  const double skew = mentions(inflow.write.key, "{key}")
+                          ? std::max(1.0, share * variants_of("{key}", *inflow.write.origin))
+                          : 1;
+  inflow.rate *= skew / inflow.keys;
+  inflow.keys = 1;
+  return inflow;
+}
+
 // What that read finds after a week.
 struct AgedRead {
   double entries = 0, bytes = 0;
 };
-AgedRead aged_read(const DataUse& read, const Inflows& inflows) {
+AgedRead aged_read(const DataUse& read, const Inflows& inflows, double hottest_share) {
   AgedRead found;
   for (const Inflow& inflow : inflows) {
     if (!inflow.write.meets(read) || (!read.searches() && inflow.entries <= 1)) continue;
     const double all = inflow.entries_after(kWeek);
-    double entries = all / inflow.keys;
+    double entries = hottest_key_of(inflow, hottest_share).entries_after(kWeek);
     if (read.function == core::Function::find)
       entries = all / variants_of(inflow.write.value, *inflow.write.origin);
     if (read.function == core::Function::scan)
@@ -78,16 +87,19 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows) {
   return found;
 }
 
-std::string gap_in_reads(const DataUses& uses, const ActionCounts& measured) {
+std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   const Inflows inflows = inflows_of(uses);
   for (const DataUse& use : uses) {
+    // Of a timer's nodes, the first may do all the work.
+    const double width = usual.actions.of(use.step).frequency() *
+                         static_cast<double>(is_users(*use.origin) ? 1 : use.origin->count);
     if (use.action.each && use.source)
       if (const DataUse& list = uses[*use.source];
-          aged_read(list, inflows).entries > 1.5 * measured.of(use.step).frequency() + 2)
+          aged_read(list, inflows, usual.hottest_key_share).entries > 1.5 * width + 2)
         return "But a step fans out over " + wording::group(list.key) +
                ", which grows and was still short. Bound it, or give it initial data instead.";
-    const double bytes = use.reads() ? aged_read(use, inflows).bytes : 0;
+    const double bytes = use.reads() ? aged_read(use, inflows, usual.hottest_key_share).bytes : 0;
     if (bytes * std::max(10.0, use.rate) > kNoticeable)
       return "But what " + describe_action(use.step, use.action) + " reads grows to " +
              strings::format_bytes(bytes) +
@@ -102,17 +114,20 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   Causes causes;
-  for (const Inflow& inflow : inflows) {
-    const std::string writer = wording::group(inflow.write.service->name);
-    if (inflow.bytes_after(kWeek) / inflow.keys > inflow.max_value)
-      causes.push_back(outgrown(*inflow.write.service, "A value that " + writer + " extends",
-                                inflow.max_value, inflow.bytes_after(1) / inflow.keys, 1));
-    if (inflow.writes_after(kWeek) / inflow.keys > inflow.quota)
-      causes.push_back(
-          {.weakness = {Weakness::Type::too_much_data, "",
-                        "A `limit` of " + writer + " is used up after " +
-                            wording::time(from_seconds(inflow.quota * inflow.keys / inflow.rate)) +
-                            ", before anything resets its counter."}});
+  for (const Inflow& all : inflows) {
+    Inflow hot = hottest_key_of(all, usual.hottest_key_share);
+    const std::string writer = wording::group(hot.write.service->name);
+    if (hot.bytes_after(kWeek) > hot.max_value)
+      causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
+                                hot.max_value, hot.bytes_after(1), 1));
+    // A peak can last for an hour.
+    if (hot.lifetime <= 3600 && is_users(*hot.write.origin))
+      hot.rate *= design.requirements.peak / design.requirements.load;
+    if (hot.writes_after(kWeek) > hot.quota)
+      causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
+                                     "A `limit` of " + writer + " is used up after " +
+                                         wording::time(from_seconds(hot.quota / hot.rate)) +
+                                         ", before anything resets its counter."}});
   }
   for (const world::Group& group : system.groups)
     if (const auto full = full_node(system, group, inflows);
@@ -130,7 +145,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
     if (is_log(group) && full_node(system, group, inflows))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
-  return gap_in_reads(trace_data(system, usual.actions), usual.actions);
+  return gap_in_reads(trace_data(system, usual.actions), usual);
 }
 
 double bytes_added(const Design& design, const LoadResult& usual, double length) {

@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -176,6 +177,31 @@ void add_traffic_of_job(const Usage& during, core::Duration period, Usage& stead
   }
 }
 
+// Under the full load, for one period or else until the job and its messages are done.
+void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
+  constexpr int kMaxWindows = 10;
+  const core::Time began = experiment.now(), end = began + timer.length;
+  const core::Duration length = std::max<core::Duration>(2s + 2 * longest_work(experiment.system()),
+                                                         affordable_time(experiment));
+  const auto is_behind = [](const outcome::Subscription& messages) {
+    return messages.oldest_age > outcome::kLongWait;
+  };
+  for (int i = 0;
+       i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
+       ++i) {
+    LoadResult during =
+        measure_window(experiment, design, std::min(length, end - experiment.now()));
+    const bool is_done = experiment.has_run_job(timer, began) &&
+                         std::ranges::none_of(during.outcome.subscriptions, is_behind);
+    add_traffic_of_job(during.usage, timer.length, all.usage);
+    add_periodic_failures(during, timer.length, all);
+    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
+    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
+    add_stretch(all, std::move(during), design);
+    if (is_done) return;
+  }
+}
+
 // In the long run each cached value misses once in its lifetime, and many may expire at once.
 void add_expiry_under_load(Experiment experiment, const Design& design, core::Duration length,
                            LoadResult& all) {
@@ -207,28 +233,6 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
   const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
   if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
     add_expiry_under_load(warm, design, horizon + 1s, all);
-}
-
-// The messages of a job come all at once, and must be done before the next ones come.
-void add_job_backlogs(Experiment& experiment, const Design& design, LoadResult& all) {
-  for (const DataUse& use : trace_data(experiment.system())) {
-    if (use.function != core::Function::send || use.timing != DataUse::Timing::timer ||
-        use.period > design.assumptions.longest_run || use.step.position == 0)
-      continue;
-    const core::Duration allowed =
-        use.period + outcome::kLongWait + 2 * longest_work(experiment.system());
-    slow_down_for(experiment, allowed);
-    LoadResult later = measure_window(experiment, design, allowed);
-    for (const auto& [subscriber, lag] : later.lags)
-      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
-    for (const outcome::Subscription& messages : later.outcome.subscriptions) {
-      if (later.lags[strings::to_lower(messages.subscriber)] <= allowed) continue;
-      later.queue = {QueueTrend::Direction::growing, messages};
-      later.point.holds = later.depends_on_rate = false;
-      later.occasion = "With each run of a timer of " + wording::group(use.origin->name);
-      return add_stretch(all, std::move(later), design);
-    }
-  }
 }
 
 // A timer skips its turn while its last run is still going on.
@@ -388,7 +392,6 @@ void slow_down_for(Experiment& experiment, core::Duration length) {
                        .ceiling = std::max(0.5, kRequestsOfEachKind / seconds(length))});
 }
 
-// Under the full load, for one period or else for as long as the longest job takes.
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all) {
   const Pace full = experiment.pace();
@@ -404,14 +407,30 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
       warm_up(experiment, design);
     }
     experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
-    const core::Duration job = 2s + 2 * longest_work(experiment.system());
-    LoadResult during = measure_window(
-        experiment, design, std::min(timer.length, std::max(job, affordable_time(experiment))));
-    add_traffic_of_job(during.usage, timer.length, all.usage);
-    add_periodic_failures(during, timer.length, all);
-    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
-    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
-    add_stretch(all, std::move(during), design);
+    add_job(experiment, design, timer, all);
+  }
+}
+
+void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all) {
+  for (const DataUse& use : trace_data(warm.system())) {
+    if (!all.point.holds || use.function != core::Function::send ||
+        use.timing != DataUse::Timing::timer || use.period > design.assumptions.longest_run ||
+        use.step.position == 0)
+      continue;
+    Experiment experiment = warm;
+    const core::Duration allowed =
+        use.period + outcome::kLongWait + 2 * longest_work(experiment.system());
+    slow_down_for(experiment, allowed);
+    LoadResult later = measure_window(experiment, design, use.period + allowed);
+    for (const auto& [subscriber, lag] : later.lags)
+      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+    for (const outcome::Subscription& messages : later.outcome.subscriptions) {
+      if (later.lags[strings::to_lower(messages.subscriber)] <= allowed) continue;
+      later.queue = {QueueTrend::Direction::growing, messages};
+      later.point.holds = later.depends_on_rate = false;
+      later.occasion = "With each run of a timer of " + wording::group(use.origin->name);
+      return add_stretch(all, std::move(later), design);
+    }
   }
 }
 
@@ -423,12 +442,24 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
                                         .events = 4'000'000,
                                         .is_precise = design.requirements.latency.has_value()});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
+  const double hottest = hottest_key_share(experiment);
+  if (all.point.holds && design.requirements.budget)
+    correct_rare_traffic(experiment, all.outcome, all.usage);
+  // The longest wait is far out in the tail.
+  if (all.point.holds && std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
+                                            &world::Rule::type) > 0)
+    for (const auto& [subscriber, lag] :
+         measure_window(experiment, design,
+                        std::clamp<core::Duration>(affordable_time(experiment), 2s, 10min))
+             .lags)
+      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
   if (all.point.holds) add_rare_requests(experiment, design, all);
   if (all.point.holds && design.requirements.latency)
     add_rare_cached_requests(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
-  if (all.point.holds) add_job_backlogs(experiment, design, all);
+  add_job_backlogs(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
+  all.hottest_key_share = hottest;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;
 }

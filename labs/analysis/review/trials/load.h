@@ -22,6 +22,7 @@ struct LoadResult {
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   ActionCounts actions{};
+  double hottest_key_share = 0;  // Of the users' requests.
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
   std::map<core::Duration, double> periodic_failures{};
   double write_rate = 0;  // Per second, as the users are set.
@@ -52,6 +53,9 @@ void slow_down_for(Experiment& experiment, core::Duration length);
 // Goes on from that steady state to the next run of each timer, and keeps the worst stretch.
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all);
+
+// The messages of a job come all at once, and must be done before the next ones come.
+void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all);
 
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);

@@ -205,17 +205,18 @@ TEST(HiddenFlaw, ExpiredValuesMissTooOften) {
 }
 
 TEST(HiddenFlaw, MessagesPileUpBeforeTheyArePublished) {
-  const auto with_key = [](const std::string& key) {
-    return small_design("keys.skew = 0, keys.count = 1000",
-                        api("place = ['us-east-1'], on.save = 'db.put; events.publish saved " +
-                            key + " via outbox'") +
-                            kDatabase +
-                            ", { name = 'events', kind = 'queue', machine.sync = '20ms' }, { name "
-                            "= 'mail', kind = 'service', on.'events.saved' = 'work 1ms' }",
-                        {});
+  const auto with_broker_in = [](const std::string& region) {
+    return small_design(
+        "keys.skew = 0, keys.count = 10000",
+        api("place = ['us-east-1'], on.save = 'db.put; events.publish saved via outbox'") +
+            "{ name = 'db', kind = 'raft', count = 1 }, { name = 'events', kind = 'broker', count "
+            "= 1, place = ['" +
+            region + "'] }",
+        {{"load", "6500/s"}});
   };
-  EXPECT_TRUE(ends_as(Status::missed, "more slowly than they are committed", with_key("all")));
-  EXPECT_TRUE(ends_as(Status::met, "", with_key("{key}")));
+  EXPECT_TRUE(ends_as(Status::missed, "more slowly than they are committed",
+                      with_broker_in("ap-southeast-1")));
+  EXPECT_TRUE(ends_as(Status::met, "", with_broker_in("us-east-1")));
 }
 
 TEST(HiddenFlaw, GrowthIsWhatRunsLessWhatIsCleared) {

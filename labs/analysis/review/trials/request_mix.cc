@@ -1,0 +1,85 @@
+#include "labs/analysis/review/trials/request_mix.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/runs/inflows.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Adds the bytes of that many requests, as measured while the users send nothing else.
+void add_traffic_of(Experiment experiment, const std::string& endpoint, double requests,
+                    Usage& usage) {
+  experiment.give("load off");
+  experiment.run_for(2s);
+  const Usage stopped = experiment.usage();
+  experiment.run_for(2s);
+  const Usage before = experiment.usage(), idle = before.since(stopped);
+  const core::Time began = experiment.now();
+  for (const world::Group& users : experiment.system().groups) {
+    if (!is_users(users) || !request_rates(users).contains(endpoint)) continue;
+    const auto set = [&](std::string_view setting, const std::string& value) {
+      experiment.give("set " + users.name + " " + std::string(setting) + "=" + value);
+    };
+    for (const auto& [other, rate] : request_rates(users))
+      if (other != endpoint) set(std::string(controls_of(users).weights) + other, "0");
+    set(users.kind->descriptor.load.rate, "1");
+    set(users.kind->descriptor.load.active, "true");
+  }
+  experiment.run_for(15s);
+  experiment.give("load off");
+  experiment.run_for(3s);
+  const Usage busy = experiment.usage().since(before);
+  const double sent =
+      std::max(1.0, static_cast<double>(experiment.requests(began, experiment.now()).ended()));
+  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes, &Usage::user_bytes}) {
+    const double each =
+        std::max(0.0, busy.*bytes - idle.*bytes * seconds(busy.length) / seconds(idle.length)) /
+        sent;
+    usage.*bytes = std::max(0.0, usage.*bytes + requests * each);
+  }
+}
+
+}  // namespace
+
+double hottest_key_share(const Experiment& warm) {
+  constexpr double kRequests = 4000;
+  const auto grows = [](const DataUse& use) {
+    return use.writes() && mentions(use.key, "{key}") &&
+           (use.function != core::Function::put || mentions(use.value, "{result}"));
+  };
+  if (std::ranges::none_of(trace_data(warm.system()), grows)) return 0;
+  KeptEvents calls(
+      [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
+  Experiment experiment = warm;
+  experiment.add_listener(calls);
+  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 100.0)));
+  std::map<std::string, double> counts;
+  double most = 0, all = 1;
+  for (const auto& [event, body] : calls.all()) {
+    if (!is_users(group_of(warm.system(), event.node))) continue;
+    most = std::max(most, ++counts[core::decode<core::Invocation>(body).key]);
+    ++all;
+  }
+  // Of many equal keys, one is ahead by chance.
+  return std::max(0.0, most - 3 * std::sqrt(most)) / all;
+}
+
+void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {
+  constexpr double kPlenty = 500;
+  std::map<std::string, double> expected, seen;
+  for (const world::Group& users : warm.system().groups)
+    if (warm.sends_load(users))
+      for (const auto& [endpoint, rate] : request_rates(users))
+        expected[endpoint] += rate * seconds(usage.length);
+  for (const auto& [endpoint, requests] : window.endpoints)
+    seen[endpoint] = static_cast<double>(requests.ended());
+  if (window.until - window.from != usage.length) return;
+  for (const auto& [endpoint, count] : expected)
+    if (count < kPlenty && endpoint != outcome::kReads && endpoint != outcome::kWrites)
+      add_traffic_of(warm, endpoint, count - seen[endpoint], usage);
+}
+
+}  // namespace review

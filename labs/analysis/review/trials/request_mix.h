@@ -1,0 +1,12 @@
+// What a mean over all requests hides: the hottest key, and a rare request that carries many bytes.
+#pragma once
+#include "labs/analysis/review/runs/experiment.h"
+
+namespace review {
+
+// Of the users' requests. It matters only if a value can grow, and is 0 otherwise.
+double hottest_key_share(const Experiment& warm);
+// A window has a few rare requests more or fewer than their rate says. This adds or takes off their bytes.
+void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage);
+
+}  // namespace review
