@@ -51,10 +51,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       !step.empty() && topic <= Topic::availability)
     return "But " + step +
            " often needs its fallback, even without a fault. Remove the `or` to see why.";
-  if (std::string gap =
-          topic <= Topic::availability ? gap_in_growth(design, examination.usual()) : "";
-      !gap.empty())
-    return gap;
+  if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (!is_at_peak &&
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "

@@ -32,7 +32,7 @@ bool is_large_and_read(const DataUses& uses, const DataUse& write) {
          });
 }
 
-// Initial data has no keys such as `video:{key}`, so the steps that use those get the users' own.
+// Initial data has no keys such as `video:{key}`, so the steps with the largest values get the users' own.
 void add_large_values(const DataUses& uses, world::System& system, world::Group& store) {
   const auto is_here = [&](const DataUse& use) {
     return use.store != nullptr && use.store->name == store.name;
@@ -41,19 +41,21 @@ void add_large_values(const DataUses& uses, world::System& system, world::Group&
     return !is_here(use) || core::kBasicOperations.contains(use.function) ||
            !can_be_same_key(use.key, "{key}");
   });
-  for (const DataUse& write : uses) {
-    if (!has_plain_keys || !is_here(write) || !is_large_and_read(uses, write)) continue;
-    const auto bytes = static_cast<std::uint64_t>(value_bytes(uses, write));
-    if (bytes > core::full_size(store.preload_value) * 11 / 10)
-      store.preload_value = "x" + core::size_mark(bytes);
-    store.preload =
-        std::max(store.preload, static_cast<std::uint64_t>(variants_of("{key}", *write.origin)));
-    for (world::Group& group : system.groups)
-      change_actions(group, [&](handlers::Action& action) {
-        if (action.operation != name_of(core::Function::create))
-          std::ranges::replace(action.arguments, write.key, "{key}");
-      });
-  }
+  const auto weight = [&](const DataUse& write) {
+    return is_here(write) && is_large_and_read(uses, write) ? value_bytes(uses, write) : 0;
+  };
+  const auto largest = std::ranges::max_element(uses, {}, weight);
+  if (!has_plain_keys || largest == uses.end() || weight(*largest) == 0) return;
+  const auto bytes = static_cast<std::uint64_t>(weight(*largest));
+  if (bytes > core::full_size(store.preload_value) * 11 / 10)
+    store.preload_value = "x" + core::size_mark(bytes);
+  store.preload =
+      std::max(store.preload, static_cast<std::uint64_t>(variants_of("{key}", *largest->origin)));
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](handlers::Action& action) {
+      if (action.operation != name_of(core::Function::create))
+        std::ranges::replace(action.arguments, largest->key, "{key}");
+    });
   if (!world::data_error(system, store).empty()) store.change_machine("disk", "0");
 }
 

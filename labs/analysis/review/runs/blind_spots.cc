@@ -199,7 +199,6 @@ bool is_early_mark(const DataUses& uses, const DataUse& mark) {
   return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
          std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
            return later.request == mark.request && later.writes() && later.step != mark.step &&
-                  later.is_guarded &&
                   (later.service == mark.service ||
                    std::ranges::count(mark.service->to, later.service->name) > 0) &&
                   (mark.function == Function::create || later.action.is_conditional());

@@ -59,9 +59,10 @@ std::vector<KeyOperation> operations_of(const handlers::Action& action, const wo
   if (!words.empty()) operation.key = words[0];
   if (operation.function == Function::add && !words.empty()) operation.value = "1";
   if (words.size() > 1) operation.value = words[1];
-  if (operation.function == Function::find ||
-      (operation.function == Function::scan && words.size() > 1))
-    operation.key.clear();
+  if (operation.function == Function::find) operation.key.clear();
+  // A range is taken for the keys with the prefix of its first one, up to any placeholder.
+  if (operation.function == Function::scan && words.size() > 1)
+    operation.key = words[0].substr(0, words[0].find_first_of("{0123456789"));
   return {operation};
 }
 
@@ -70,8 +71,7 @@ bool can_decline(const handlers::Action& action) {
   const auto has = [&](transactions::Op statement) {
     return std::ranges::count(action.arguments, core::name_of(statement)) > 0;
   };
-  return action.limit || action.operation == name_of(Function::create) ||
-         has(transactions::Op::require) || has(transactions::Op::expect);
+  return action.limit || has(transactions::Op::require) || has(transactions::Op::expect);
 }
 
 class DataTracer {
@@ -80,9 +80,12 @@ class DataTracer {
       : system_(system), measured_(measured), graph_(trace_calls(system, /*with_timers=*/true)) {}
 
   DataUses run() {
-    for (std::size_t i = 0; i < graph_.visits.size(); ++i)
-      if (graph_.visits[i].is_from_users || graph_.visits[i].offered_rate > 0)
-        follow(graph_.visits[i], first_flow(i));
+    for (std::size_t i = 0; i < graph_.visits.size(); ++i) {
+      const CallGraph::Visit& visit = graph_.visits[i];
+      if (!visit.is_from_users && visit.offered_rate == 0) continue;
+      const Flow end = follow(visit, first_flow(i));
+      if (visit.is_from_users && end.result == "{result}") uses_[*end.source].is_answer = true;
+    }
     return std::move(uses_);
   }
 
@@ -168,6 +171,7 @@ class DataTracer {
       own.value = before.resolve(operation.value);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function == Function::add) flow.result = kNewNumber;
+      flow.is_guarded |= own.function == Function::create && !own.has_new_keys();
       // Of a timer's nodes, only one gets past this.
       if (own.function == Function::create && mentions(own.key, "{tick}") &&
           own.period > core::Duration{})
@@ -228,7 +232,10 @@ bool DataUse::meets(const DataUse& other) const {
   const auto pattern = [](const DataUse& use) {
     return use.searches() ? use.key + "{item}" : use.key;
   };
-  return has_same_store(other) && can_be_same_key(pattern(*this), pattern(other));
+  const bool have_other_ids =
+      request != other.request && mentions(key, "{id}") && mentions(other.key, "{id}");
+  return has_same_store(other) && !have_other_ids &&
+         can_be_same_key(pattern(*this), pattern(other));
 }
 
 double DataUse::amount() const {

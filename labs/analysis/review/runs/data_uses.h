@@ -18,7 +18,8 @@ struct DataUse {
   Timing timing{};
   core::Duration period{};  // Of that timer.
   double rate = 0;          // Per second.
-  bool is_guarded = false;  // By a condition, a limit or a `create`, here or earlier.
+  bool is_guarded =
+      false;  // By a condition, a limit or a `create` of a shared key, here or earlier.
 
   const world::Group* service = nullptr;
   const world::Group* store = nullptr;  // Null for the service's memory.
@@ -27,6 +28,8 @@ struct DataUse {
   core::Function function{};
   std::string key{}, value{};           // Their placeholders are those of the origin.
   std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
+
+  bool is_answer = false;  // The user gets what it reads.
 
   bool searches() const {
     return function == core::Function::scan || function == core::Function::find;

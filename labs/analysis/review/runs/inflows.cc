@@ -1,5 +1,6 @@
 #include "labs/analysis/review/runs/inflows.h"
 
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/store/scan.h"
@@ -51,8 +52,12 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
     inflow.rate = std::min(inflow.rate, variants_of(write.key, *write.origin) /
                                             std::max(core::to_ms(write.period) / 1000,
                                                      mentions(write.key, "{tick}") ? 1e-3 : 1));
-  if (write.action.limit && write.amount() > 0 &&
-      (write.store == nullptr || !is_cache(*write.store)))
+  // Each write renews the TTL, so only a key that is seldom written expires.
+  if (write.store != nullptr && is_cache(*write.store))
+    if (const double ttl = core::to_ms(horizon_of({.groups = {*write.store}}).length) / 1000;
+        inflow.rate * ttl < 3 * inflow.keys)
+      inflow.lifetime = ttl;
+  if (write.action.limit && write.amount() > 0)
     inflow.quota = static_cast<double>(*write.action.limit) / write.amount();
   return inflow;
 }
@@ -65,6 +70,10 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   if (other.rate == 0 || !other.meets(write) ||
       (sweep != nullptr && sweep->searches() && other.key == "{item}" &&
        sweep->has_same_store(write) && !sweep->meets(write)))
+    return;
+  // Another request or a message is likely to reach another node, with a memory of its own.
+  if (write.store == nullptr && write.service->shard_size() > 1 &&
+      other.step.handler != write.step.handler && other.origin != write.service)
     return;
   if (other.amount() < 0 && write.amount() > 0)
     inflow.rate += other.rate * other.amount() / write.amount();
@@ -119,8 +128,8 @@ Inflows inflows_of(const DataUses& uses) {
     const Inflow own = inflow_of(uses, use);
     const auto same = std::ranges::find_if(inflows, [&](const Inflow& known) {
       return known.write.has_same_store(use) && known.write.key == use.key &&
-             known.entries == own.entries && known.write.amount() == use.amount() &&
-             known.write.function == use.function;
+             known.write.meets(use) && known.entries == own.entries &&
+             known.write.amount() == use.amount() && known.write.function == use.function;
     });
     if (same == inflows.end()) {
       inflows.push_back(own);

@@ -70,6 +70,27 @@ core::Duration longest_work(world::System system) {
   return longest;
 }
 
+double requests_to_meet_stalls(world::System system) {
+  constexpr int kDraws = 100'000;
+  double requests = 0;
+  const auto add = [&](const core::Distribution& time) {
+    const auto stall = std::max<core::Duration>(std::chrono::seconds(1), 20 * time.mean());
+    core::Rng rng(1);
+    double stalls = 0;
+    for (int i = 0; i < kDraws; ++i) stalls += time.draw(rng) > stall;
+    if (stalls > 0) requests = std::max(requests, kDraws * std::min(2.0, 10 / stalls));
+  };
+  for (world::Group& group : system.groups) {
+    if (core::Distribution own;
+        core::parse(setting_of(group, group.kind->descriptor.workers.time), own))
+      add(own);
+    change_actions(group, [&](const handlers::Action& action) {
+      if (action.is_work()) add(action.work_time());
+    });
+  }
+  return requests;
+}
+
 core::Duration longest_deadline(const world::System& system) {
   core::Duration longest{};
   for (const world::Group& group : system.groups)

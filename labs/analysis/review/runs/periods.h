@@ -18,6 +18,8 @@ std::vector<Period> timers_of(const world::System& system);
 Period horizon_of(const world::System& system);
 // The longest mean time that one step of a request or a message is meant to take.
 core::Duration longest_work(world::System system);
+// A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.
+double requests_to_meet_stalls(world::System system);
 // How long the most patient users wait for an answer.
 core::Duration longest_deadline(const world::System& system);
 

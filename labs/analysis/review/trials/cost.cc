@@ -15,13 +15,10 @@ double stored_bytes(const Design& design) {
   double held = 0;
   const world::System system = system_with_data(design);
   for (const world::Group& store : system.groups) {
-    double copies = store.copies();
-    for (const world::Group& backup : system.groups)
-      copies +=
-          backup.kind->descriptor.archives_store && std::ranges::count(backup.to, store.name) > 0;
     const double rows = static_cast<double>(design.system.find(store.name)->preload) *
                         static_cast<double>(core::full_size(store.preload_value));
-    held += copies * std::max(static_cast<double>(store.data), rows > kGigabyte ? rows : 0);
+    held += copies_with_backups(system, store) *
+            std::max(static_cast<double>(store.data), rows > kGigabyte ? rows : 0);
   }
   return std::max(held, design.requirements.data_bytes);
 }
@@ -62,7 +59,9 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
                             prices.zone_traffic_price);
   cost.traffic += add_bytes("Traffic between regions", usual.usage.region_bytes * runs_in_month,
                             prices.region_traffic_price);
-  cost.traffic += add_bytes("Traffic to users", usual.usage.user_bytes * runs_in_month,
+  cost.traffic += add_bytes("Traffic to users",
+                            std::max(usual.usage.user_bytes * runs_in_month,
+                                     answer_bytes(design, usual) * kHoursInMonth * 3600),
                             prices.user_traffic_price);
   return cost;
 }

@@ -315,7 +315,8 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, core::T
          std::ranges::any_of(account.subscriptions(began, experiment.now()), is_behind))
     experiment.run_for(1s);
   if (experiment.now() < limit) return;
-  check::Lags usual = baseline.lags;
+  // A timer's messages come all at once, so they may wait long without any fault.
+  check::Lags usual = baseline.jobs.empty() ? check::Lags{} : baseline.lags;
   const auto halfway = account.subscriptions(began, limit - within / 2),
              at_limit = account.subscriptions(began, limit);
   for (std::size_t i = 0; i < at_limit.size(); ++i) {
@@ -412,7 +413,7 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
   const auto calls_to = [&](core::NodeId node) {
     const auto load =
         std::ranges::find(calm.nodes, world.nodes()[node - 1].name, &outcome::NodeLoad::name);
-    return load == calm.nodes.end() ? 0 : load->calls;
+    return load == calm.nodes.end() ? 0 : std::max(load->calls, load->answered);
   };
   constexpr std::size_t kMaxAlike = 12;
   std::vector<Fault> faults;

@@ -87,6 +87,43 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double hottest_s
   return found;
 }
 
+// The mean size of what a get finds after a week.
+double aged_value_bytes(const DataUse& read, const Inflows& inflows) {
+  double bytes = 0;
+  for (const Inflow& inflow : inflows)
+    if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
+      bytes =
+          std::max(bytes, inflow.write.has_new_keys() ? inflow.bytes
+                                                      : inflow.bytes_after(kWeek) / inflow.keys);
+  return bytes;
+}
+
+// Per second.
+double aged_answer_bytes(const DataUses& uses) {
+  const Inflows inflows = inflows_of(uses);
+  double bytes = 0;
+  for (const DataUse& read : uses)
+    if (read.is_answer && !read.origin->contract.has_cache)
+      bytes += read.rate * aged_value_bytes(read, inflows);
+  return bytes;
+}
+
+// A slot that is taken before a call and given back after it is lost whenever that call fails.
+std::string gap_in_slots(const DataUses& uses) {
+  for (auto take = uses.begin(); take != uses.end(); ++take) {
+    if (!take->action.limit || take->action.undo || take->has_new_keys()) continue;
+    bool can_fail = false;
+    for (auto later = take + 1; later != uses.end() && later->request == take->request; ++later) {
+      if (can_fail && later->amount() < 0 && later->meets(*take))
+        return "But a request that fails after " + describe_action(take->step, take->action) +
+               " never counts down again. Give that step an `undo`.";
+      can_fail |=
+          later->service == take->service && later->store != nullptr && !later->action.fallback;
+    }
+  }
+  return "";
+}
+
 std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   const Inflows inflows = inflows_of(uses);
@@ -100,12 +137,17 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
         return "But a step fans out over " + wording::group(list.key) +
                ", which grows and was still short. Bound it, or give it initial data instead.";
     const double bytes = use.reads() ? aged_read(use, inflows, usual.hottest_key_share).bytes : 0;
-    if (bytes * std::max(10.0, use.rate) > kNoticeable)
+    if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) > kNoticeable)
       return "But what " + describe_action(use.step, use.action) + " reads grows to " +
              strings::format_bytes(bytes) +
              " in a week, and was still small. Add a step that clears it, or read less of it.";
   }
-  return "";
+  const double answers = aged_answer_bytes(uses) / usual.point.load_run.scale;
+  if (answers > kNoticeable / 2 + 2 * usual.usage.user_bytes / seconds(usual.usage.length))
+    return "But most reads found nothing, while in a week they return " +
+           strings::format_bytes(answers) +
+           " a second. Keep large values under `{key}`, in a store of their own.";
+  return gap_in_slots(uses);
 }
 
 }  // namespace
@@ -148,13 +190,27 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   return gap_in_reads(trace_data(system, usual.actions), usual);
 }
 
+double answer_bytes(const Design& design, const LoadResult& usual) {
+  return aged_answer_bytes(
+      trace_data(system_under_load(design, design.requirements.load), usual.actions));
+}
+
+double copies_with_backups(const world::System& system, const world::Group& store) {
+  double copies = store.copies();
+  for (const world::Group& backup : system.groups)
+    copies +=
+        backup.kind->descriptor.archives_store && std::ranges::count(backup.to, store.name) > 0;
+  return copies;
+}
+
 double bytes_added(const Design& design, const LoadResult& usual, double length) {
   const world::System system = system_under_load(design, design.requirements.load);
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   double bytes = 0;
   for (const world::Group& group : system.groups)
     if (group.kind->has_local_store || is_log(group))
-      bytes += static_cast<double>(group.count) *
+      bytes += copies_with_backups(system, group) / group.copies() *
+               static_cast<double>(group.count) *
                bytes_per_node(
                    group, inflows,
                    is_log(group) ? std::min(length, age_limit(group).value_or(length)) : length);

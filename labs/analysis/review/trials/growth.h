@@ -9,6 +9,9 @@ namespace review {
 Causes diagnose_growth(const Design& design, const LoadResult& usual);
 // Why growth may overturn what a run has shown, and what to do. Empty if it does not.
 std::string gap_in_growth(const Design& design, const LoadResult& usual);
+// The bytes of stored values that named endpoints return each second, once the stores have filled for a week.
+double answer_bytes(const Design& design, const LoadResult& usual);
+double copies_with_backups(const world::System& system, const world::Group& store);
 // What the stores gain in that many seconds, with all copies.
 double bytes_added(const Design& design, const LoadResult& usual, double length);
 

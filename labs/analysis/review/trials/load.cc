@@ -418,14 +418,21 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
         use.step.position == 0)
       continue;
     Experiment experiment = warm;
-    const core::Duration allowed =
-        use.period + outcome::kLongWait + 2 * longest_work(experiment.system());
-    slow_down_for(experiment, allowed);
-    LoadResult later = measure_window(experiment, design, use.period + allowed);
+    const core::Duration brief = outcome::kLongWait + 2 * longest_work(warm.system()),
+                         length = use.period + brief;
+    if (length > 5 * affordable_time(warm)) slow_down_for(experiment, length);
+    LoadResult later = measure_window(experiment, design, length);
+    const auto is_drained = [&](const outcome::Backlog& backlog) {
+      return backlog.oldest_age < brief;
+    };
     for (const auto& [subscriber, lag] : later.lags)
       all.lags[subscriber] = std::max(all.lags[subscriber], lag);
     for (const outcome::Subscription& messages : later.outcome.subscriptions) {
-      if (later.lags[strings::to_lower(messages.subscriber)] <= allowed) continue;
+      if (std::ranges::any_of(
+              experiment.account().backlog_series(messages, later.outcome.from + brief,
+                                                  length / 1000, use.period / (length / 1000) + 1),
+              is_drained))
+        continue;
       later.queue = {QueueTrend::Direction::growing, messages};
       later.point.holds = later.depends_on_rate = false;
       later.occasion = "With each run of a timer of " + wording::group(use.origin->name);
@@ -437,10 +444,14 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
   Experiment experiment(runner, design, rate);
   const core::Time began = experiment.now();
-  LoadResult all = measure_with_timers(experiment, design,
-                                       {.requests = requests_for(design, 20),
-                                        .events = 4'000'000,
-                                        .is_precise = design.requirements.latency.has_value()});
+  LoadResult all = measure_with_timers(
+      experiment, design,
+      {.requests = requests_for(design, 20),
+       .events = 4'000'000,
+       .is_precise = design.requirements.latency.has_value(),
+       .shortest =
+           std::min(from_seconds(requests_to_meet_stalls(design.system) / experiment.rate()),
+                    design.assumptions.longest_run)});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const double hottest = hottest_key_share(experiment);
   if (all.point.holds && design.requirements.budget)
@@ -456,8 +467,8 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_rare_requests(experiment, design, all);
   if (all.point.holds && design.requirements.latency)
     add_rare_cached_requests(experiment, design, all);
-  if (all.point.holds) add_horizon(experiment, design, all);
   add_job_backlogs(experiment, design, all);
+  if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.hottest_key_share = hottest;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
