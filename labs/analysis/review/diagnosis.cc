@@ -196,6 +196,12 @@ Cause diagnose_overload(const LoadResult& load) {
   const std::string at = load.occasion + ", ", name = wording::group(busiest.group);
   const Evidence& run = load.point.load_run;
   const bool fails = load.failures.requests.failed > 0;
+  if (load.rising)
+    return {.weakness = {Type::bottleneck, load.rising->group,
+                         at + wording::group(load.rising->group) +
+                             " falls ever further behind: see its plot \"" + load.rising->title +
+                             "\".",
+                         run}};
   if (!load.over_limit.empty())
     return {.weakness = {Type::errors, load.over_limit,
                          at + wording::group(load.over_limit) + " is over its rate limit.", run}};

@@ -63,6 +63,7 @@ class Experiment final : public check::TrialRun {
   bool give(const std::string& command) override;
   void run_for(core::Duration time) override;  // Throws Cancelled.
   void add_listener(record::Listener& listener) { world_.add_listener(&listener); }
+  void remove_listener(record::Listener& listener) { world_.remove_listener(&listener); }
 
   core::Time now() const { return world_.now(); }
   bool sends_load(const world::Group& group) const {

@@ -82,7 +82,10 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const bool clears =
       other.function == Function::del ||
       (can_be_reset && other.function == Function::put && !mentions(other.value, "{result}"));
-  if (!clears) return;
+  const bool comes_too_early = write.has_new_keys() && other.key == write.key &&
+                               other.service == write.service &&
+                               other.step.handler == write.step.handler && other.step < write.step;
+  if (!clears || comes_too_early) return;
   const double period = core::to_ms(other.period) / 1000;
   const double rate = sweep == nullptr ? other.rate
                                        : static_cast<double>(clients::kMaxScanRows) *
@@ -128,17 +131,20 @@ Inflows inflows_of(const DataUses& uses) {
     const Inflow own = inflow_of(uses, use);
     const auto same = std::ranges::find_if(inflows, [&](const Inflow& known) {
       return known.write.has_same_store(use) && known.write.key == use.key &&
-             known.write.meets(use) && known.entries == own.entries &&
-             known.write.amount() == use.amount() && known.write.function == use.function;
+             known.write.meets(use) &&
+             (known.write.origin == use.origin || !mentions(use.key, "{tenant}")) &&
+             known.entries == own.entries && known.write.function == use.function;
     });
     if (same == inflows.end()) {
       inflows.push_back(own);
       continue;
     }
     same->bytes = (same->bytes * same->rate + own.bytes * own.rate) / (same->rate + own.rate);
-    same->rate += own.rate;
+    // To a quota, adding 3 is three times adding 1.
+    const double weight = use.has_new_keys() ? 1 : use.amount() / same->write.amount();
+    same->rate += weight * own.rate;
+    same->quota = std::min(same->quota, weight * own.quota);
     same->keys = std::max(same->keys, own.keys);
-    same->quota = std::min(same->quota, own.quota);
   }
   for (Inflow& inflow : inflows) {
     const double gross = inflow.rate;

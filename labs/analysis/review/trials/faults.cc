@@ -117,6 +117,27 @@ bool nodes_differ(const world::Group& group) {
          group.copies() < static_cast<double>(group.shard_size());
 }
 
+// The one with the most calls and the fullest one, if they are well ahead of the first.
+std::set<core::NodeId> hot_nodes(const world::World& world, const Nodes& nodes,
+                                 const outcome::Outcome& calm) {
+  const auto load_of = [&](core::NodeId node) {
+    const auto load =
+        std::ranges::find(calm.nodes, world.nodes()[node - 1].name, &outcome::NodeLoad::name);
+    return load == calm.nodes.end() ? outcome::NodeLoad{} : *load;
+  };
+  const auto calls = [&](core::NodeId node) {
+    return std::max(load_of(node).calls, load_of(node).answered);
+  };
+  const auto busy = [&](core::NodeId node) { return load_of(node).utilization.value_or(0); };
+  std::set<core::NodeId> hot;
+  if (const auto most = std::ranges::max(nodes, {}, calls);
+      calls(most) > calls(nodes[0]) * 6 / 5 + 20)
+    hot.insert(most);
+  if (const auto fullest = std::ranges::max(nodes, {}, busy); busy(fullest) > busy(nodes[0]) + 0.1)
+    hot.insert(fullest);
+  return hot;
+}
+
 std::vector<Fault> pair_faults(const world::World& world) {
   const std::vector<Fault> singles = faults_of(world, FaultType::node_dies);
   std::vector<Fault> pairs;
@@ -410,11 +431,6 @@ std::vector<Fault> faults_of(const world::World& world, FaultType type) {
 
 std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
                                    const outcome::Outcome& calm) {
-  const auto calls_to = [&](core::NodeId node) {
-    const auto load =
-        std::ranges::find(calm.nodes, world.nodes()[node - 1].name, &outcome::NodeLoad::name);
-    return load == calm.nodes.end() ? 0 : std::max(load->calls, load->answered);
-  };
   constexpr std::size_t kMaxAlike = 12;
   std::vector<Fault> faults;
   for (const Fault& fault : faults_of(world, type)) {
@@ -423,16 +439,15 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
     const world::Group& group = *world.system().find(fault.target);
     const core::NodeId first = nodes_of(world.system(), group.name).front();
     const auto shard_of = [&](core::NodeId node) { return (node - first) / group.shard_size(); };
-    const core::NodeId busiest = std::ranges::max(fault.alike, {}, calls_to);
-    const bool is_hot = calls_to(busiest) > calls_to(fault.victims[0]) * 6 / 5 + 20;
-    if (is_hot) faults.push_back(with_victim(world, fault, busiest));
+    const std::set<core::NodeId> hot = hot_nodes(world, fault.alike, calm);
+    for (const core::NodeId node : hot) faults.push_back(with_victim(world, fault, node));
     for (std::size_t i = 1, added = 1; i < fault.alike.size() && added < kMaxAlike; ++i) {
       // A shard with spares stands for the others. One without may just have none of the keys in use.
       const std::size_t shard = shard_of(fault.alike[i]);
       const bool differs = shard == 0
                                ? nodes_differ(group)
                                : group.shard_size() < 3 && shard != shard_of(fault.alike[i - 1]);
-      if (differs && !(is_hot && fault.alike[i] == busiest))
+      if (differs && !hot.contains(fault.alike[i]))
         faults.push_back(with_victim(world, fault, fault.alike[i]));
       added += differs;
     }

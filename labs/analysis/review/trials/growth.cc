@@ -62,6 +62,8 @@ Inflow hottest_key_of(Inflow inflow, double share) {
                           ? std::max(1.0, share * variants_of("{key}", *inflow.write.origin))
                           : 1;
   inflow.rate *= skew / inflow.keys;
+  if (inflow.write.store == nullptr)
+    inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
   inflow.keys = 1;
   return inflow;
 }

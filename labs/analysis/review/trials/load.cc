@@ -137,8 +137,8 @@ void add_rare_requests(const Experiment& warm, const Design& design, LoadResult&
   add_stretch(all, std::move(rare), design);
 }
 
-// More frequent requests would keep their own cache warm, so these are also timed at their real rate.
-void add_rare_cached_requests(const Experiment& warm, const Design& design, LoadResult& all) {
+// More frequent requests would keep their own cache and connections warm, so these are also timed at their real rate.
+void add_cold_requests(const Experiment& warm, const Design& design, LoadResult& all) {
   constexpr double kRare = 1, kRequests = 50;
   const std::set<std::string> cached =
       trace_calls(warm.system()).requests_with([](const CallGraph::Call& call) {
@@ -146,17 +146,21 @@ void add_rare_cached_requests(const Experiment& warm, const Design& design, Load
       });
   for (const world::Group& users : warm.system().groups)
     for (const auto& [endpoint, rate] : request_rates(users)) {
-      if (!is_users(users) || !cached.contains(endpoint) || rate >= kRare ||
+      if (!is_users(users) || rate >= (cached.contains(endpoint) ? kRare : kRare / 5) ||
           !is_timed(warm.system(), endpoint, *design.requirements.latency))
         continue;
       Design focused = design;
       focused.requirements.latency->endpoint = strings::to_lower(endpoint);
       Experiment experiment = warm;
       experiment.set_pace({.ceiling = kRare});
-      const LoadResult cold =
-          measure_window(experiment, focused,
-                         std::min(from_seconds(kRequests / rate), design.assumptions.longest_run));
-      if (cold.tail.ms > all.tail.ms) all.set_tail(cold);
+      const LoadResult cold = measure_window(
+          experiment, focused,
+          std::min(from_seconds(cached.contains(endpoint) ? kRequests / rate
+                                                          : std::min(10 / rate, 600.0)),
+                   design.assumptions.longest_run));
+      const bool is_telling =
+          cached.contains(endpoint) || (cold.tail.samples > 2 && cold.tail.median_ms > all.tail.ms);
+      if (is_telling && cold.tail.ms > all.tail.ms) all.set_tail(cold);
     }
 }
 
@@ -263,10 +267,15 @@ std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
 }
 
 LoadResult measure_with_timers(Experiment& experiment, const Design& design, const Effort& effort) {
+  StoreGauges gauges(experiment.system());
+  experiment.add_listener(gauges);
   const core::Time began = experiment.now();
   warm_up(experiment, design);
   const core::Duration least = experiment.now() - began;
   LoadResult all = measure_until_stable(experiment, design, effort);
+  experiment.remove_listener(gauges);
+  if (all.point.holds) all.rising = gauges.find_rising();
+  if (all.rising) all.point.holds = false;
   add_timers(experiment, design, has_caches(all.system) ? all.outcome.from - began : least, all);
   return all;
 }
@@ -465,8 +474,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
              .lags)
       all.lags[subscriber] = std::max(all.lags[subscriber], lag);
   if (all.point.holds) add_rare_requests(experiment, design, all);
-  if (all.point.holds && design.requirements.latency)
-    add_rare_cached_requests(experiment, design, all);
+  if (all.point.holds && design.requirements.latency) add_cold_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);

@@ -4,6 +4,7 @@
 #pragma once
 #include "labs/analysis/review/report.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/store_gauges.h"
 #include "labs/analysis/review/runs/stretch.h"
 
 namespace review {
@@ -18,6 +19,7 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
+  std::optional<StoreGauges::Gauge> rising{};
   check::Lags lags{};
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.

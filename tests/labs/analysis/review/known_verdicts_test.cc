@@ -154,6 +154,13 @@ const KnownDesign kKnownDesigns[] = {
     {"idempotent-but-unchecked", "", "without any check"},
     {"sweep", "", ""},
     {"slots", "", ""},
+    {"async-replica-falls-behind", "load", "Replication lag"},
+    {"cold-connection-of-rare-call", "latency", "`pay`"},
+    {"tenants-counted-once", "load", "each disk"},
+    {"delete-before-put", "load", "each disk"},
+    {"quota-with-two-prices", "load", "used up"},
+    {"slow-third-shard", "survive", "cannot take the load"},
+    {"node-quota", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
