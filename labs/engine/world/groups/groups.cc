@@ -151,10 +151,6 @@ std::string key_of(const handlers::Action& action) {
   return action.arguments.empty() ? "{key}" : action.arguments[0];
 }
 
-std::string key_stem(const handlers::Action& action) {
-  return key_of(action).substr(0, key_of(action).find('{'));
-}
-
 MachineSpec machine_to_buy(const MachineSpec& machine) {
   if (machine.cores > 0) return machine;
   core::SettingValues kept = machine.changes();

@@ -50,7 +50,6 @@ void change_actions(Group& group, const std::function<void(handlers::Action&)>& 
 void change_actions(
     Group& group,
     const std::function<void(handlers::Action&, const std::string&, std::size_t)>& change);
-std::string key_of(const handlers::Action& action);    // With its placeholders.
-std::string key_stem(const handlers::Action& action);  // Up to the first of them.
+std::string key_of(const handlers::Action& action);  // With its placeholders.
 
 }  // namespace world
