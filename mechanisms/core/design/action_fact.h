@@ -17,9 +17,10 @@ struct ActionFact {
     published,
     undone,     // The handler has failed, and takes back what it did.
     read_back,  // An audit has read a key: see interfaces/audit.h.
-    // For these two, `action` is its position in the handler, counted from 1.
-    reached,    // An action with a condition, a fan-out or a fallback begins `count` times.
+    // For these three, `action` is its position in the handler, counted from 1.
+    reached,    // It begins `count` times. Only for the first action, and those that vary.
     fell_back,  // It has failed, and the handler goes on as if it had not.
+    stopped,    // Its step has failed or was declined, and the handler ends here.
   };
 
   Type type{};

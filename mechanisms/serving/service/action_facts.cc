@@ -43,7 +43,7 @@ std::string handler_of(const HandlerRun& run) {
 
 void report_step(core::Step& step, const HandlerRun& run) {
   for (const PlannedAction& action : run.current_step()) {
-    if (!action.source.varies()) continue;
+    if (action.number > 1 && !action.source.varies()) continue;
     core::ActionFact fact{
         .type = FactType::reached, .action = action.number, .handler = handler_of(run)};
     for (std::size_t i = 0; i < run.task_count(); ++i) fact.count += run.task(i).action == &action;
@@ -55,6 +55,13 @@ void report_fallback(core::Step& step, const HandlerRun& run, std::size_t task) 
   step.report_action({.type = FactType::fell_back,
                       .action = run.task(task).action->number,
                       .handler = handler_of(run)});
+}
+
+void report_end(core::Step& step, const HandlerRun& run) {
+  if (run.was_stopped_in_step())
+    step.report_action({.type = FactType::stopped,
+                        .action = run.current_step().back().number,
+                        .handler = handler_of(run)});
 }
 
 void report_call(core::Step& step, const HandlerRun& run, std::size_t task, const Request& call) {

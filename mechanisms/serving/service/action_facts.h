@@ -8,6 +8,7 @@ namespace serving {
 
 void report_step(core::Step& step, const HandlerRun& run);  // It has just begun.
 void report_fallback(core::Step& step, const HandlerRun& run, std::size_t task);
+void report_end(core::Step& step, const HandlerRun& run);
 void report_call(core::Step& step, const HandlerRun& run, std::size_t task, const Request& call);
 // Before the run gets the reply.
 void report_reply(core::Step& step, const HandlerRun& run, std::size_t task, const Reply& reply);

@@ -11,7 +11,10 @@ namespace serving {
 void Service::advance(Step& step, Ticket ticket) {
   HandlerRun& run = runs_.at(ticket).run;
   while (!run.is_waiting()) {
-    if (!run.has_next_step()) return finish_handler(step, ticket);
+    if (!run.has_next_step()) {
+      report_end(step, run);
+      return finish_handler(step, ticket);
+    }
     const std::vector<HandlerRun::Task>& tasks = run.begin_next_step();
     report_step(step, run);
     for (std::size_t i = 0; i < tasks.size(); ++i) begin_task(step, ticket, i, tasks[i]);
