@@ -40,7 +40,7 @@ struct LoadSettings {
 
 // How a trial makes a load generator send what it needs. What a kind cannot do stays empty.
 struct WorkloadControls {
-  std::string_view read_share{}, key_count{}, value_size{};  // The names of settings.
+  std::string_view read_share{}, key_count{}, user_count{}, value_size{};  // Names of settings.
   std::string_view weights{};  // The prefix of those that give each endpoint its share.
   std::string_view more_writes{}, no_more_writes{};  // Admin commands.
   // The rest are settings with their values: `think=10ms keys.count=2`.
@@ -64,6 +64,7 @@ struct WorkerSettings {
 struct DataSettings {
   std::string_view accounts{}, balance{};  // It opens the accounts a1, a2, .. by itself.
   std::string_view max_age{};              // Of the messages in a log; 0: it keeps them forever.
+  std::string_view snapshots{};            // How many full copies of its store an archive keeps.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.

@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kUsers{
     .workload =
         {.read_share = "mix.reads",
          .key_count = "keys.count",
+         .user_count = "users",
          .value_size = "value_bytes",
          .weights = "request.",
          .more_writes = "surge 100 put",
