@@ -45,8 +45,9 @@ class HealthCheck {
                       "Consecutive passed checks needed to mark a backend up."},
         core::Setting{"fall", "1", "1000", "checks",
                       "Consecutive failed checks needed to mark a backend down."},
-        core::Setting{"hold_down", "0", "1h", "",
-                      "Minimum time a backend stays down; doubles with each flap. 0: no minimum."},
+        core::as_penalty(core::Setting{
+            "hold_down", "0", "1h", "",
+            "Minimum time a backend stays down; doubles with each flap. 0: no minimum."}),
         core::Setting{"max_hold_down", "0", "24h", "", "Upper limit on the hold time."},
         core::Setting{"hold_down_reset", "1ms", "24h", "",
                       "The hold time resets after a backend stays up this long."}};

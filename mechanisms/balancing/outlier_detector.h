@@ -54,8 +54,9 @@ class OutlierDetector {
         core::Setting{"consecutive_failures", "0", "100000", "requests",
                       "Consecutive failures that eject a backend; 0: disabled."},
         core::Setting{"interval", "1ms", "1h", "", "How often success rates are compared."},
-        core::Setting{"base_ejection", "1ms", "24h", "",
-                      "Duration of the first ejection; the nth lasts n times as long."},
+        core::as_penalty(
+            core::Setting{"base_ejection", "1ms", "24h", "",
+                          "Duration of the first ejection; the nth lasts n times as long."}),
         core::Setting{"max_ejection", "1ms", "24h", "", "Maximum duration of an ejection."},
         core::Setting{"max_ejected", "0", "100", "percent",
                       "Maximum share of backends ejected at once. Envoy's default is 10."},

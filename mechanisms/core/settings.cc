@@ -29,7 +29,7 @@ SettingInfo make_setting_info(const SettingLocation& place, const void* settings
   info.unit = declared.unit;
   info.help = declared.help;
   info.wide_area = declared.wide_area;
-  info.is_period = declared.is_period;
+  info.late_effect = declared.late_effect;
   info.table = is_table(place);
   if (!info.table) info.initial = place.type->text(value_pointer(place, settings));
   info.choices = place.type->choices();

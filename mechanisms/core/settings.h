@@ -31,6 +31,7 @@
 // when the kind is listed.
 #pragma once
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <span>
 #include <string>
@@ -45,20 +46,35 @@
 
 namespace core {
 
+// What a setting does that a short run, or a run with one fault, may not show.
+enum class LateEffect : std::uint8_t {
+  none,
+  period,    // After this time, something expires or recurs.
+  deferral,  // Work is put off for this long.
+  penalty,   // After some failures, a target is avoided for this long.
+  chance,    // This share of the requests fails.
+  affinity,  // It ties a request to some nodes of a group, so the others cannot stand in.
+};
+
 struct Setting {
   std::string_view name;
   std::string_view low, high;  // The range in the setting's own text form; empty: no bound.
   std::string_view unit;  // "entries", "bytes", "/s"; empty for durations, switches and choices.
   std::string_view help;  // One line.
   std::string_view wide_area{};  // The default in a system that spans regions, if it differs.
-  bool is_period = false;
+  LateEffect late_effect{};
 };
 
-// Marks a time after which something expires or recurs. A shorter run cannot show its effect.
-constexpr Setting as_period(Setting setting) {
-  setting.is_period = true;
+template <LateEffect effect>
+constexpr Setting with_late_effect(Setting setting) {
+  setting.late_effect = effect;
   return setting;
 }
+inline constexpr auto as_period = with_late_effect<LateEffect::period>;
+inline constexpr auto as_deferral = with_late_effect<LateEffect::deferral>;
+inline constexpr auto as_penalty = with_late_effect<LateEffect::penalty>;
+inline constexpr auto as_chance = with_late_effect<LateEffect::chance>;
+inline constexpr auto as_affinity = with_late_effect<LateEffect::affinity>;
 
 template <class T>
 using SettingTable = std::map<std::string, T>;
@@ -74,7 +90,7 @@ struct SettingInfo {
   bool flaw = false;                 // A known bug to switch on, not a tuning knob.
   bool table = false;                // It stands for any setting `name.ENTRY`.
   std::string wide_area{};
-  bool is_period = false;
+  LateEffect late_effect{};
 };
 
 // The part that a setting belongs to: `call.retry` for `call.retry.base`; empty for a top-level

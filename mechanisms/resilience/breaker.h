@@ -80,8 +80,8 @@ class Breaker {
                       "Opens when this share of the window's calls was slow."},
         core::Setting{"slow_call", "0", "1h", "",
                       "Calls that take longer than this count as slow."},
-        core::Setting{"open_for", "1ms", "24h", "",
-                      "How long the breaker stays open, rejecting all calls."},
+        core::as_penalty(core::Setting{"open_for", "1ms", "24h", "",
+                                       "How long the breaker stays open, rejecting all calls."}),
         core::Setting{"half_open_calls", "1", "100000", "calls",
                       "Number of probe calls allowed while half open."},
         core::Setting{

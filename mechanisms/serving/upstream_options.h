@@ -122,12 +122,13 @@ struct ConnectionSettings {
                     "With table routing: read from the owner only, or also from replicas (in "
                     "turn, least busy or nearest). Replicas may "
                     "be stale."},
-      core::Setting{
+      core::as_affinity(core::Setting{
           "hash_by", "", "", "",
-          "What hash-based balancers hash on. nearby_key: the key, within the nearest region."},
-      core::Setting{"shuffle_shard", "0", "100", "nodes",
-                    "Shuffle sharding: each key or user has this many of the targets, and never "
-                    "uses the others. 0: all."},
+          "What hash-based balancers hash on. nearby_key: the key, within the nearest region."}),
+      core::as_affinity(core::Setting{
+          "shuffle_shard", "0", "100", "nodes",
+          "Shuffle sharding: each key or user has this many of the targets, and never "
+          "uses the others. 0: all."}),
       core::Setting{"health_checks", "", "", "", "Active health checks: targets are probed."},
       core::Setting{"outlier_detection", "", "", "",
                     "Passive health checks: targets that fail more than others are ejected."},

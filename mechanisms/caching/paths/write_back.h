@@ -48,8 +48,9 @@ struct WriteBackSettings {
   WriteBackFlaws flaws;
   FIELDS(WriteBackSettings, flush_after, flush_count, batch, dirty_limit, flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"flush_after", "0s", "1h", "",
-                    "How long a written value waits before it is flushed to the store."},
+      core::as_deferral(
+          core::Setting{"flush_after", "0s", "1h", "",
+                        "How long a written value waits before it is flushed to the store."}),
       core::Setting{"flush_count", "1", "1000000", "keys",
                     "Flush early when this many keys are waiting."},
       core::Setting{"batch", "1", "1000000", "keys", "Maximum keys per flush."},

@@ -78,9 +78,9 @@ struct LogSettings {
                         "A segment is deleted when its newest record is older; 0: never."}),
       core::Setting{"cleanup", "", "", "",
                     "Drop old segments, or compact them to the newest record of each key."},
-      core::Setting{
+      core::as_deferral(core::Setting{
           "clean_every", "1ms", "1h", "",
-          "How often it drops, compacts and checks segments, and saves its high watermark."},
+          "How often it drops, compacts and checks segments, and saves its high watermark."}),
       core::Setting{"max_message_bytes", "0", "16MiB", "bytes",
                     "A batch that contains a larger value is rejected as a whole; 0: no limit."}};
 };

@@ -58,8 +58,9 @@ struct Settings {
                     "An update waits for all updates that its origin had applied before it."},
       core::Setting{"ship", "", "", "",
                     "Send each change or each operation at once, or the whole state at each sync."},
-      core::Setting{"sync_every", "1ms", "1h", "",
-                    "How often a node offers its neighbors the updates that they lack."},
+      core::as_deferral(
+          core::Setting{"sync_every", "1ms", "1h", "",
+                        "How often a node offers its neighbors the updates that they lack."}),
       core::Setting{
           "log_bytes", "0", "8388608", "bytes",
           "Updates kept for nodes that lack them. One that is further behind gets the state."}};

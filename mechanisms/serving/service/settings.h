@@ -61,9 +61,11 @@ struct ServiceSettings {
       core::Setting{"on", "", "", "", "The steps of this handler, such as `work 3ms; db.get`."},
       core::Setting{"hold_workers", "", "", "",
                     "A worker blocks during upstream calls instead of taking another request."},
-      core::Setting{"errors", "0", "1", "", "Share of requests that fail, simulating a bug."},
-      core::Setting{"poison", "0", "1", "",
-                    "Share of values that it cannot process, on any node and at any attempt."},
+      core::as_chance(
+          core::Setting{"errors", "0", "1", "", "Share of requests that fail, simulating a bug."}),
+      core::as_chance(
+          core::Setting{"poison", "0", "1", "",
+                        "Share of values that it cannot process, on any node and at any attempt."}),
       core::Setting{"propagate_trace", "", "", "",
                     "Pass the trace context on to the groups that it calls."},
       core::Setting{"on_write", "", "", "",

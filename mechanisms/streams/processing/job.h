@@ -54,9 +54,9 @@ struct JobSettings {
       core::Setting{"sketch_size", "0", "4096", "cells",
                     "The width of the sketches that count keys over all windows. A change resets "
                     "them. 0: none."},
-      core::Setting{
+      core::as_deferral(core::Setting{
           "checkpoint_every", "0s", "1m", "",
-          "0s: no checkpoints. Results are published at once, and a rollback repeats them."},
+          "0s: no checkpoints. Results are published at once, and a rollback repeats them."}),
       core::Setting{"poll", "1ms", "100ms", "", "How often batches move through the job."},
       core::Setting{"timeout", "200ms", "1m", "",
                     "A worker that is silent for this long is replaced."},

@@ -129,8 +129,9 @@ struct Settings {
                     "and a transaction for a lock "
                     "before it looks for a deadlock across databases.",
                     "1s"},
-      core::Setting{"gc_interval", "1ms", "1h", "",
-                    "How often versions that are no longer readable are dropped."},
+      core::as_deferral(
+          core::Setting{"gc_interval", "1ms", "1h", "",
+                        "How often versions that are no longer readable are dropped."}),
       core::Setting{"accounts", "0", "100000", "accounts",
                     "A new database has the accounts a1, a2, .. up to this one."},
       core::Setting{"balance", "0", "1000000", "", "The initial balance of each account."}};

@@ -74,7 +74,7 @@ void drain_token_buckets(world::Group& group) {
 void shorten_long_ttls(world::Group& cache, core::Duration longest_run) {
   constexpr core::Duration kTtl = std::chrono::minutes(30);
   for (const core::SettingInfo& setting : cache.kind->settings)
-    if (core::Duration own{}; setting.is_period &&
+    if (core::Duration own{}; setting.late_effect == core::LateEffect::period &&
                               core::parse(setting_of(cache, setting.name), own) &&
                               own > std::max(longest_run, kTtl))
       change_settings(cache, {{setting.name, core::text(kTtl)}});

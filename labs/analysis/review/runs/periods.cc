@@ -21,7 +21,7 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
     // A subscriber that is so far behind is a miss anyway.
     const bool is_long_retention = setting.name == group.kind->descriptor.data.max_age &&
                                    duration_of(group, setting.name) > std::chrono::minutes(10);
-    if (setting.is_period && !is_unused && !is_long_retention)
+    if (setting.late_effect == core::LateEffect::period && !is_unused && !is_long_retention)
       periods.push_back({group.name, setting.name, duration_of(group, setting.name)});
   }
   for (const auto& [name, text] : group.settings)
