@@ -103,7 +103,9 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
   for (const std::string_view endless :
        std::array<std::string_view, 4>{"{id}", "{value}", "{token}", kNewNumber})
     if (mentions(pattern, endless)) return kCountless;
-  double variants = mentions(pattern, "{user}") ? std::max(1.0, number_of(origin, "users")) : 1;
+  double variants = mentions(pattern, "{user}")
+                        ? std::max(1.0, number_of(origin, controls_of(origin).user_count))
+                        : 1;
   const double keys =
       is_users(origin) ? number_of(origin, controls_of(origin).key_count) : clients::kMaxScanRows;
   for (const char* const like_key : {"{key}", "{item}", "{result}"})

@@ -200,8 +200,8 @@ double answer_bytes(const Design& design, const LoadResult& usual) {
 double copies_with_backups(const world::System& system, const world::Group& store) {
   double copies = store.copies();
   for (const world::Group& backup : system.groups)
-    copies +=
-        backup.kind->descriptor.archives_store && std::ranges::count(backup.to, store.name) > 0;
+    if (std::ranges::count(backup.to, store.name) > 0)
+      copies += number_of(backup, backup.kind->descriptor.data.snapshots);
   return copies;
 }
 

@@ -161,6 +161,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quota-with-two-prices", "load", "used up"},
     {"slow-third-shard", "survive", "cannot take the load"},
     {"node-quota", "", ""},
+    {"many-snapshots", "budget", "for storage"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
