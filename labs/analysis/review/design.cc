@@ -4,10 +4,12 @@
 #include <set>
 
 #include "labs/engine/catalog/labs.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/guide/markdown.h"
 #include "labs/guide/toml_parsing.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
+#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -122,6 +124,24 @@ Design with_system(const Design& design, const world::System& system) {
   changed.text = with_block(design.text, kSystemBlock, toml);
   changed.system = guide::parse_system_toml(toml, catalog::kind_resolver());
   return changed;
+}
+
+Design in_running_versions(const Design& design) {
+  world::System system = design.system;
+  bool has_changed = false;
+  for (world::Group& group : system.groups) {
+    const auto version = static_cast<std::uint32_t>(number_of(group, versions::kWantedSetting));
+    if (version <= 1) continue;
+    const std::string prefix = versions::setting_prefix(version);
+    core::SettingValues swapped{{versions::kWantedSetting, "1"}};
+    for (const auto& [name, value] : group.settings) {
+      if (!name.starts_with(prefix) || value.empty()) continue;
+      swapped.emplace_back(name, setting_of(group, name.substr(prefix.size())));
+      swapped.emplace_back(name.substr(prefix.size()), value);
+    }
+    has_changed |= change_settings(group, swapped);
+  }
+  return has_changed ? with_system(design, system) : design;
 }
 
 }  // namespace review

@@ -31,5 +31,7 @@ std::string with_block(std::string_view text, std::string_view block, std::strin
 std::string with_entries(std::string_view text, std::string_view block, const Entries& entries);
 
 Design with_system(const Design& design, const world::System& system);
+// In each service, the version that is to run changes places with version 1.
+Design in_running_versions(const Design& design);
 
 }  // namespace review

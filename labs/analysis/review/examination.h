@@ -10,10 +10,14 @@ class Examination {
  public:
   // `is_thorough`: it also measures what no verdict depends on, and shrinks the runs that it finds.
   Examination(Runner& runner, Design design, bool is_thorough = false)
-      : runner_(runner), design_(std::move(design)), is_thorough_(is_thorough) {}
+      : runner_(runner),
+        written_(std::move(design)),
+        design_(in_running_versions(written_)),
+        is_thorough_(is_thorough) {}
 
   Runner& runner() const { return runner_; }
   const Design& design() const { return design_; }
+  const Design& written_design() const { return written_; }  // A fix starts from this one.
   bool is_thorough() const { return is_thorough_; }
 
   const LoadResult& usual() { return required_loads().front(); }
@@ -39,7 +43,7 @@ class Examination {
   const std::vector<LoadResult>& required_loads();
 
   Runner& runner_;
-  Design design_;
+  Design written_, design_;
   bool is_thorough_;
   std::vector<LoadResult> loads_;
   std::optional<Baseline> baseline_;

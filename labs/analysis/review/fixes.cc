@@ -94,7 +94,7 @@ Changes followed_by(Changes changes, const Changes& more) {
 
 Attempt attempt(Examination& original, const Judgment& before, const Changes& changes) {
   Attempt result;
-  Design design = original.design();
+  Design design = original.written_design();
   for (const Change& change : changes) {
     const std::string title = apply_change(change, design);
     if (title.empty()) continue;
@@ -148,7 +148,7 @@ ReviewedFix review_fix(Examination& original, const Attempt& best, const std::ve
                              .is_enough = best.is_enough(),
                              .dollars = fixed.cost().total() - original.cost().total(),
                              .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
-                             .system = block_text(fixed.design().text, kSystemBlock),
+                             .system = block_text(fixed.written_design().text, kSystemBlock),
                              .run = verdict.run}};
   Fix& fix = result.fix;
   for (const Verdict& other : other_unmet(best)) {
@@ -185,7 +185,7 @@ double shrink_group(const world::System& system, world::Group& group, std::size_
 
 // Again and again, shrinks the group that is then least busy at the peak.
 world::System cheaper_system(Examination& original, std::size_t fewest) {
-  const Design& design = original.design();
+  const Design& design = original.written_design();
   const LoadResult& peak = original.peak();
   world::System system = design.system;
   std::map<std::string, double> busy;
@@ -229,7 +229,7 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
   Changes doubtful;
   for (int attempts = 0; attempts < kMaxAttempts;) {
     std::optional<std::pair<Attempt, Changes>> best;
-    const Design& design = (current.examination ? *current.examination : original).design();
+    const Design& design = (current.examination ? *current.examination : original).written_design();
     for (const Changes& step : next_steps(current.judgment.causes, design)) {
       ++attempts;
       Attempt next = attempt(original, current.judgment, followed_by(current.changes, step));
@@ -260,10 +260,11 @@ std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& 
   std::optional<Fix> fix;
   for (std::size_t fewest = 3; fewest >= 1 && !(fix && fix->is_enough); --fewest) try {
       const world::System system = cheaper_system(original, fewest);
-      const std::vector<std::string> titles = describe_savings(original.design().system, system);
+      const std::vector<std::string> titles =
+          describe_savings(original.written_design().system, system);
       if (titles.empty() || (fix && fix->changes == titles)) continue;
-      const auto smaller =
-          std::make_shared<Examination>(original.runner(), with_system(original.design(), system));
+      const auto smaller = std::make_shared<Examination>(
+          original.runner(), with_system(original.written_design(), system));
       const Attempt saving{.changes = {},
                            .titles = titles,
                            .examination = smaller,

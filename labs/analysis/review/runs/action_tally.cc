@@ -7,11 +7,15 @@ namespace review {
 
 std::map<ActionId, handlers::Action> varying_actions(world::System system) {
   std::map<ActionId, handlers::Action> actions;
-  for (world::Group& group : system.groups)
+  for (world::Group& group : system.groups) {
+    std::erase_if(group.settings, [](const auto& entry) {
+      return handlers::without_version(entry.first) != entry.first;
+    });
     change_actions(group, [&](const handlers::Action& action, const std::string& handler,
                               std::size_t position) {
       if (action.varies()) actions.emplace(ActionId{group.name, handler, position}, action);
     });
+  }
   return actions;
 }
 

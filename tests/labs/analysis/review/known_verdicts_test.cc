@@ -162,6 +162,7 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-third-shard", "survive", "cannot take the load"},
     {"node-quota", "", ""},
     {"many-snapshots", "budget", "for storage"},
+    {"leak-in-version-two", "load", "`memory`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
