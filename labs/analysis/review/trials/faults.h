@@ -1,27 +1,9 @@
-// What can go wrong in a system, and what its users then go through.
+// What the users of a system go through after a fault.
 #pragma once
+#include "labs/analysis/review/trials/fault_list.h"
 #include "labs/analysis/review/trials/load.h"
-#include "labs/analysis/trials/fault_schedule.h"
-#include "labs/engine/world/groups/groups.h"
 
 namespace review {
-
-struct Fault {
-  FaultType type{};
-  std::string target{}, title{};
-  Nodes victims{};
-  std::string command{}, repair{};
-  Nodes alike{};  // For one node: all of its group that have its role and region.
-};
-// One for each role in each group, for each group, or for each place.
-std::vector<Fault> faults_of(const world::World& world, FaultType type);
-// Also one for each other node that may hold other data, as far as its role does not tell, and for the
-// node that gets the most calls.
-std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
-                                   const outcome::Outcome& calm);
-Fault with_victim(const world::World& world, Fault fault, core::NodeId node);
-// The second strikes before the first is repaired. Both must be crashes.
-Fault overlap(const world::World& world, const Fault& first, const Fault& second);
 
 // The system under its usual load, from which every fault starts. An outage could pass between two rare
 // requests, so those are more frequent here, as far as that does no harm by itself.

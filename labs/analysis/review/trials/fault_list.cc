@@ -1,0 +1,226 @@
+#include "labs/analysis/review/trials/fault_list.h"
+
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+void add_node_faults(const world::World& world, const world::Group& group, FaultType type,
+                     std::vector<Fault>& faults) {
+  const check::NodeClasses classes = check::classes_in(world, group);
+  std::set<std::string> roles;
+  std::set<core::Region> regions;
+  for (const auto& [which, nodes] : classes) {
+    roles.insert(which.first);
+    regions.insert(which.second);
+  }
+  for (const auto& [which, nodes] : classes) {
+    const auto& [role, region] = which;
+    const std::string name =
+        wording::group(group.name) +
+        (regions.size() > 1 ? " in " + std::string(core::title_of(region)) : "");
+    const std::string who = roles.size() == 1 ? "A node of " + name
+                            : role == group.kind->leading_role
+                                ? "The " + role + " of " + name
+                                : "A node of " + name + " (" + role + ")";
+    const std::string victim = selector_of(world, {nodes.front()});
+    faults.push_back({.type = type,
+                      .target = group.name,
+                      .title = who + (type == FaultType::restart ? " restarts" : " dies"),
+                      .victims = {nodes.front()},
+                      .command = "crash " + victim,
+                      .repair = "restart " + victim,
+                      .alike = nodes});
+  }
+}
+
+Fault group_fault(const world::World& world, const world::Group& group, FaultType type) {
+  const Nodes nodes = nodes_of(world.system(), group.name);
+  const bool is_slow = type == FaultType::slow;
+  return {.type = type,
+          .target = group.name,
+          .title = wording::group(group.name) + (is_slow ? " is 100 ms slower" : " is cut off"),
+          .victims = nodes,
+          .command = is_slow ? "delay " + selector_of(world, nodes) + " 50ms"
+                             : check::cut_off_command(world, nodes),
+          .repair = is_slow ? "delay all off" : "heal"};
+}
+
+// By zone or by region. In a system without places, the only name is empty.
+std::map<std::string, Nodes> nodes_by_place(const world::World& world, const Nodes& nodes,
+                                            bool by_region) {
+  std::map<std::string, Nodes> places;
+  for (const core::NodeId node : nodes) {
+    core::Location place = world.locations().of(node);
+    if (by_region) place.zone = core::Zone::any;
+    places[world.locations().empty() ? "" : core::location_text(place)].push_back(node);
+  }
+  return places;
+}
+
+std::vector<Fault> place_faults(const world::World& world, FaultType type) {
+  const std::string noun = type == FaultType::region_lost ? "region" : "zone";
+  std::vector<Fault> faults;
+  for (const auto& [place, nodes] :
+       nodes_by_place(world, servers_of(world.system()), type == FaultType::region_lost)) {
+    const std::string who = place.empty() ? selector_of(world, nodes) : place;
+    faults.push_back(
+        {.type = type,
+         .target = place.empty() ? "the only " + noun : place,
+         .title = "The " + (place.empty() ? "only " + noun : noun + " " + place) + " is lost",
+         .victims = nodes,
+         .command = "crash " + who,
+         .repair = "restart " + who});
+  }
+  return faults;
+}
+
+// The victims are those that the users can no longer reach. Within one region, the users keep the last
+// node of each group and shard.
+std::vector<Fault> partition_faults(const world::World& world) {
+  const world::System& system = world.system();
+  const auto is_user = [&](core::NodeId node) { return is_users(group_of(system, node)); };
+  Nodes all, few;
+  for (const record::NodeInfo& node : world.nodes()) {
+    all.push_back(node.id);
+    const std::size_t from_end = nodes_of(system, node.group).back() - node.id;
+    if (is_user(node.id) || from_end % system.find(node.group)->shard_size() == 0)
+      few.push_back(node.id);
+  }
+  std::map<std::string, Nodes> sides = nodes_by_place(world, all, /*by_region=*/true);
+  if (sides.size() == 1) sides = {{"a minority", few}};
+  std::vector<Fault> faults;
+  for (const auto& [place, nodes] : sides) {
+    Nodes beyond;
+    std::ranges::set_difference(servers_of(system), nodes, std::back_inserter(beyond));
+    faults.push_back({.type = FaultType::partition,
+                      .target = place,
+                      .title = "A partition cuts off " + place,
+                      .victims = std::ranges::any_of(nodes, is_user) ? beyond : nodes,
+                      .command = check::cut_off_command(world, nodes),
+                      .repair = "heal"});
+  }
+  return faults;
+}
+
+// Callers balance over the nodes of a service, and a leader's followers all have the same data.
+bool nodes_differ(const world::Group& group) {
+  if (group.kind->calls_interfaces()) return is_cache(group);
+  return group.kind->leading_role.empty() ||
+         group.copies() < static_cast<double>(group.shard_size());
+}
+
+// The one with the most calls and the fullest one, if they are well ahead of the first.
+std::set<core::NodeId> hot_nodes(const world::World& world, const Nodes& nodes,
+                                 const outcome::Outcome& calm) {
+  const auto load_of = [&](core::NodeId node) {
+    const auto load =
+        std::ranges::find(calm.nodes, world.nodes()[node - 1].name, &outcome::NodeLoad::name);
+    return load == calm.nodes.end() ? outcome::NodeLoad{} : *load;
+  };
+  const auto calls = [&](core::NodeId node) {
+    return std::max(load_of(node).calls, load_of(node).answered);
+  };
+  const auto busy = [&](core::NodeId node) { return load_of(node).utilization.value_or(0); };
+  std::set<core::NodeId> hot;
+  if (const auto most = std::ranges::max(nodes, {}, calls);
+      calls(most) > calls(nodes[0]) * 6 / 5 + 20)
+    hot.insert(most);
+  if (const auto fullest = std::ranges::max(nodes, {}, busy); busy(fullest) > busy(nodes[0]) + 0.1)
+    hot.insert(fullest);
+  return hot;
+}
+
+std::vector<Fault> pair_faults(const world::World& world) {
+  const std::vector<Fault> singles = faults_of(world, FaultType::node_dies);
+  std::vector<Fault> pairs;
+  for (auto first = singles.begin(); first != singles.end(); ++first) {
+    // Neighbors share a shard, or the copies of a key.
+    for (std::size_t i = 1; i < std::min<std::size_t>(first->alike.size(), 4); ++i)
+      pairs.push_back(overlap(world, *first, with_victim(world, *first, first->alike[i])));
+    for (auto second = first + 1; second != singles.end(); ++second)
+      pairs.push_back(overlap(world, *first, *second));
+  }
+  return pairs;
+}
+
+void add_pair_in_shard(const world::World& world, const Fault& single, std::vector<Fault>& pairs) {
+  const Nodes nodes = nodes_of(world.system(), single.target);
+  const std::size_t size = world.system().find(single.target)->shard_size(),
+                    own = single.victims[0] - nodes[0];
+  const Fault pair = overlap(
+      world, single, with_victim(world, single, nodes[own / size * size + (own + 1) % size]));
+  if (size > 1 && std::ranges::count(pairs, pair.victims, &Fault::victims) == 0)
+    pairs.push_back(pair);
+}
+
+}  // namespace
+
+std::vector<Fault> faults_of(const world::World& world, FaultType type) {
+  if (type == FaultType::two_nodes_die) return pair_faults(world);
+  if (type == FaultType::partition) return partition_faults(world);
+  if (type == FaultType::zone_lost || type == FaultType::region_lost)
+    return place_faults(world, type);
+  std::vector<Fault> faults;
+  for (const world::Group& group : world.system().groups) {
+    if (is_users(group)) continue;
+    if (type == FaultType::slow || type == FaultType::cut_off)
+      faults.push_back(group_fault(world, group, type));
+    else add_node_faults(world, group, type, faults);
+  }
+  return faults;
+}
+
+std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
+                                   const outcome::Outcome& calm) {
+  constexpr std::size_t kMaxAlike = 12;
+  std::vector<Fault> faults;
+  for (const Fault& fault : faults_of(world, type)) {
+    faults.push_back(fault);
+    if (type != FaultType::node_dies && type != FaultType::restart) continue;
+    const world::Group& group = *world.system().find(fault.target);
+    const core::NodeId first = nodes_of(world.system(), group.name).front();
+    const auto shard_of = [&](core::NodeId node) { return (node - first) / group.shard_size(); };
+    const std::set<core::NodeId> hot = hot_nodes(world, fault.alike, calm);
+    for (const core::NodeId node : hot) faults.push_back(with_victim(world, fault, node));
+    for (std::size_t i = 1, added = 1; i < fault.alike.size() && added < kMaxAlike; ++i) {
+      // A shard with spares stands for the others. One without may just have none of the keys in use.
+      const std::size_t shard = shard_of(fault.alike[i]);
+      const bool differs = shard == 0
+                               ? nodes_differ(group)
+                               : group.shard_size() < 3 && shard != shard_of(fault.alike[i - 1]);
+      if (differs && !hot.contains(fault.alike[i]))
+        faults.push_back(with_victim(world, fault, fault.alike[i]));
+      added += differs;
+    }
+  }
+  if (type == FaultType::two_nodes_die)
+    for (const Fault& single : distinct_faults(world, FaultType::node_dies, calm))
+      add_pair_in_shard(world, single, faults);
+  return faults;
+}
+
+Fault with_victim(const world::World& world, Fault fault, core::NodeId node) {
+  fault.victims = {node};
+  fault.command = "crash " + selector_of(world, {node});
+  fault.repair = "restart " + selector_of(world, {node});
+  return fault;
+}
+
+Fault overlap(const world::World& world, const Fault& first, const Fault& second) {
+  Nodes victims;
+  std::ranges::set_union(first.victims, second.victims, std::back_inserter(victims));
+  std::string other = second.title;
+  other[0] = static_cast<char>(std::tolower(other[0]));
+  return {.type = FaultType::two_nodes_die,
+          .target = second.target,
+          .title = first.target == second.target
+                       ? "Two nodes of " + wording::group(first.target) + " die"
+                       : first.title + ", then " + other,
+          .victims = victims,
+          .command = "crash " + selector_of(world, victims),
+          .repair = "restart " + selector_of(world, victims),
+          .alike = second.alike};
+}
+
+}  // namespace review
