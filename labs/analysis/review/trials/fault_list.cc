@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/fault_list.h"
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -104,13 +105,28 @@ std::vector<Fault> partition_faults(const world::World& world) {
 }
 
 // Callers balance over the nodes of a service, and a leader's followers all have the same data.
-bool nodes_differ(const world::Group& group) {
+bool nodes_differ(const world::System& system, const world::Group& group) {
+  if (std::ranges::count(own_settings(system, core::LateEffect::affinity), &group,
+                         &OwnSetting::callee) > 0)
+    return true;
   if (group.kind->calls_interfaces()) return is_cache(group);
   return group.kind->leading_role.empty() ||
          group.copies() < static_cast<double>(group.shard_size());
 }
 
-// The one with the most calls and the fullest one, if they are well ahead of the first.
+// Those to which some group sends far more of its calls than to the first.
+std::set<core::NodeId> favorite_nodes(const Nodes& nodes, const outcome::Outcome& calm) {
+  std::set<core::NodeId> favorites;
+  for (const outcome::Connection& connection : calm.connections) {
+    std::map<core::NodeId, std::uint64_t> calls;
+    for (const outcome::Leg& leg : connection.legs) calls[leg.callee] += leg.calls;
+    const auto most = std::ranges::max(nodes, {}, [&](core::NodeId node) { return calls[node]; });
+    if (calls[most] > 4 * calls[nodes[0]] + 5) favorites.insert(most);
+  }
+  return favorites;
+}
+
+// Also the one with the most calls and the fullest one, if they are well ahead of the first.
 std::set<core::NodeId> hot_nodes(const world::World& world, const Nodes& nodes,
                                  const outcome::Outcome& calm) {
   const auto load_of = [&](core::NodeId node) {
@@ -122,7 +138,7 @@ std::set<core::NodeId> hot_nodes(const world::World& world, const Nodes& nodes,
     return std::max(load_of(node).calls, load_of(node).answered);
   };
   const auto busy = [&](core::NodeId node) { return load_of(node).utilization.value_or(0); };
-  std::set<core::NodeId> hot;
+  std::set<core::NodeId> hot = favorite_nodes(nodes, calm);
   if (const auto most = std::ranges::max(nodes, {}, calls);
       calls(most) > calls(nodes[0]) * 6 / 5 + 20)
     hot.insert(most);
@@ -187,7 +203,7 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
       // A shard with spares stands for the others. One without may just have none of the keys in use.
       const std::size_t shard = shard_of(fault.alike[i]);
       const bool differs = shard == 0
-                               ? nodes_differ(group)
+                               ? nodes_differ(world.system(), group)
                                : group.shard_size() < 3 && shard != shard_of(fault.alike[i - 1]);
       if (differs && !hot.contains(fault.alike[i]))
         faults.push_back(with_victim(world, fault, fault.alike[i]));

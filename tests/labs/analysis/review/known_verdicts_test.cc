@@ -163,6 +163,7 @@ const KnownDesign kKnownDesigns[] = {
     {"node-quota", "", ""},
     {"many-snapshots", "budget", "for storage"},
     {"leak-in-version-two", "load", "`memory`"},
+    {"caller-tied-to-one-node", "survive", "`refund`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

@@ -1,0 +1,56 @@
+#include "labs/analysis/review/runs/own_settings.h"
+
+#include <algorithm>
+
+namespace review {
+namespace {
+
+core::Duration upper_end(const core::SettingInfo& declared, const std::string& text) {
+  core::Span span;
+  if (declared.type == core::SettingInfo::Type::duration) core::parse(text, span.high);
+  if (declared.type == core::SettingInfo::Type::span) core::parse(text, span);
+  return span.high;
+}
+
+void find_declaration(const world::System& system, OwnSetting& setting) {
+  const auto look_in = [&](const std::vector<core::SettingInfo>& all, const std::string& name) {
+    const auto found = std::ranges::find(all, name, &core::SettingInfo::name);
+    if (found != all.end()) setting.declared = &*found;
+  };
+  look_in(setting.group->kind->settings, setting.name);
+  for (const world::Group& callee : system.groups) {
+    const std::string prefix = world::connection_prefix(callee.name);
+    if (!setting.name.starts_with(prefix)) continue;
+    setting.callee = &callee;
+    const std::string name = setting.name.substr(prefix.size());
+    if (callee.kind->library != nullptr) look_in(callee.kind->library->settings, name);
+    look_in(setting.group->kind->connection_settings, name);
+  }
+}
+
+}  // namespace
+
+core::Duration OwnSetting::time() const { return upper_end(*declared, value); }
+core::Duration OwnSetting::default_time() const { return upper_end(*declared, declared->initial); }
+
+std::vector<OwnSetting> own_settings(const world::System& system) {
+  std::vector<OwnSetting> settings;
+  for (const world::Group& group : system.groups)
+    for (const auto& entry : group.settings) {
+      OwnSetting setting{.group = &group, .name = entry.first, .value = entry.second};
+      find_declaration(system, setting);
+      if (setting.declared != nullptr && setting.value != setting.declared->initial &&
+          std::ranges::count(group.wide_area_defaults, entry) == 0)
+        settings.push_back(std::move(setting));
+    }
+  return settings;
+}
+
+std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffect effect) {
+  std::vector<OwnSetting> settings = own_settings(system);
+  std::erase_if(settings,
+                [&](const OwnSetting& setting) { return setting.declared->late_effect != effect; });
+  return settings;
+}
+
+}  // namespace review

@@ -1,0 +1,23 @@
+// The settings that a design has changed, of its groups and of their connections. Trials are long enough
+// for the defaults, so these are what can put an effect beyond their reach.
+#pragma once
+#include "labs/engine/world/system.h"
+
+namespace review {
+
+struct OwnSetting {
+  const world::Group* group = nullptr;
+  const world::Group* callee = nullptr;  // If it belongs to a connection.
+  const core::SettingInfo* declared = nullptr;
+  std::string name{}, value{};
+
+  std::string full_name() const { return group->name + "." + name; }
+  // Of a range, the upper end. 0 if it is no time.
+  core::Duration time() const;
+  core::Duration default_time() const;
+};
+
+std::vector<OwnSetting> own_settings(const world::System& system);
+std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffect effect);
+
+}  // namespace review
