@@ -1,9 +1,8 @@
 #include "labs/analysis/review/examination.h"
 
-#include "labs/analysis/review/trials/branches.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
-#include "labs/text/strings.h"
+#include "labs/analysis/review/trials/worst_case.h"
 
 namespace review {
 
@@ -56,15 +55,12 @@ const Causes& Examination::wrong_effects(core::Weakness hazard) {
   return wrong_effects_[hazard] = std::move(causes);
 }
 
-const Examination::WorstCase& Examination::worst_case() {
+const Examination::Variant& Examination::worst_case() {
   if (worst_case_) return *worst_case_;
-  const Branches unsettled = unsettled_branches(runner_, design_, usual().actions);
-  if (unsettled.empty()) return worst_case_.emplace(WorstCase{});
-  std::vector<std::string> steps;
-  for (const auto& [id, action] : unsettled) steps.push_back(describe_action(id, action));
+  const std::optional<WorstCase> worst = worst_case_of(runner_, design_, usual().actions);
   return worst_case_.emplace(
-      WorstCase{std::make_unique<Examination>(runner_, with_branches_taken(design_, unsettled)),
-                strings::join_list(steps)});
+      worst ? Variant{std::make_unique<Examination>(runner_, worst->design), worst->gap}
+            : Variant{});
 }
 
 Cost Examination::cost() {

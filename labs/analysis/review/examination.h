@@ -28,12 +28,12 @@ class Examination {
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
 
-  // The design without those conditions that may hold more often than in its trials: trials/branches.h.
-  struct WorstCase {
-    std::unique_ptr<Examination> examination{};  // Null if it has none.
-    std::string steps{};                         // In words.
+  // Of trials/worst_case.h.
+  struct Variant {
+    std::unique_ptr<Examination> examination{};  // Null if the design is its own worst case.
+    std::string gap{};
   };
-  const WorstCase& worst_case();
+  const Variant& worst_case();
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
@@ -50,7 +50,7 @@ class Examination {
   std::map<FaultType, std::vector<Trial>> trials_;
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
-  std::optional<WorstCase> worst_case_;
+  std::optional<Variant> worst_case_;
 };
 
 }  // namespace review

@@ -59,13 +59,10 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   return "";
 }
 
-std::string gap_in_branches(Examination& examination, Topic topic) {
-  const Examination::WorstCase& worst = examination.worst_case();
+std::string gap_in_worst_case(Examination& examination, Topic topic) {
+  const Examination::Variant& worst = examination.worst_case();
   if (!worst.examination) return "";
-  if (judge(*worst.examination, topic).verdict.status == Status::met) return "";
-  return "But short runs seldom or never reach " + worst.steps +
-         ". If that always runs, this is no longer met. Remove the condition to see why, or give "
-         "the case an endpoint of its own.";
+  return judge(*worst.examination, topic).verdict.status == Status::met ? "" : worst.gap;
 }
 
 }  // namespace
@@ -86,7 +83,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   }
   const std::string gap = gap_under_load(examination, topic);
-  return gap.empty() ? gap_in_branches(examination, topic) : gap;
+  return gap.empty() ? gap_in_worst_case(examination, topic) : gap;
 }
 
 }  // namespace review

@@ -164,6 +164,7 @@ const KnownDesign kKnownDesigns[] = {
     {"many-snapshots", "budget", "for storage"},
     {"leak-in-version-two", "load", "`memory`"},
     {"caller-tied-to-one-node", "survive", "`refund`"},
+    {"late-flush", "", "put off by `hot.flush_after`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

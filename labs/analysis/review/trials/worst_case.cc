@@ -1,8 +1,11 @@
-#include "labs/analysis/review/trials/branches.h"
+#include "labs/analysis/review/trials/worst_case.h"
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -27,7 +30,7 @@ ActionCounts counts_with_aged_keys(Runner& runner, const Design& design) {
   return experiment.action_counts().since(young);
 }
 
-}  // namespace
+using Branches = std::map<ActionId, handlers::Action>;
 
 Branches unsettled_branches(Runner& runner, const Design& design, const ActionCounts& measured) {
   using enum handlers::Placeholder;
@@ -50,8 +53,8 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   return unsettled;
 }
 
-Design with_branches_taken(const Design& design, const Branches& branches) {
-  world::System system = design.system;
+// Both return the gap, which is empty if they have changed nothing.
+std::string take_branches(const Branches& branches, world::System& system) {
   for (world::Group& group : system.groups)
     change_actions(group,
                    [&](handlers::Action& action, const std::string& handler, std::size_t position) {
@@ -59,7 +62,37 @@ Design with_branches_taken(const Design& design, const Branches& branches) {
                      action.above = action.up_to = std::nullopt;
                      action.when = action.unless = "";
                    });
-  return with_system(design, system);
+  std::vector<std::string> steps;
+  for (const auto& [id, action] : branches) steps.push_back(describe_action(id, action));
+  if (steps.empty()) return "";
+  return "But short runs seldom or never reach " + strings::join_list(steps) +
+         ". If that always runs, this is no longer met. Remove the condition to see why, or give "
+         "the case an endpoint of its own.";
+}
+
+std::string hasten_deferred_work(world::System& system) {
+  std::vector<std::string> names;
+  for (const OwnSetting& setting : own_settings(system, core::LateEffect::deferral)) {
+    if (setting.time() <= std::max<core::Duration>(setting.default_time(), std::chrono::seconds(1)))
+      continue;
+    change_settings(system.groups[setting.group - system.groups.data()],
+                    {{setting.name, setting.declared->initial}});
+    names.push_back(wording::group(setting.full_name()));
+  }
+  if (names.empty()) return "";
+  return "But short runs miss the work that is put off by " + strings::join_list(names) +
+         ". If that is done sooner, this is no longer met. Use the default to see why.";
+}
+
+}  // namespace
+
+std::optional<WorstCase> worst_case_of(Runner& runner, const Design& design,
+                                       const ActionCounts& measured) {
+  world::System system = design.system;
+  std::string gap = take_branches(unsettled_branches(runner, design, measured), system);
+  gap += " " + hasten_deferred_work(system);
+  if (strings::trim(gap).empty()) return std::nullopt;
+  return WorstCase{with_system(design, system), std::string(strings::trim(gap))};
 }
 
 }  // namespace review
