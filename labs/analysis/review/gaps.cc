@@ -1,5 +1,6 @@
 #include "labs/analysis/review/gaps.h"
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
@@ -12,6 +13,17 @@ std::string gap_in_time(const Period& period, const Assumptions& assumed) {
   return "But no run has outlasted " + wording::group(period.group + "." + period.setting) +
          ". Shorten it, or raise the assumption `longest_run` above " +
          wording::time(period.length) + ".";
+}
+
+// Being declined is no error, but then the run has not tried the work that comes after the check.
+std::string gap_in_reach(const LoadResult& load) {
+  constexpr double kHardly = 0.002;
+  for (const DataUse& use : trace_data(load.system, load.actions))
+    if (use.reach < kHardly && use.step.position > 0 && !load.failures.are_too_many())
+      return "But hardly any request gets as far as " + describe_action(use.step, use.action) +
+             ". Give the store initial data or the users more keys, so that requests pass the "
+             "check before it.";
+  return "";
 }
 
 std::string gap_under_load(Examination& examination, Topic topic) {
@@ -51,6 +63,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       !step.empty() && topic <= Topic::availability)
     return "But " + step +
            " often needs its fallback, even without a fault. Remove the `or` to see why.";
+  if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (!is_at_peak &&
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)

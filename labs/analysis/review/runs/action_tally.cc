@@ -29,6 +29,15 @@ void ActionCounts::add(const ActionId& id, const ActionCount& more, double sign)
   count.reached += sign * more.reached;
   count.begun += sign * more.begun;
   count.fell_back += sign * more.fell_back;
+  count.stopped += sign * more.stopped;
+}
+
+double ActionCounts::reach_of(const ActionId& id) const {
+  ActionId earlier{id.group, id.handler, 1};
+  const double runs = of(earlier).reached;
+  double stopped = 0;
+  for (; earlier.position < id.position; ++earlier.position) stopped += of(earlier).stopped;
+  return runs > 0 ? std::max(0.0, 1 - stopped / runs) : 1;
 }
 
 void ActionCounts::add(const ActionCounts& more) {
@@ -52,11 +61,12 @@ std::string failing_action(const world::System& system, const ActionCounts& coun
 std::optional<world::EffectCheck::Finding> ActionTally::after(const Step& step) {
   using Type = core::ActionFact::Type;
   for (const core::ActionFact& fact : step.effects.actions) {
-    if (fact.type != Type::reached && fact.type != Type::fell_back) continue;
-    counts_.add({step.group.name, fact.handler, fact.action},
-                fact.type == Type::reached
-                    ? ActionCount{.reached = 1, .begun = static_cast<double>(fact.count)}
-                    : ActionCount{.fell_back = 1});
+    const auto add = [&](const ActionCount& count) {
+      counts_.add({step.group.name, fact.handler, fact.action}, count);
+    };
+    if (fact.type == Type::reached) add({.reached = 1, .begun = static_cast<double>(fact.count)});
+    if (fact.type == Type::fell_back) add({.fell_back = 1});
+    if (fact.type == Type::stopped) add({.stopped = 1});
   }
   return std::nullopt;
 }

@@ -1,5 +1,5 @@
 // How often a run has taken those actions of handlers that vary: the ones with a condition, a fan-out
-// or a fallback. It is to a design what branch coverage is to a program.
+// or a fallback, and where handlers have stopped. It is to a design what branch coverage is to a program.
 #pragma once
 #include <map>
 
@@ -17,7 +17,7 @@ std::map<ActionId, handlers::Action> varying_actions(world::System system);
 std::string describe_action(const ActionId& id, const handlers::Action& action);
 
 struct ActionCount {
-  double reached = 0, begun = 0, fell_back = 0;
+  double reached = 0, begun = 0, fell_back = 0, stopped = 0;
 
   // Below 1 for a condition, and usually above for a fan-out.
   double frequency() const { return reached > 0 ? begun / reached : 0; }
@@ -28,6 +28,8 @@ class ActionCounts {
   ActionCount of(const ActionId& id) const {
     return counts_.contains(id) ? counts_.at(id) : ActionCount{};
   }
+  // The share of its handler's runs that have not stopped before it. 1 if there were none.
+  double reach_of(const ActionId& id) const;
   void add(const ActionId& id, const ActionCount& more, double sign = 1);
   void add(const ActionCounts& more);
   ActionCounts since(const ActionCounts& earlier) const;

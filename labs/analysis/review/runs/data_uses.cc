@@ -163,6 +163,8 @@ class DataTracer {
     for (const KeyOperation& operation : operations_of(action, callee, received)) {
       Flow own = before;
       own.rate *= frequency_of(action, own.step);
+      // A message comes again until its handler gets through.
+      if (own.timing == DataUse::Timing::awaited) own.reach *= measured_.reach_of(own.step);
       own.is_guarded |= action.is_conditional();
       own.store = callee;
       own.action = action;

@@ -17,7 +17,8 @@ struct DataUse {
   std::size_t request = 0;               // The same for all uses that one kind of request causes.
   Timing timing{};
   core::Duration period{};  // Of that timer.
-  double rate = 0;          // Per second.
+  double rate = 0;          // Per second, if no request stops earlier.
+  double reach = 1;         // The share of the requests that get this far.
   bool is_guarded =
       false;  // By a condition, a limit or a `create` of a shared key, here or earlier.
 

@@ -18,6 +18,15 @@ std::shared_ptr<const std::string> text_with_users_off(world::System system) {
   return std::make_shared<const std::string>(guide::format_system_toml(std::move(system)));
 }
 
+bool has_own_handlers(world::System system) {
+  bool has_any = false;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      has_any |= action.varies() || !action.is_work();
+    });
+  return has_any;
+}
+
 bool shows_detection(const core::Metric& metric) { return metric.shows_detection; }
 bool counts_jobs(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::finished_job;
@@ -60,7 +69,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
     if (is_active(group)) users_.push_back(group.name);
-  if (!varying_actions(system).empty()) world_.add_effect_check(ActionTally().clone());
+  if (has_own_handlers(system)) world_.add_effect_check(ActionTally().clone());
   add_own_listeners();
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }

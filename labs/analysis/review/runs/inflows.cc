@@ -75,6 +75,9 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   if (write.store == nullptr && write.service->shard_size() > 1 &&
       other.step.handler != write.step.handler && other.origin != write.service)
     return;
+  const double got_there = other.reach < write.reach && !write.action.undo && write.has_new_keys()
+                               ? 1 - write.reach + other.reach
+                               : 1;
   if (other.amount() < 0 && write.amount() > 0)
     inflow.rate += other.rate * other.amount() / write.amount();
   const bool can_be_reset =
@@ -92,7 +95,7 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
                                              (period > 0 ? 1 / period : sweep->rate);
   if (sweep != nullptr && rate >= inflow.rate)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, 1 / sweep->rate));
-  else if (write.has_new_keys()) inflow.rate -= rate;
+  else if (write.has_new_keys()) inflow.rate -= got_there * rate;
   else if (sweep != nullptr || variants_of(other.key, *other.origin) >= inflow.keys)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
 }
@@ -151,7 +154,7 @@ Inflows inflows_of(const DataUses& uses) {
   for (Inflow& inflow : inflows) {
     const double gross = inflow.rate;
     for (const DataUse& use : uses) subtract_clearing(uses, use, inflow);
-    if (inflow.rate < 0.001 * gross) inflow.rate = 0;
+    if (inflow.rate < 1e-6 * gross) inflow.rate = 0;
   }
   return inflows;
 }

@@ -165,6 +165,8 @@ const KnownDesign kKnownDesigns[] = {
     {"leak-in-version-two", "load", "`memory`"},
     {"caller-tied-to-one-node", "survive", "`refund`"},
     {"late-flush", "", "put off by `hot.flush_after`"},
+    {"failed-requests-skip-cleanup", "load", "`memory`"},
+    {"all-are-declined", "", "gets as far as"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
