@@ -85,6 +85,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   for (const BadRequirement& bad : design.unread)
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
       return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
+  if (!can_trace_all_data(design.system))
+    return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
+           "time.";
   // A cached value may be stale until it expires.
   if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
     return gap_in_time(horizon_of(design.system), design.assumptions);

@@ -88,6 +88,7 @@ class DataTracer {
     }
     return std::move(uses_);
   }
+  bool is_complete() const { return visits_left_ >= 0; }
 
  private:
   // A request on its way. Its function, key and value are those that the current group has received.
@@ -247,6 +248,13 @@ double DataUse::amount() const {
 
 DataUses trace_data(const world::System& system, const ActionCounts& measured) {
   return DataTracer(system, measured).run();
+}
+
+bool can_trace_all_data(const world::System& system) {
+  const ActionCounts none;
+  DataTracer tracer(system, none);
+  tracer.run();
+  return tracer.is_complete();
 }
 
 }  // namespace review

@@ -51,6 +51,8 @@ using DataUses = std::vector<DataUse>;
 // Only a run shows how often a condition holds and how wide a fan-out is. Without one, a step with a
 // condition has the rate 0.
 DataUses trace_data(const world::System& system, const ActionCounts& measured = {});
+// False if there are too many paths through the system, so that some of its uses are missing.
+bool can_trace_all_data(const world::System& system);
 
 bool can_be_same_key(const std::string& pattern, const std::string& other);
 inline bool mentions(std::string_view text, std::string_view placeholder) {

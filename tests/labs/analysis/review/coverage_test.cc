@@ -232,6 +232,15 @@ TEST(HiddenFlaw, GrowthIsWhatRunsLessWhatIsCleared) {
           {})));
 }
 
+TEST(HiddenFlaw, LiesBeyondThePathsThatAreFollowed) {
+  std::string groups = api("on.go = 's0.go when {key}=none'");
+  for (int i = 0; i < 11; ++i)
+    groups += "{ name = 's" + std::to_string(i) + "', kind = 'service', on.go = '" +
+              edited("s#.go; s#.go", "#", std::to_string(i + 1)) + "' }, ";
+  groups += "{ name = 's11', kind = 'service', on.go = 'work 1us' }";
+  EXPECT_TRUE(ends_as(Status::not_measured, "too many paths", small_design("", groups, {})));
+}
+
 TEST(HiddenFlaw, IsNotSeenWhereThereIsNone) {
   for (const std::string handlers :
        {"on.enter = 'db.add seats 1 limit 100000', on.leave = 'db.add seats -1'",
