@@ -1,5 +1,6 @@
 #include "labs/analysis/review/examination.h"
 
+#include "labs/analysis/review/trials/census.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/worst_case.h"
@@ -61,6 +62,14 @@ const Examination::Variant& Examination::worst_case() {
   return worst_case_.emplace(
       worst ? Variant{std::make_unique<Examination>(runner_, worst->design), worst->gap}
             : Variant{});
+}
+
+const std::string& Examination::late_doubt() {
+  if (late_doubt_) return *late_doubt_;
+  std::string doubt;
+  for (const auto trial : {gap_in_census})
+    if (doubt.empty() && usual().point.holds) doubt = trial(runner_, design_, usual());
+  return late_doubt_.emplace(std::move(doubt));
 }
 
 Cost Examination::cost() {

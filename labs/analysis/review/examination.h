@@ -27,6 +27,8 @@ class Examination {
   const AvailabilityResult& availability();
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
+  // What further runs say against a load that seems to hold. Empty: nothing.
+  const std::string& late_doubt();
 
   // Of trials/worst_case.h.
   struct Variant {
@@ -51,6 +53,7 @@ class Examination {
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<Variant> worst_case_;
+  std::optional<std::string> late_doubt_;
 };
 
 }  // namespace review

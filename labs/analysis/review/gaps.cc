@@ -69,7 +69,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "
            "Review them by themselves.";
-  return "";
+  return examination.late_doubt();
 }
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {

@@ -152,9 +152,9 @@ Inflows inflows_of(const DataUses& uses) {
     same->keys = std::max(same->keys, own.keys);
   }
   for (Inflow& inflow : inflows) {
-    const double gross = inflow.rate;
+    inflow.gross_rate = inflow.rate;
     for (const DataUse& use : uses) subtract_clearing(uses, use, inflow);
-    if (inflow.rate < 1e-6 * gross) inflow.rate = 0;
+    if (inflow.rate < 1e-6 * inflow.gross_rate) inflow.rate = 0;
   }
   return inflows;
 }

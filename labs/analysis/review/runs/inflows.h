@@ -13,6 +13,7 @@ inline constexpr double kCountless = std::numeric_limits<double>::infinity();
 struct Inflow {
   DataUse write;               // The first of them.
   double rate = 0, bytes = 0;  // Per second, and of each.
+  double gross_rate = 0;       // Before anything is cleared.
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
   double lifetime = kCountless;  // In seconds, until a step clears them all.

@@ -47,9 +47,7 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
   const bool is_disk = group.kind->has_local_store || is_log(group);
   const double total =
       bytes_per_node(group, inflows, is_log(group) ? age_limit(group).value_or(kWeek) : kWeek);
-  const double capacity = is_disk ? static_cast<double>(system.machine_of(group).disk) -
-                                        static_cast<double>(group.data_per_node())
-                                  : static_cast<double>(group.contract.memory_store_bytes);
+  const double capacity = free_bytes(system, group);
   if (capacity <= 0 || total <= capacity) return std::nullopt;
   return outgrown(group,
                   (is_disk ? "The new data on each disk of " : "The `memory` of each node of ") +
@@ -153,6 +151,13 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
 }
 
 }  // namespace
+
+double free_bytes(const world::System& system, const world::Group& group) {
+  if (!group.kind->has_local_store && !is_log(group))
+    return static_cast<double>(group.contract.memory_store_bytes);
+  return static_cast<double>(system.machine_of(group).disk) -
+         static_cast<double>(group.data_per_node());
+}
 
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);

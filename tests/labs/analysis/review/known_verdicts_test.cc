@@ -167,6 +167,7 @@ const KnownDesign kKnownDesigns[] = {
     {"late-flush", "", "put off by `hot.flush_after`"},
     {"failed-requests-skip-cleanup", "load", "`memory`"},
     {"all-are-declined", "", "gets as far as"},
+    {"all-new-keys-on-one-shard", "", "would be full after"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
