@@ -168,6 +168,9 @@ const KnownDesign kKnownDesigns[] = {
     {"failed-requests-skip-cleanup", "load", "`memory`"},
     {"all-are-declined", "", "gets as far as"},
     {"all-new-keys-on-one-shard", "", "would be full after"},
+    {"poison-blocks-a-partition", "", "backlog of `mail`"},
+    {"breaker-opens-by-chance", "", "less sensitive"},
+    {"rare-errors", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

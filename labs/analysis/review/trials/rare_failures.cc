@@ -1,0 +1,66 @@
+#include "labs/analysis/review/trials/rare_failures.h"
+
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+// Returns the names of those settings.
+std::vector<std::string> raise_small_chances(Experiment& experiment) {
+  constexpr double kSmall = 0.05, kNoticeable = 0.005;
+  std::vector<std::string> names;
+  for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
+    const double chance = number_of(*setting.group, setting.name);
+    if (chance <= 0 || chance >= kSmall) continue;
+    experiment.give("set " + setting.group->name + " " + setting.name + "=" +
+                    core::text(std::max(3 * chance, kNoticeable)));
+    names.push_back(wording::group(setting.full_name()));
+  }
+  return names;
+}
+
+// Empty if there is none.
+std::string lasting_harm(const LoadResult& load) {
+  if (load.queue.grows() && load.queue.subscription)
+    return "the backlog of " + wording::group(load.queue.subscription->subscriber) +
+           " grows. Let it give up on a message after some attempts.";
+  if (load.failures.requests.failed > 20 && load.failures.requests.failed_share() > 0.25)
+    return "there is a time when " + load.failures.clause() +
+           wording::because(load.failures.requests.reason) +
+           " Make breakers and ejections less sensitive.";
+  return "";
+}
+
+// Whether a breaker or an ejection lasts longer than it does by default.
+bool has_long_penalty(const world::System& system) {
+  return std::ranges::any_of(
+      own_settings(system, core::LateEffect::penalty),
+      [](const OwnSetting& setting) { return setting.time() > setting.default_time(); });
+}
+
+}  // namespace
+
+std::string gap_in_rare_failures(Runner& runner, const Design& design, const LoadResult& usual) {
+  constexpr double kRequestsInWindow = 2000;
+  const int windows = has_long_penalty(usual.system)                                 ? 100
+                      : own_settings(usual.system, core::LateEffect::chance).empty() ? 0
+                                                                                     : 15;
+  if (windows == 0) return "";
+  Experiment experiment(runner, design, design.requirements.load);
+  warm_up(experiment, design);
+  const std::vector<std::string> raised = raise_small_chances(experiment);
+  const core::Duration length =
+      from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));
+  for (int i = 0; i < windows; ++i)
+    if (const std::string harm = lasting_harm(measure_window(experiment, design, length));
+        !harm.empty())
+      return (raised.empty() ? "But in a longer run, "
+                             : "But a rare failure may do lasting harm. With a higher " +
+                                   strings::join_list(raised) + ", ") +
+             harm;
+  return "";
+}
+
+}  // namespace review

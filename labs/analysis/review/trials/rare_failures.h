@@ -1,0 +1,11 @@
+// A failure in ten thousand does no harm by itself, and a trial may not even have one. But it can block a
+// partition, or open a breaker for minutes. So such failures are made more frequent, to see what follows.
+#pragma once
+#include "labs/analysis/review/trials/load.h"
+
+namespace review {
+
+// What they can set off, and what to do. Empty if they stay harmless.
+std::string gap_in_rare_failures(Runner& runner, const Design& design, const LoadResult& usual);
+
+}  // namespace review
