@@ -1,5 +1,6 @@
 #include "labs/analysis/review/runs/periods.h"
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
@@ -95,6 +96,22 @@ core::Duration longest_deadline(const world::System& system) {
   core::Duration longest{};
   for (const world::Group& group : system.groups)
     longest = std::max(longest, duration_of(group, group.kind->descriptor.load.deadline));
+  return longest;
+}
+
+core::Duration longest_patience(const world::System& system) {
+  core::Duration longest{};
+  for (const OwnSetting& setting : own_settings(system)) {
+    const bool is_of_protocol =
+        setting.callee != nullptr
+            ? setting.callee->contract.offer.is_lock() || setting.callee->contract.offer.is_topic()
+            : !is_cache(*setting.group) && !is_users(*setting.group);
+    if (is_of_protocol &&
+        (setting.time() > setting.default_time() ||
+         setting.default_time() > std::chrono::seconds(2)) &&
+        setting.time() <= std::chrono::minutes(10))
+      longest = std::max(longest, setting.time());
+  }
   return longest;
 }
 

@@ -5,6 +5,7 @@
 #include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
 #include "labs/text/strings.h"
 
@@ -30,6 +31,19 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                    rng);
 }
 
+constexpr char kResumeUsers[] = "load on";
+
+// The faults that are in force early in the first one last that much longer. The users sit out that
+// time, which keeps the history short.
+void add_lull(Episodes& episodes, core::Duration length) {
+  const core::Duration at = (3 * episodes.front().begins + episodes.front().ends) / 4;
+  for (check::Episode& episode : episodes)
+    for (core::Duration* const time : {&episode.begins, &episode.ends})
+      if (*time > at) *time += length;
+  episodes.insert(episodes.begin() + 1,
+                  {at, at + length, {"load off", kResumeUsers, wording::time(length) + " passed"}});
+}
+
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   Experiment start(runner, search.system(seed), seed);
   // The first runs each meet a timer.
@@ -46,6 +60,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     return found;
   };
   Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
+  if (const core::Duration patience = longest_patience(start.system());
+      patience > search_length(start.system()) / 5 && !episodes.empty() && seed % 3 != 0)
+    add_lull(episodes, patience * 3 / 2);
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
   Finding result = judge(episodes);
@@ -72,13 +89,17 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
 }
 
 void play(Experiment& experiment, const Episodes& episodes) {
-  check::Timetable script{{search_length(experiment.system()), "load off"}};
+  core::Duration length = search_length(experiment.system());
+  for (const auto& [begins, ends, fault] : episodes)
+    if (fault.undo == kResumeUsers) length += ends - begins;
+  check::Timetable script{{length, "load off"}};
   check::add_episodes(script, episodes);
   const core::Time start = experiment.now();
   experiment.start_users();
   for (const auto& [at, command] : script) {
     experiment.run_for(start + at - experiment.now());
-    experiment.give(command);
+    if (command == kResumeUsers) experiment.start_users();
+    else experiment.give(command);
   }
 }
 

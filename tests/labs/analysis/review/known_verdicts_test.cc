@@ -171,6 +171,7 @@ const KnownDesign kKnownDesigns[] = {
     {"poison-blocks-a-partition", "", "backlog of `mail`"},
     {"breaker-opens-by-chance", "", "less sensitive"},
     {"rare-errors", "", ""},
+    {"pause-outlasts-a-long-session", "consistency", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
