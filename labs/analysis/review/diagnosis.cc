@@ -276,7 +276,7 @@ Cause diagnose_staleness(const world::System& system, const Finding& search) {
 
 std::string describe_harm(const Impact& impact) {
   if (impact.recovery && !impact.stopped_job.empty())
-    return "the timer of " + wording::group(impact.stopped_job) + " gets nothing done";
+    return "the timer of " + wording::group(impact.stopped_job) + " keeps failing";
   if (impact.recovery && impact.backlog)
     return "the backlog of " + wording::group(impact.backlog->subscriber) + " grows";
   const Failures failures = worst_failures(impact.outcome);

@@ -157,6 +157,20 @@ void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time b
   impact.onset = onset - began;
 }
 
+// It is watched for several more periods, but only if some call of its group has failed.
+bool fails_often(Experiment& experiment, const Period& job, core::Time since) {
+  const core::Time from = experiment.now();
+  const auto has_failed = [&](const outcome::Connection& calls) {
+    return calls.caller == job.group && calls.failed > 0;
+  };
+  if (job.length > 10min ||
+      std::ranges::none_of(experiment.account().between(since, from).connections, has_failed))
+    return false;
+  slow_down_for(experiment, 9 * job.length);
+  experiment.run_for(9 * job.length);
+  return experiment.finished_share(job, from) < 0.8;
+}
+
 // The run that meets the fault may fail, and a lock may take a while to pass on.
 void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time began,
                 Impact& impact) {
@@ -166,7 +180,7 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
     const core::Time due = began + 3 * baseline.patience + job.length + 4 * work;
     if (!has_run()) slow_down_for(experiment, due - began);
     while (!has_run() && experiment.now() < due) experiment.run_for(1s);
-    if (!has_run()) impact.stopped_job = job.group;
+    if (!has_run() || fails_often(experiment, job, began)) impact.stopped_job = job.group;
   }
 }
 

@@ -172,6 +172,7 @@ const KnownDesign kKnownDesigns[] = {
     {"breaker-opens-by-chance", "", "less sensitive"},
     {"rare-errors", "", ""},
     {"pause-outlasts-a-long-session", "consistency", ""},
+    {"timer-fails-every-other-time", "survive", "timer of `cron`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
