@@ -3,6 +3,7 @@
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/outcome/outcome.h"
 #include "labs/engine/world/effects/effect_check.h"
+#include "labs/engine/world/effects/hazard_checks.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 
@@ -68,9 +69,14 @@ std::vector<InvariantRow> rows_of_effects(const RunView& view) {
                                     : "No stored value has passed this bound."));
     if (rule.type == world::Rule::Type::max_lag) judge_freshness(view, rule, rows.back());
   }
-  for (const core::Weakness hazard : hazards_of(view.lab.system))
+  for (const core::Weakness hazard : hazards_of(view.lab.system)) {
+    const bool is_early = view.at < core::kStart + world::kGracePeriod;
     rows.push_back(row_of_check(core::text(hazard), strings::capitalize(core::text(hazard)) + "s",
-                                "None has been found. It takes three seconds to be sure of one."));
+                                is_early
+                                    ? "Not known yet. It takes three seconds to be sure of one."
+                                    : "None has been found, up to three seconds ago."));
+    if (is_early) rows.back().state = InvariantRow::State::not_judged;
+  }
   return rows;
 }
 

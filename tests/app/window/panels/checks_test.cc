@@ -294,6 +294,8 @@ group = [
     return titles;
   };
   EXPECT_EQ(broken_at(core::kStart + milliseconds(10)).size(), 0u);
+  EXPECT_EQ(invariant_rows(scene.view())[2].state, InvariantRow::State::not_judged)
+      << "too early to tell";
   EXPECT_EQ(broken_at(world.now()),
             (std::vector<std::string>{"Rule: sold* is at most 10",
                                       "Rule: mail is at most 1 s behind", "Lost updates"}));
