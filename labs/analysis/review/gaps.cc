@@ -26,6 +26,15 @@ std::string gap_in_reach(const LoadResult& load) {
   return "";
 }
 
+// What is not run is not billed.
+std::string gap_in_cost(const Design& design, const LoadResult& usual) {
+  const std::vector<Period> timers = timers_of(usual.system);
+  std::string gap = timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
+  if (gap.empty()) gap = gap_in_reach(usual);
+  if (gap.empty() && diagnose_growth(design, usual).empty()) gap = gap_in_growth(design, usual);
+  return gap;
+}
+
 std::string gap_under_load(Examination& examination, Topic topic) {
   const Design& design = examination.design();
   const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
@@ -41,10 +50,11 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
     return "But the users send " + wording::percent(share) +
            " writes. Set the rate of each group of users, and leave the share out of the load.";
-  if (topic == Topic::budget)
-    return load.outcome.all.failed_share() < 0.1
-               ? ""
-               : "But failed requests cause less traffic. Make it hold the load first.";
+  if (topic == Topic::budget && load.outcome.all.failed_share() >= 0.1)
+    return "But failed requests cause less traffic. Make it hold the load first.";
+  if (topic == Topic::budget) return gap_in_cost(design, load);
+  if (topic == Topic::latency && !(load.point.holds && examination.usual().point.holds))
+    return "But that may not last, since it does not hold the load. Fix that first.";
   if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
     return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
   if (!diagnose_data(design).empty())

@@ -150,6 +150,7 @@ class DataTracer {
       own.rate *= call.share;
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
         own.function = Function::send;
+      if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function != Function::call) uses_.push_back(own);
       make_call(call, own, flow);
     }

@@ -173,6 +173,9 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-errors", "", ""},
     {"pause-outlasts-a-long-session", "consistency", ""},
     {"timer-fails-every-other-time", "survive", "timer of `cron`"},
+    {"full-queue-stops-publishers", "load", "may not last"},
+    {"fan-out-not-billed", "", "for traffic. But a step fans out"},
+    {"regional-keys-find-nothing", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
