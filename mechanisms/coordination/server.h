@@ -13,6 +13,7 @@
 #include "mechanisms/coordination/insides.h"
 #include "mechanisms/coordination/metrics.h"
 #include "mechanisms/coordination/service.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/parts.h"
 
 namespace coordination {
@@ -54,6 +55,9 @@ class Server {
     ServiceSettings service;
     FIELDS(Settings, agreement, service)
     static constexpr std::array<core::Setting, 0> kDeclared{};
+    core::Contract contract(const core::GroupContext& group) const {
+      return {.offer = group.declared, .memory_store_bytes = service.quota};
+    }
   };
   using Insides = coordination::Insides;
   using Invariants = coordination::Invariants;

@@ -19,7 +19,10 @@ void add_week_of_rows(const Inflows& inflows, const world::System& system, world
       bytes += inflow.bytes_after(kWeek);
   if (bytes < 1e9) return;
   store.data += static_cast<std::uint64_t>(std::min(bytes, 1e17));
-  if (store.data_per_node() > system.machine_of(store).disk / 10 * 9) store.data = initial;
+  const std::uint64_t disk = system.machine_of(store).disk;
+  if (store.data_per_node() > disk) store.data = initial;
+  else if (store.data_per_node() > disk / 10 * 9)
+    store.data = std::max(initial, store.data / 10 * 9);
 }
 
 bool is_large_and_read(const DataUses& uses, const DataUse& write) {

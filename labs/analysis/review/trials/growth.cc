@@ -8,13 +8,21 @@
 namespace review {
 namespace {
 
+double snapshots_of(const world::Group& store, const world::Group& backup) {
+  return std::ranges::count(backup.to, store.name) > 0
+             ? number_of(backup, backup.kind->descriptor.data.snapshots)
+             : 0;
+}
+
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
   double bytes = 0;
   for (Inflow inflow : inflows) {
-    if (inflow.write.store == &group && group.contract.memory_store_bytes == 0)
+    if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += inflow.bytes_after(length) * group.copies() / nodes;
+    if (inflow.write.store != nullptr)
+      bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
     if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
     inflow.rate /= nodes;
     inflow.keys /= static_cast<double>(group.cluster_count());
@@ -25,6 +33,11 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
 
 // A log keeps what has been processed, and a queue does not.
 bool is_log(const world::Group& group) { return !group.kind->descriptor.data.max_age.empty(); }
+
+bool keeps_data_on_disk(const world::Group& group) {
+  return group.contract.memory_store_bytes == 0 &&
+         (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
+}
 
 std::optional<double> age_limit(const world::Group& log) {
   core::Duration age{};
@@ -44,7 +57,7 @@ Cause outgrown(const world::Group& group, const std::string& what, double capaci
 
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
                                const Inflows& inflows) {
-  const bool is_disk = group.kind->has_local_store || is_log(group);
+  const bool is_disk = keeps_data_on_disk(group);
   const double total =
       bytes_per_node(group, inflows, is_log(group) ? age_limit(group).value_or(kWeek) : kWeek);
   const double capacity = free_bytes(system, group);
@@ -153,8 +166,7 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
 }  // namespace
 
 double free_bytes(const world::System& system, const world::Group& group) {
-  if (!group.kind->has_local_store && !is_log(group))
-    return static_cast<double>(group.contract.memory_store_bytes);
+  if (!keeps_data_on_disk(group)) return static_cast<double>(group.contract.memory_store_bytes);
   return static_cast<double>(system.machine_of(group).disk) -
          static_cast<double>(group.data_per_node());
 }
@@ -204,9 +216,7 @@ double answer_bytes(const Design& design, const LoadResult& usual) {
 
 double copies_with_backups(const world::System& system, const world::Group& store) {
   double copies = store.copies();
-  for (const world::Group& backup : system.groups)
-    if (std::ranges::count(backup.to, store.name) > 0)
-      copies += number_of(backup, backup.kind->descriptor.data.snapshots);
+  for (const world::Group& backup : system.groups) copies += snapshots_of(store, backup);
   return copies;
 }
 

@@ -176,6 +176,8 @@ const KnownDesign kKnownDesigns[] = {
     {"full-queue-stops-publishers", "load", "may not last"},
     {"fan-out-not-billed", "", "for traffic. But a step fans out"},
     {"regional-keys-find-nothing", "budget", "for traffic"},
+    {"backup-disk-fills", "load", "disk of `bak`"},
+    {"coordination-quota", "load", "all that fits"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
