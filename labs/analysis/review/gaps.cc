@@ -61,6 +61,10 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But that was with disks of any size. Make the data fit first.";
   if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())
     return gap;
+  if (const Period quota = quota_period(load.system); !time_for_quotas(load.system, required))
+    return "But no run has kept up the load for all of " +
+           wording::group(quota.group + "." + quota.setting) +
+           ". Try a shorter period, and lower its limit in proportion.";
   for (const Period& timer : timers_of(load.system))
     if ((topic == Topic::load || topic == Topic::survival) &&
         std::ranges::count(load.jobs, timer) == 0)
@@ -79,7 +83,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "
            "Review them by themselves.";
-  return examination.late_doubt();
+  return "";
 }
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
@@ -108,8 +112,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     const std::vector<Period> timers = timers_of(design.system);
     return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   }
-  const std::string gap = gap_under_load(examination, topic);
-  return gap.empty() ? gap_in_worst_case(examination, topic) : gap;
+  std::string gap = gap_under_load(examination, topic);
+  if (gap.empty()) gap = gap_in_worst_case(examination, topic);
+  return gap.empty() && topic != Topic::budget ? examination.late_doubt() : gap;
 }
 
 }  // namespace review

@@ -48,7 +48,8 @@ struct HostSettings {
                     "Letters go to the actors a1, a2, .. up to this one."},
       core::Setting{"rate", "0", "10000", "/s", "Letters that each host sends to random actors."},
       core::Setting{"hot", "0", "1", "", "Share of letters that go to a1 instead."},
-      core::Setting{"poison", "0", "1", "", "Share of letters that crash their actor."},
+      core::as_chance(
+          core::Setting{"poison", "0", "1", "", "Share of letters that crash their actor."}),
       core::Setting{"work", "0", "1m", "", "How long an actor takes for a letter."},
       core::Setting{"threads", "1", "256", "threads", "How many actors a host can run at once."},
       core::Setting{"mailbox", "1", "10000", "letters",

@@ -25,6 +25,13 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
     if (setting.late_effect == core::LateEffect::period && !is_unused && !is_long_retention)
       periods.push_back({group.name, setting.name, duration_of(group, setting.name)});
   }
+  // Any other long time that a design has set may hold something back too.
+  const world::System alone{.groups = {group}};
+  for (const OwnSetting& own : own_settings(alone, core::LateEffect::none))
+    if (!is_users(group) &&
+        own.time() > std::max<core::Duration>(own.default_time(), std::chrono::seconds(10)) &&
+        own.time() <= std::chrono::hours(1))
+      periods.push_back({group.name, own.name, own.time()});
   for (const auto& [name, text] : group.settings)
     if (routes::Route route;
         name.starts_with(routes::kSettingPrefix) && parse_route(text, route).empty())
@@ -81,10 +88,15 @@ double requests_to_meet_stalls(world::System system) {
     for (int i = 0; i < kDraws; ++i) stalls += time.draw(rng) > stall;
     if (stalls > 0) requests = std::max(requests, kDraws * std::min(2.0, 10 / stalls));
   };
+  const auto add_text = [&](const std::string& text) {
+    if (core::Distribution time; core::parse(text, time)) add(time);
+  };
+  add_text(system.link.distribution);
+  for (const OwnSetting& own : own_settings(system))
+    if (own.declared->type == core::SettingInfo::Type::distribution) add_text(own.value);
   for (world::Group& group : system.groups) {
-    if (core::Distribution own;
-        core::parse(setting_of(group, group.kind->descriptor.workers.time), own))
-      add(own);
+    add(system.machine_of(group).sync);
+    add(system.machine_of(group).page_read);
     change_actions(group, [&](const handlers::Action& action) {
       if (action.is_work()) add(action.work_time());
     });
@@ -112,6 +124,15 @@ core::Duration longest_patience(const world::System& system) {
         setting.time() <= std::chrono::minutes(10))
       longest = std::max(longest, setting.time());
   }
+  return longest;
+}
+
+Period quota_period(const world::System& system) {
+  Period longest;
+  for (const OwnSetting& own : own_settings(system, core::LateEffect::period))
+    if (own.group->kind->works && !is_cache(*own.group) && own.callee == nullptr &&
+        own.time() > longest.length)
+      longest = {own.group->name, own.name, own.time()};
   return longest;
 }
 

@@ -16,6 +16,9 @@ std::vector<Period> timers_of(const world::System& system);
 // By then every timer has run, and every TTL, lease and credential has expired once. It is named after
 // the setting that adds most to it.
 Period horizon_of(const world::System& system);
+// The longest period that is set for a node with workers, such as that of a rate limit. A light load
+// would not use it up.
+Period quota_period(const world::System& system);
 // The longest mean time that one step of a request or a message is meant to take.
 core::Duration longest_work(world::System system);
 // A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.

@@ -109,7 +109,9 @@ std::optional<outcome::Subscription> starved_subscription(const LoadResult& load
 // Subscribers get as long as the users to find out what has happened.
 void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
                     Impact& impact) {
-  LoadResult load = measure_until_stable(experiment, baseline.design, kBriefEffort);
+  Effort effort = kBriefEffort;
+  effort.shortest = time_for_quotas(experiment.system(), experiment.rate()).value_or(0s);
+  LoadResult load = measure_until_stable(experiment, baseline.design, effort);
   const auto starved = [&] { return starved_subscription(load, baseline.calm.outcome); };
   if ((!load.point.holds || starved()) && load.outcome.from < began + baseline.patience) {
     experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));

@@ -310,6 +310,12 @@ void LoadResult::set_tail(const LoadResult& other) {
   point.run = other.point.run;
 }
 
+std::optional<core::Duration> time_for_quotas(const world::System& system, double rate) {
+  const core::Duration length = 2 * quota_period(system).length;
+  return length <= 10s || rate * seconds(length) <= 10 * kAffordableRequests ? std::optional(length)
+                                                                             : std::nullopt;
+}
+
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
   const core::Time from = experiment.now(), until = from + length;
   const Usage before = experiment.usage();
@@ -458,9 +464,10 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
       {.requests = requests_for(design, 20),
        .events = 4'000'000,
        .is_precise = design.requirements.latency.has_value(),
-       .shortest =
-           std::min(from_seconds(requests_to_meet_stalls(design.system) / experiment.rate()),
-                    design.assumptions.longest_run)});
+       .shortest = std::min(
+           std::max(from_seconds(requests_to_meet_stalls(design.system) / experiment.rate()),
+                    time_for_quotas(design.system, rate).value_or(0s)),
+           design.assumptions.longest_run)});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const double hottest = hottest_key_share(experiment);
   if (all.point.holds && design.requirements.budget)

@@ -44,6 +44,9 @@ struct Effort {
 };
 inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};
 
+// Long enough to use up any quota at that rate. Nullopt if that takes too many requests.
+std::optional<core::Duration> time_for_quotas(const world::System& system, double rate);
+
 // Runs for that long, and then waits for the answers.
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length);
 LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);

@@ -178,6 +178,11 @@ const KnownDesign kKnownDesigns[] = {
     {"regional-keys-find-nothing", "budget", "for traffic"},
     {"backup-disk-fills", "load", "disk of `bak`"},
     {"coordination-quota", "load", "all that fits"},
+    {"hourly-limit-per-user", "", "`api.limit.period`"},
+    {"disk-stalls", "load latency", "fail"},
+    {"supervisor-gives-up", "", "lasting harm"},
+    {"quota-of-the-survivor", "survive", "`api`"},
+    {"connections-outlive-certificates", "survive", "`authority`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
