@@ -199,7 +199,7 @@ Cause diagnose_overload(const LoadResult& load) {
   if (load.rising)
     return {.weakness = {Type::bottleneck, load.rising->group,
                          at + wording::group(load.rising->group) +
-                             " falls ever further behind: see its plot \"" + load.rising->title +
+                             " falls ever further behind: see its plot \"" + load.rising->name +
                              "\".",
                          run}};
   if (!load.over_limit.empty())

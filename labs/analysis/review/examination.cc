@@ -1,9 +1,9 @@
 #include "labs/analysis/review/examination.h"
 
-#include "labs/analysis/review/trials/census.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/soak.h"
 #include "labs/analysis/review/trials/worst_case.h"
 
 namespace review {
@@ -68,8 +68,8 @@ const Examination::Variant& Examination::worst_case() {
 const std::string& Examination::late_doubt() {
   if (late_doubt_) return *late_doubt_;
   std::string doubt;
-  for (const auto trial : {gap_in_census, gap_in_rare_failures})
-    if (doubt.empty() && usual().point.holds) doubt = trial(runner_, design_, usual());
+  for (const auto trial : {gap_in_soak, gap_in_rare_failures})
+    if (doubt.empty() && usual().point.holds) doubt = trial(design_, usual());
   return late_doubt_.emplace(std::move(doubt));
 }
 

@@ -19,6 +19,9 @@ struct Inflow {
   double lifetime = kCountless;  // In seconds, until a step clears them all.
   double max_value = kCountless, quota = kCountless;  // For each key: in bytes, and in writes.
 
+  const world::Group& home() const {
+    return write.store != nullptr ? *write.store : *write.service;
+  }
   double writes_after(double length) const { return rate * std::min(length, lifetime); }
   double entries_after(double length) const {
     return std::min(keys * entries, writes_after(length));

@@ -267,14 +267,14 @@ std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
 }
 
 LoadResult measure_with_timers(Experiment& experiment, const Design& design, const Effort& effort) {
-  StoreGauges gauges(experiment.system());
+  Gauges gauges(experiment.system());
   experiment.add_listener(gauges);
   const core::Time began = experiment.now();
   warm_up(experiment, design);
   const core::Duration least = experiment.now() - began;
   LoadResult all = measure_until_stable(experiment, design, effort);
   experiment.remove_listener(gauges);
-  if (all.point.holds) all.rising = gauges.find_rising();
+  if (all.point.holds) all.rising = gauges.find_lagging_store();
   if (all.rising) all.point.holds = false;
   add_timers(experiment, design, has_caches(all.system) ? all.outcome.from - began : least, all);
   return all;
@@ -469,6 +469,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
                     time_for_quotas(design.system, rate).value_or(0s)),
            design.assumptions.longest_run)});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
+  const auto settled = all.point.holds ? std::make_shared<Experiment>(experiment) : nullptr;
   const double hottest = hottest_key_share(experiment);
   if (all.point.holds && design.requirements.budget)
     correct_rare_traffic(experiment, all.outcome, all.usage);
@@ -486,6 +487,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.hottest_key_share = hottest;
+  all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;
 }

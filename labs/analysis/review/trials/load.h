@@ -3,8 +3,8 @@
 // a window may have missed: rare requests, timers, and whatever expires.
 #pragma once
 #include "labs/analysis/review/report.h"
+#include "labs/analysis/review/runs/gauges.h"
 #include "labs/analysis/review/runs/periods.h"
-#include "labs/analysis/review/runs/store_gauges.h"
 #include "labs/analysis/review/runs/stretch.h"
 
 namespace review {
@@ -19,7 +19,7 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
-  std::optional<StoreGauges::Gauge> rising{};
+  std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
@@ -29,8 +29,9 @@ struct LoadResult {
   std::map<core::Duration, double> periodic_failures{};
   double write_rate = 0;  // Per second, as the users are set.
   Usage usage{};
-  world::System system{};       // As it ran.
-  bool depends_on_rate = true;  // Otherwise it would fail under a light load too.
+  world::System system{};                       // As it ran.
+  std::shared_ptr<const Experiment> settled{};  // For a required load that holds: its steady state.
+  bool depends_on_rate = true;                  // Otherwise it would fail under a light load too.
 
   void set_tail(const LoadResult& other);
 };

@@ -42,14 +42,13 @@ bool has_long_penalty(const world::System& system) {
 
 }  // namespace
 
-std::string gap_in_rare_failures(Runner& runner, const Design& design, const LoadResult& usual) {
+std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) {
   constexpr double kRequestsInWindow = 2000;
   const int windows = has_long_penalty(usual.system)                                 ? 100
                       : own_settings(usual.system, core::LateEffect::chance).empty() ? 0
                                                                                      : 15;
   if (windows == 0) return "";
-  Experiment experiment(runner, design, design.requirements.load);
-  warm_up(experiment, design);
+  Experiment experiment = *usual.settled;
   const std::vector<std::string> raised = raise_small_chances(experiment);
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));

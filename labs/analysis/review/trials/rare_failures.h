@@ -6,6 +6,6 @@
 namespace review {
 
 // What they can set off, and what to do. Empty if they stay harmless.
-std::string gap_in_rare_failures(Runner& runner, const Design& design, const LoadResult& usual);
+std::string gap_in_rare_failures(const Design& design, const LoadResult& usual);
 
 }  // namespace review

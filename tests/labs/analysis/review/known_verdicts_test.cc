@@ -183,6 +183,13 @@ const KnownDesign kKnownDesigns[] = {
     {"supervisor-gives-up", "", "lasting harm"},
     {"quota-of-the-survivor", "survive", "`api`"},
     {"connections-outlive-certificates", "survive", "`authority`"},
+    {"stream-job-falls-behind", "", "keeps rising"},
+    {"find-without-index", "", "getting busier"},
+    {"stream-results-pile-up", "", "would be full"},
+    {"users-insert-new-keys", "", "would be full"},
+    {"hot-key-backlog", "", "keeps rising"},
+    {"tree-outgrows-its-cache", "", "`db`"},
+    {"connections-expire", "", "expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

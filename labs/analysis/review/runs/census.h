@@ -1,0 +1,28 @@
+// Counts the keys that nodes gain and keep. Growth is otherwise computed from the handlers (inflows.h),
+// which trusts deletes to work and keys to spread evenly, and does not know what other kinds write.
+#pragma once
+#include "labs/analysis/review/runs/inflows.h"
+#include "labs/engine/record/event.h"
+
+namespace review {
+
+class Census final : public record::Listener {
+ public:
+  // Of the keys that are first written in that time. A later delete still counts.
+  Census(core::Time from, core::Time until) : from_(from), until_(until) {}
+  void on_name(record::NameId, std::string_view) override {}
+  void on_event(const record::Event& event, core::BytesView body) override;
+
+  // Without the keys of which there can only be so many, and less what may be chance.
+  double kept_bytes(core::NodeId node, const world::Group& group, const Inflows& known) const;
+
+ private:
+  struct Row {
+    core::Time written{};
+    double bytes = 0;
+  };
+  core::Time from_, until_;
+  std::map<core::NodeId, std::map<std::string, Row>> rows_;
+};
+
+}  // namespace review
