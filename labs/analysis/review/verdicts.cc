@@ -318,6 +318,17 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   return {.verdict = verdict_of(Status::met, figure, recovery + writes + degraded, slowest.run)};
 }
 
+std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
+  for (const FaultType type : types)
+    for (const Trial& trial : examination.trials(type))
+      if (!trial.impact.unmissed.empty())
+        return "one fault takes all of " + wording::group(trial.impact.unmissed) +
+               ", which others need. That may show only after the run. Give it a spare, or its "
+               "callers a fallback.";
+  const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
+  return spot ? spot->clause + ". " + spot->advice : "";
+}
+
 Judgment judge_survival(Examination& examination, std::size_t first) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const std::vector<FaultType> types =
@@ -334,7 +345,13 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
     missed.disasters_survived = i;
     return missed;
   }
-  return describe_survival(examination, types);
+  Judgment survived = describe_survival(examination, types);
+  if (const std::string doubt = doubt_about_survival(examination, types);
+      !doubt.empty() && survived.verdict.status == Status::met) {
+    survived.verdict.status = Status::not_measured;
+    survived.verdict.sentence += " But " + doubt;
+  }
+  return survived;
 }
 
 Judgment judge_rule(Examination& examination, const world::Rule& rule) {

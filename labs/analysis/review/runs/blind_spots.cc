@@ -364,4 +364,23 @@ bool reads_written_store(const world::System& system) {
   });
 }
 
+std::optional<BlindSpot> abandoned_claim(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& claim : uses) {
+    const bool excludes_others = claim.function == Function::create ||
+                                 (claim.writes() && claim.is_in_transaction() && claim.is_guarded);
+    if (!excludes_others || claim.has_new_keys() || claim.is_volatile()) continue;
+    std::set<std::size_t> releasing;
+    for (const DataUse& use : uses)
+      if (use.function == Function::del && use.meets(claim)) releasing.insert(use.request);
+    if (releasing == std::set{claim.request})
+      return spot_at(
+          claim,
+          "leaves " + wording::group(claim.key) +
+              " behind if its node dies before the delete, and later requests are then declined",
+          "Use a lock, which expires.");
+  }
+  return std::nullopt;
+}
+
 }  // namespace review

@@ -40,6 +40,7 @@ struct Stratum {
   std::vector<Hazard> hazards{};  // Each draw takes one, by its rate.
   std::vector<Incident> sample{};
   bool is_settled = false;  // Some incident of it lasts until the repair, so chance hardly matters.
+  bool may_fail_later = false;  // Than its trials have lasted, but before the repair.
 
   double size() const { return static_cast<double>(sample.size()); }
   bool has_pairs() const { return hazards.front().second.has_value(); }
@@ -64,13 +65,15 @@ struct Stratum {
   // The most that pairs which no draw has met could add. By the rule of three, n draws without an
   // outage show only that fewer than 3 in n have one.
   double unseen_downtime(double repair_seconds) const {
+    if (may_fail_later && !is_settled) return per_year() * repair_seconds;
     if (!has_pairs() || (hazards.size() == 1 && !sample.empty())) return 0;
     return per_year() * repair_seconds / 2 * 3 / std::max(3.0, size());
   }
 };
 
-std::vector<Stratum> single_strata(const Assumptions& assumed,
+std::vector<Stratum> single_strata(const Design& design,
                                    const std::vector<std::pair<Fault, Impact>>& singles) {
+  const Assumptions& assumed = design.assumptions;
   std::vector<Stratum> strata;
   for (const auto& [fault, impact] : singles) {
     const auto units = static_cast<double>(std::max<std::size_t>(fault.alike.size(), 1));
@@ -82,6 +85,11 @@ std::vector<Stratum> single_strata(const Assumptions& assumed,
     stratum.sample.push_back({.fault = fault, .impact = impact});
     stratum.sample.back().add(impact, seconds(assumed.repair_time));
     if (!impact.recovery) stratum.is_settled = true;
+    // A log drops old messages, but a queue that is full refuses new ones.
+    stratum.may_fail_later |=
+        !impact.unmissed.empty() ||
+        (impact.backlog &&
+         design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
   }
   // Those trials had no repair, and all began at the same moment.
   for (Stratum& stratum : strata)
@@ -216,15 +224,18 @@ class AvailabilitySurvey {
         std::min(negligible, (1 - lowest().estimate) * kSecondsInYear / 20);
     first.clear();
     for (Stratum& stratum : strata_)
-      if (stratum.unseen_downtime(repair_seconds()) > worth_drawing) first.push_back(&stratum);
+      if (stratum.has_pairs() && stratum.unseen_downtime(repair_seconds()) > worth_drawing)
+        first.push_back(&stratum);
     draw_two_of(first);
     for (int round = 0; round < 48 && !strata_.empty(); ++round) {
       const Availability so_far = lowest();
       if (!(so_far.low < required && required <= so_far.high) || required > kMaxAvailability) break;
-      draw_two_of({&*std::ranges::max_element(strata_, {}, [&](const Stratum& stratum) {
+      Stratum& widest = *std::ranges::max_element(strata_, {}, [&](const Stratum& stratum) {
         return 2 * std::sqrt(chance_variance(stratum, so_far.requests)) +
                stratum.unseen_downtime(repair_seconds());
-      })});
+      });
+      if (widest.may_fail_later) break;  // More draws would not tell.
+      draw_two_of({&widest});
     }
     return result();
   }
@@ -330,7 +341,7 @@ double failures_per_year(const Assumptions& assumptions, FaultType type) {
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
                                          const LoadResult& usual,
                                          const std::vector<std::pair<Fault, Impact>>& singles) {
-  std::vector<Stratum> strata = single_strata(baseline.design.assumptions, singles);
+  std::vector<Stratum> strata = single_strata(baseline.design, singles);
   std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
   return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
       .run();

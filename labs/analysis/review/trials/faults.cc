@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 
@@ -246,6 +247,31 @@ void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const N
   }
 }
 
+// A proxy may have another group to turn to, and a handler may have a fallback.
+bool cannot_do_without(world::Group caller, const world::Group& callee) {
+  if (std::ranges::count(caller.to, callee.name) == 0 || callee.contract.offer.is_side_cache ||
+      callee.kind->descriptor.provides.contains(core::Interface::telemetry))
+    return false;
+  bool is_needed =
+      is_cache(caller) || (!caller.kind->calls_interfaces() && !callee.kind->calls_interfaces());
+  change_actions(caller, [&](const handlers::Action& action) {
+    is_needed |= action.group == callee.name && !action.fallback;
+  });
+  return is_needed;
+}
+
+// A buffer, a cache or a clock can hide that for longer than any run.
+std::string needed_group_among(const world::System& system, const Nodes& victims) {
+  const auto is_gone = [&](const world::Group& group) {
+    return std::ranges::includes(victims, nodes_of(system, group.name));
+  };
+  for (const world::Group& callee : system.groups)
+    for (const world::Group& caller : system.groups)
+      if (is_gone(callee) && !is_gone(caller) && cannot_do_without(caller, callee))
+        return callee.name;
+  return "";
+}
+
 // Messages that are few, or that were given up on, make no backlog grow.
 void check_last_messages(Experiment experiment, core::Time began, Impact& impact) {
   experiment.give("load off");
@@ -352,6 +378,9 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
     check_last_messages(experiment, began, impact);
+  if (!impact.is_lasting() && fault.type != FaultType::restart &&
+      fault.type != FaultType::partition)
+    impact.unmissed = needed_group_among(experiment.system(), fault.victims);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {

@@ -190,6 +190,12 @@ const KnownDesign kKnownDesigns[] = {
     {"hot-key-backlog", "", "keeps rising"},
     {"tree-outgrows-its-cache", "", "`db`"},
     {"connections-expire", "", "expires"},
+    {"one-customer-stays-down", "", "which others need"},
+    {"only-time-server", "", "which others need"},
+    {"stream-job-stops", "", "which others need"},
+    {"write-back-hides-dead-store", "", "which others need"},
+    {"declined-for-ever", "", "Use a lock"},
+    {"queue-fills-before-repair", "", "at worst"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
