@@ -120,6 +120,11 @@ std::vector<Stratum> pair_strata(const Baseline& baseline, const std::vector<Str
                   .per_year = earlier.per_year() * exposure * later.per_year()};
       if (&earlier == &later)
         pair.per_year *= 1 - 1 / std::max(1.0, static_cast<double>(first.alike.size()));
+      // Only two nodes of the same shard do more harm together than each does alone.
+      if (const world::Group* const group = world.system().find(first.target);
+          group != nullptr && first.target == second.target && group->shard_size() > 1)
+        pair.per_year *=
+            static_cast<double>(group->shard_size() - 1) / static_cast<double>(group->count - 1);
       if (pair.per_year == 0) continue;
       if (!belong_together(world.system(), first, second)) {
         others.hazards.push_back(pair);
@@ -147,6 +152,12 @@ Fault draw_victim(const world::World& world, const Fault& fault, const Nodes& do
                   core::Rng& rng) {
   Nodes choices;
   std::ranges::set_difference(fault.alike, down, std::back_inserter(choices));
+  const auto is_elsewhere = [&](core::NodeId node) {
+    const core::NodeId first = nodes_of(world.system(), fault.target).front();
+    const std::size_t size = world.system().find(fault.target)->shard_size();
+    return down.size() != 1 || down[0] < first || (node - first) / size != (down[0] - first) / size;
+  };
+  if (!std::ranges::all_of(choices, is_elsewhere)) std::erase_if(choices, is_elsewhere);
   return choices.empty() ? fault : with_victim(world, fault, choices[rng.below(choices.size())]);
 }
 

@@ -196,6 +196,7 @@ const KnownDesign kKnownDesigns[] = {
     {"write-back-hides-dead-store", "", "which others need"},
     {"declined-for-ever", "", "Use a lock"},
     {"queue-fills-before-repair", "", "at worst"},
+    {"both-nodes-of-a-shard", "availability", "Two nodes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
