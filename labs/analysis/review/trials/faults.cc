@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
@@ -205,24 +206,65 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, core::T
     experiment.run_for(1s);
   if (experiment.now() < limit) return;
   // A timer's messages come all at once, so they may wait long without any fault.
-  check::Lags usual = baseline.jobs.empty() ? check::Lags{} : baseline.lags;
+  const bool has_batches =
+      std::ranges::any_of(trace_data(experiment.system()), [](const DataUse& use) {
+        return use.timing == DataUse::Timing::timer && use.function == core::Function::send;
+      });
+  check::Lags usual = has_batches ? baseline.lags : check::Lags{};
   const auto halfway = account.subscriptions(began, limit - within / 2),
              at_limit = account.subscriptions(began, limit);
   for (std::size_t i = 0; i < at_limit.size(); ++i) {
     const outcome::Subscription& messages = at_limit[i];
     const std::string name = strings::to_lower(messages.subscriber);
     const std::uint64_t open = messages.waiting + messages.lost;
-    const bool is_stalled = (messages.oldest_age > within - 2 * outcome::kTick +
-                                                       longest_work(experiment.system()) / 2 ||
-                             messages.lost > 0) &&
-                            usual[name] < within / 2 &&
-                            (5 * open > messages.published ||
-                             2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10);
+    const bool is_stalled =
+        (messages.oldest_age >
+             within - 2 * outcome::kTick +
+                 longest_work({.groups = {*experiment.system().find(messages.subscriber)}}) / 2 ||
+         messages.lost > 0) &&
+        usual[name] < within / 2 &&
+        (5 * open > messages.published ||
+         2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10);
     if (!is_stalled) continue;
     impact.late_subscriber = messages.subscriber;
     impact.lag = std::max(
         within, check::longest_lags(account, began, std::min(experiment.now(), limit + 60s))[name]);
   }
+}
+
+// Messages that wait in an outbox have no age yet.
+void check_relays(const Experiment& experiment, const Baseline& baseline, core::Time began,
+                  Impact& impact) {
+  const core::Duration within =
+      baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
+  if (within < 2s || impact.is_lasting() || experiment.now() < began + within) return;
+  const auto starved =
+      starved_subscription({.outcome = experiment.account().between(began, began + within),
+                            .system = experiment.system()},
+                           baseline.calm.outcome);
+  if (!starved) return;
+  impact.late_subscriber = starved->subscriber;
+  impact.lag = within;
+}
+
+// A caller that learns of a fault only from its own failures takes longer at the real rate, and tries
+// the dead node again when an ejection or an open breaker ends.
+void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact) {
+  const auto changes_detection = [&](const OwnSetting& own) {
+    return own.callee != nullptr && own.callee->name == fault.target &&
+           own.declared->type == core::SettingInfo::Type::toggle;
+  };
+  if (std::ranges::none_of(own_settings(baseline.design.system), changes_detection)) return;
+  Experiment experiment = *baseline.warm;
+  experiment.set_pace({.ceiling = 20});
+  const core::Time began = experiment.now();
+  experiment.give(fault.command);
+  experiment.run_for(baseline.patience + 70s);
+  const outcome::Outcome later =
+      experiment.account().between(began + baseline.patience, experiment.now());
+  if (later.all.failed < 2 || !is_worse(later, baseline.calm.outcome)) return;
+  impact.recovery = *later.all.last_failure - began;
+  impact.run = experiment.evidence(fault.title, *later.all.last_failure);
 }
 
 bool takes_locks(const world::Group& group) {
@@ -235,14 +277,23 @@ void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const N
   for (const core::NodeId victim : victims) {
     const world::Group& group = group_of(experiment.system(), victim);
     if (!takes_locks(group)) continue;
-    const auto has_victim_at_lock = [&](const check::NodeClasses::value_type& alike) {
-      return alike.first.first != group.kind->descriptor.usual_role &&
-             std::ranges::count(alike.second, victim) > 0;
+    if (const auto job = std::ranges::find(baseline.jobs, group.name, &Period::group);
+        job != baseline.jobs.end())
+      run_lightly_for(experiment, job->length - (experiment.now() - core::kStart) % job->length);
+    const auto await_next_role = [&](Experiment& run) {
+      const auto role = [&] {
+        const world::AnyNode* const node = run.world().node(victim);
+        return node != nullptr ? node->role_info().role : "";
+      };
+      const std::string_view before = role();
+      for (const core::Time until = run.now() + baseline.quiet;
+           run.now() < until && role() == before;)
+        run.run_for(1ms);
+      return role() != group.kind->descriptor.usual_role;
     };
-    const core::Time until = experiment.now() + baseline.quiet;
-    while (experiment.now() < until &&
-           std::ranges::none_of(check::classes_in(experiment.world(), group), has_victim_at_lock))
-      experiment.run_for(2ms);
+    if (!await_next_role(experiment)) await_next_role(experiment);
+    // From waiting for the lock to holding it.
+    if (Experiment ahead = experiment; await_next_role(ahead)) await_next_role(experiment);
     return;
   }
 }
@@ -339,10 +390,7 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
   if (impact.recovery || is_overloaded) return impact;
   // An open breaker, a lease or a cached address may last a minute. Less load makes the wait cheap.
   const core::Time waited = experiment.now();
-  const Pace pace = experiment.pace();
-  slow_down_for(experiment, 60s);
-  experiment.run_for(60s);
-  experiment.set_pace(pace);
+  run_lightly_for(experiment, 60s);
   if (!watch(experiment, baseline, experiment.now(), 2 * baseline.quiet).recovery) return impact;
   const core::Time recovered =
       std::max(waited, experiment.requests(began, experiment.now()).last_failure.value_or(waited));
@@ -374,6 +422,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
                       : wait_out(experiment, baseline, began,
                                  fault.type == FaultType::restart ? Nodes{} : fault.victims);
   if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
+  check_relays(experiment, baseline, began, impact);
   check_subscribers(experiment, baseline, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
@@ -389,6 +438,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
     impact.detection = detection_time(experiment, fault, began);
   }
   impact.run = experiment.evidence(fault.title, began + impact.onset + 1500ms);
+  if (!impact.is_lasting() && fault.type == FaultType::node_dies)
+    check_relapse(baseline, fault, impact);
   return impact;
 }
 

@@ -384,11 +384,7 @@ void warm_up(Experiment& experiment, const Design& design) {
   experiment.start_users();
   const Pace full = experiment.pace();
   // Clients take a while to find a distant leader, under any load.
-  if (spans_regions(experiment.system())) {
-    slow_down_for(experiment, 2s);
-    experiment.run_for(2s);
-    experiment.set_pace(full);
-  }
+  if (spans_regions(experiment.system())) run_lightly_for(experiment, 2s);
   // The full load on an empty cache could bring the store down for good.
   if (has_caches(experiment.system())) {
     const core::Duration stage = from_seconds(std::clamp(4000 / experiment.rate(), 0.5, 3.0));
@@ -407,18 +403,22 @@ void slow_down_for(Experiment& experiment, core::Duration length) {
                        .ceiling = std::max(0.5, kRequestsOfEachKind / seconds(length))});
 }
 
+void run_lightly_for(Experiment& experiment, core::Duration length) {
+  const Pace pace = experiment.pace();
+  slow_down_for(experiment, length);
+  experiment.run_for(length);
+  experiment.set_pace(pace);
+}
+
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all) {
-  const Pace full = experiment.pace();
   for (const Period& timer : timers_of(experiment.system())) {
     if (timer.length <= all.usage.length || timer.length > design.assumptions.longest_run) continue;
     if (!all.point.holds) return;
     const core::Duration wait = timer.length - (experiment.now() - core::kStart) % timer.length;
     const core::Time due = experiment.now() + wait;
     if (wait > warm_time) {
-      slow_down_for(experiment, wait - warm_time);
-      experiment.run_for(wait - warm_time);
-      experiment.set_pace(full);
+      run_lightly_for(experiment, wait - warm_time);
       warm_up(experiment, design);
     }
     experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));

@@ -55,6 +55,7 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design, co
 void warm_up(Experiment& experiment, const Design& design);
 // To a load that is cheap to simulate for that long, and still has every kind of request.
 void slow_down_for(Experiment& experiment, core::Duration length);
+void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.
 
 // Goes on from that steady state to the next run of each timer, and keeps the worst stretch.
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,

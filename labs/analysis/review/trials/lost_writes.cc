@@ -112,12 +112,8 @@ core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
   if (const core::Duration patience = longest_patience(experiment.system());
-      is_cut && patience > 1s) {
-    const Pace pace = experiment.pace();
-    slow_down_for(experiment, patience);
-    experiment.run_for(patience);
-    experiment.set_pace(pace);
-  }
+      is_cut && patience > 1s)
+    run_lightly_for(experiment, patience);
   experiment.run_for(is_cut ? 1500ms : 200ms);
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::no_more_writes);
   const core::Time stopped = experiment.now();

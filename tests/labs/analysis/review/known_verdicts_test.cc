@@ -197,6 +197,11 @@ const KnownDesign kKnownDesigns[] = {
     {"declined-for-ever", "", "Use a lock"},
     {"queue-fills-before-repair", "", "at worst"},
     {"both-nodes-of-a-shard", "availability", "Two nodes"},
+    {"ejected-node-returns", "survive", "`api`"},
+    {"few-requests-detect-slowly", "survive", "`api`"},
+    {"slow-relay-takeover", "survive", "for `mail`"},
+    {"slow-step-excuses-subscriber", "survive", "for `w`"},
+    {"timer-dies-with-the-lock", "survive", "`audit`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
