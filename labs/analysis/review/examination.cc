@@ -35,8 +35,12 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
       trial.loss = WriteLoss{.lost = trial.impact.lost_messages, .run = trial.impact.run};
     return trial;
   };
-  return trials_[type] =
-             runner_.map(distinct_faults(start.warm->world(), type, start.calm.outcome), run_trial);
+  std::vector<Fault> faults = distinct_faults(start.warm->world(), type, start.calm.outcome);
+  // Only a cache, which comes back empty, does more harm by a restart than by staying away.
+  if (type == FaultType::restart && design_.requirements.survival->disaster != Disaster::restart)
+    std::erase_if(
+        faults, [&](const Fault& fault) { return !is_cache(*design_.system.find(fault.target)); });
+  return trials_[type] = runner_.map(faults, run_trial);
 }
 
 const AvailabilityResult& Examination::availability() {

@@ -244,11 +244,14 @@ Judgment judge_consistency(Examination& examination) {
   return result;
 }
 
-std::vector<FaultType> faults_to_survive(const Requirements::Survival& required) {
+std::vector<FaultType> faults_to_survive(const Design& design) {
+  const Requirements::Survival& required = *design.requirements.survival;
   const Disaster disaster = required.disaster;
   if (disaster == Disaster::restart) return {FaultType::restart};
   if (disaster == Disaster::partition) return {FaultType::node_dies, FaultType::partition};
   std::vector<FaultType> types{FaultType::node_dies};
+  if (std::ranges::any_of(design.system.groups, world::is_cache))
+    types.push_back(FaultType::restart);
   if (required.is_of_two_nodes) types.push_back(FaultType::two_nodes_die);
   if (disaster >= Disaster::zone) types.push_back(FaultType::zone_lost);
   if (disaster == Disaster::region) types.push_back(FaultType::region_lost);
@@ -331,8 +334,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
 
 Judgment judge_survival(Examination& examination, std::size_t first) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
-  const std::vector<FaultType> types =
-      faults_to_survive(*examination.design().requirements.survival);
+  const std::vector<FaultType> types = faults_to_survive(examination.design());
   for (std::size_t tried = 0; tried < types.size(); ++tried) {
     const std::size_t i = (first + tried) % types.size();
     const Causes causes = failures_to_survive(examination, types[i]);

@@ -202,6 +202,7 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-relay-takeover", "survive", "for `mail`"},
     {"slow-step-excuses-subscriber", "survive", "for `w`"},
     {"timer-dies-with-the-lock", "survive", "`audit`"},
+    {"restart-is-worse-than-death", "survive", "restarts"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
