@@ -208,10 +208,9 @@ Judgment judge_consistency(Examination& examination) {
     if (design.requirements.consistency >= Consistency::linearizable &&
         hazard != core::Weakness::dual_write && !examination.wrong_effects(hazard).empty())
       return missed_for(examination.wrong_effects(hazard), core::text(hazard), 1);
+  const std::size_t runs = design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1);
   Finding search =
-      search_consistency(examination.runner(), design,
-                         design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1),
-                         examination.is_thorough());
+      search_consistency(examination.runner(), design, runs, examination.is_thorough());
   if (search.is_broken)
     return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
   std::vector<BlindSpot> doubts = doubts_about_consistency(design);
@@ -223,7 +222,7 @@ Judgment judge_consistency(Examination& examination) {
                             " with random faults";
   if (!doubts.empty())
     search.sentence = found + ", but " + doubts[0].clause + ". " + doubts[0].advice;
-  else if (search.is_doubtful || 2 * search.runs <= design.assumptions.search_runs)
+  else if (search.is_doubtful || 2 * search.runs <= runs)
     search.sentence =
         "It could not be checked: " + search.sentence + ". " +
         (search.is_doubtful ? "Read it from a linearizable store."

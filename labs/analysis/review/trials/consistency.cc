@@ -9,6 +9,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
+#include "mechanisms/core/fingerprint.h"
 
 namespace review {
 namespace {
@@ -36,6 +37,18 @@ world::System system_for_checker(const Design& design, std::uint64_t seed) {
   return system;
 }
 
+// The others only cost the checker time, such as a key for each order.
+void keep_shared_keys(Accesses& accesses) {
+  std::set<std::string> read, written;
+  for (const Access& access : accesses) {
+    if (!core::is_overwrite(access.call.function)) read.insert(access.place());
+    if (!access.is_read()) written.insert(access.place());
+  }
+  std::erase_if(accesses, [&](const Access& access) {
+    return !read.contains(access.place()) || !written.contains(access.place());
+  });
+}
+
 // Several readers ask for the last keys at once. Returns the last event before the final round: an
 // earlier one lets a store repair what it reads.
 std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
@@ -44,8 +57,13 @@ std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
   experiment.run_for(8s +
                      (timers.empty() ? 0s : std::min<core::Duration>(timers.back().length, 10min)));
   std::map<std::pair<std::string, core::NodeId>, Access> writes;
+  Accesses shared = ledger.accesses();
+  keep_shared_keys(shared);
+  std::set<std::string>
+      values;  // A copy that is read must agree with its original, even if that is not.
+  for (const Access& access : shared) values.insert(access.call.value);
   for (const Access& access : ledger.accesses())
-    if (!access.is_read() && writes.size() < 12)
+    if (!access.is_read() && values.contains(access.call.value) && writes.size() < 40)
       writes.emplace(std::pair(access.call.key, access.node), access);
   std::uint64_t quiet = 0;
   for (int round = 0; round < 2; ++round) {
@@ -69,18 +87,6 @@ Episodes with_early_stop(Episodes episodes) {
 bool has_separate_shards(const world::System& system) {
   return std::ranges::any_of(system.groups,
                              [](const world::Group& group) { return group.cluster_count() > 1; });
-}
-
-// The others only cost the checker time, such as a key for each order.
-void keep_shared_keys(Accesses& accesses) {
-  std::set<std::string> read, written;
-  for (const Access& access : accesses) {
-    if (!core::is_overwrite(access.call.function)) read.insert(access.place());
-    if (!access.is_read()) written.insert(access.place());
-  }
-  std::erase_if(accesses, [&](const Access& access) {
-    return !read.contains(access.place()) || !written.contains(access.place());
-  });
 }
 
 // The last access before the read that has written or seen a newer value; null if there is none.
@@ -193,6 +199,13 @@ Finding judge_growing_values(Experiment& experiment, const Accesses& accesses, P
                       " gave an old value, and it is unclear whose writes that lacks"};
 }
 
+// The steps of one request overlap, and a process that is busy would lose all but the first.
+Accesses with_session_per_key(Accesses accesses) {
+  for (Access& access : accesses)
+    access.call.process = core::fingerprint(access.call.process, access.place());
+  return accesses;
+}
+
 Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) {
   std::optional<std::uint64_t> quiet;
   if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
@@ -205,6 +218,12 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
   keep_shared_keys(accesses);
   if (promise == Promise::linearizable) return judge_accesses(experiment, accesses, promise);
   const Accesses growing = take_growing_values(accesses);
+  if (promise == Promise::causal)
+    if (const Finding own =
+            judge_accesses(experiment, with_session_per_key(accesses), Promise::read_your_writes);
+        own.is_broken)
+      return own;
+  if (promise != Promise::causal) accesses = with_session_per_key(std::move(accesses));
   return both(judge_accesses(experiment, accesses, promise, quiet),
               judge_growing_values(experiment, growing, promise, quiet.value_or(0)));
 }

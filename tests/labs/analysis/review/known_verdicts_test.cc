@@ -203,6 +203,8 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-step-excuses-subscriber", "survive", "for `w`"},
     {"timer-dies-with-the-lock", "survive", "`audit`"},
     {"restart-is-worse-than-death", "survive", "restarts"},
+    {"second-write-has-no-owner", "consistency", "an old"},
+    {"view-is-never-read-back", "consistency", "different values"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
