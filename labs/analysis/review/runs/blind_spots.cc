@@ -144,6 +144,13 @@ bool is_untraceable(const DataUses& uses, const DataUse& write) {
          });
 }
 
+// Both are in one list. A lock does not make them atomic, since its holder may pause.
+bool writes_back(const DataUse& read, const DataUse& write) {
+  return &read < &write && write.request == read.request && write.step != read.step &&
+         !write.action.fenced && !write.is_guarded && mentions(write.value, "{result}") &&
+         std::none_of(&read + 1, &write, std::mem_fn(&DataUse::reads));
+}
+
 // The checkers follow plain copies. They cannot tell how a value that is made of another should look.
 std::optional<BlindSpot> doubt_about_derived(const world::System& system, const DataUses& uses,
                                              const DataUse& read, const DataUse& write,
@@ -161,6 +168,15 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
                 "Keep it in one, or update both in one transaction.");
+  if (required > Consistency::eventual && read.is_cached &&
+      (read.searches() || !mentions(read.key, "{key}")))
+    return spot("a cache may answer unchecked",
+                "Remove that cache, or ask for eventual consistency.");
+  if (required == Consistency::serializable && write.action.undo)
+    return spot("may still be undone", "Write it last, or in one transaction with the rest.");
+  if (required >= Consistency::linearizable && writes_back(read, write))
+    return spot("may change before " + wording::group(write.service->name) + " writes it back",
+                "Read and write it in one transaction.");
   if (write.timing != Timing::message) return std::nullopt;
   if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);
   if (write.function == Function::put && misses_deletes(uses, write))
@@ -168,6 +184,9 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
                 "Publish deletes too, and let the subscriber apply them.");
   if (std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0)
     return spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
+  if ((write.function == Function::add || write.function == Function::append) && !write.is_guarded)
+    return spot("counts twice if a message comes again",
+                "Note each message's `{id}` in the same transaction.");
   if (is_untraceable(uses, write))
     return spot("ends up wrong if messages come out of order",
                 "To have this checked, pass the user's `{value}` on unchanged.");
@@ -220,6 +239,27 @@ std::vector<BlindSpot> optional_effects(const world::System& system) {
                          "Remove its `or`."});
     });
   return spots;
+}
+
+// State that appears in no ledger, unless its kind vouches for that property by itself.
+void add_unseen_state(const world::System& system, core::Property property,
+                      std::vector<BlindSpot>& spots) {
+  for (const world::Group& caller : system.groups)
+    for (const core::Connection& to : caller.connections) {
+      const world::Group& callee = *system.find(to.group);
+      if (!to.calls || guarantees(callee, property)) continue;
+      if (!to.offer.endpoints.empty() && !callee.kind->calls_interfaces() &&
+          !to.offer.is_registry && !callee.kind->descriptor.is_auxiliary())
+        spots.push_back({to.group,
+                         "the state within " + wording::group(to.group) + " is not checked",
+                         "Keep it in a store."});
+      if (is_users(caller) && to.offer.has_keys() && to.offer.endpoints.empty() &&
+          has_named_endpoints(system))
+        spots.push_back({to.group,
+                         "the users' own calls to " + wording::group(to.group) +
+                             " are not checked beside named endpoints",
+                         "Give those calls endpoints too."});
+    }
 }
 
 std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& use) {
@@ -283,6 +323,7 @@ std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
 std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
+  add_unseen_state(system, core::Property::durable, spots);
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);
@@ -309,6 +350,7 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   if (!has_named_endpoints(system)) return {};
   const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
+  add_unseen_state(system, core::Property::linearizable, spots);
   for (const DataUse& use : uses) {
     if (use.is_volatile() && !is_read_again(uses, use)) continue;
     if (const auto spot = use.writes() ? doubt_about_write(uses, use)
@@ -344,11 +386,16 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
                      "Count in a store.");
     if (rule.needs_final_values() && use.action.fallback && !use.is_volatile())
       return doubt_about_write(uses, use);
+    if (rule.type == world::Rule::Type::constant_sum && !use.is_in_transaction() &&
+        use.timing == Timing::timer)
+      return spot_at(use, "has a timer that can crash between its changes",
+                     "Make them in one transaction.");
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
     if (!rule.needs_final_values() && nears_bound && !use.is_guarded)
-      return spot_at(use, "changes " + wording::group(use.key) + " without any check",
+      return spot_at(use,
+                     "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
   }
   return std::nullopt;

@@ -66,12 +66,12 @@ std::vector<KeyOperation> operations_of(const handlers::Action& action, const wo
   return {operation};
 }
 
-// Whether it can end its handler without an error of the system.
+// Whether it is a transaction that can end its handler without an error of the system.
 bool can_decline(const handlers::Action& action) {
   const auto has = [&](transactions::Op statement) {
     return std::ranges::count(action.arguments, core::name_of(statement)) > 0;
   };
-  return action.limit || has(transactions::Op::require) || has(transactions::Op::expect);
+  return has(transactions::Op::require) || has(transactions::Op::expect);
 }
 
 class DataTracer {
@@ -167,7 +167,8 @@ class DataTracer {
       own.rate *= frequency_of(action, own.step);
       // A message comes again until its handler gets through.
       if (own.timing == DataUse::Timing::awaited) own.reach *= measured_.reach_of(own.step);
-      own.is_guarded |= action.is_conditional();
+      // What was read earlier may be out of date, even under a lock. A counter gives each number once.
+      own.is_guarded |= action.is_conditional() && before.result == kNewNumber;
       own.store = callee;
       own.action = action;
       own.function = operation.function;
@@ -175,7 +176,8 @@ class DataTracer {
       own.value = before.resolve(operation.value);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function == Function::add) flow.result = kNewNumber;
-      flow.is_guarded |= own.function == Function::create && !own.has_new_keys();
+      own.is_guarded |= action.limit.has_value();
+      flow.is_guarded |= (action.limit || own.function == Function::create) && !own.has_new_keys();
       // Of a timer's nodes, only one gets past this.
       if (own.function == Function::create && mentions(own.key, "{tick}") &&
           own.period > core::Duration{})
@@ -189,6 +191,7 @@ class DataTracer {
   void make_call(const CallGraph::Call& call, Flow sent, Flow& caller) {
     if (!call.is_awaited && sent.timing == DataUse::Timing::awaited)
       sent.timing = DataUse::Timing::message;
+    sent.is_cached |= call.is_cached;
     const Flow answer = follow(graph_.visits[call.visit], sent);
     if (!call.is_awaited || sent.function != Function::call) return;
     if (!call.action.is_conditional()) caller.is_guarded |= answer.is_guarded;

@@ -19,8 +19,9 @@ struct DataUse {
   core::Duration period{};  // Of that timer.
   double rate = 0;          // Per second, if no request stops earlier.
   double reach = 1;         // The share of the requests that get this far.
-  bool is_guarded =
-      false;  // By a condition, a limit or a `create` of a shared key, here or earlier.
+  // By an atomic check, here or earlier: in a transaction, by a counter, or by a `create` of a shared key.
+  bool is_guarded = false;
+  bool is_cached = false;  // Some cache on its way may answer instead.
 
   const world::Group* service = nullptr;
   const world::Group* store = nullptr;  // Null for the service's memory.

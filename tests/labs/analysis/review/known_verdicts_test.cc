@@ -205,6 +205,16 @@ const KnownDesign kKnownDesigns[] = {
     {"restart-is-worse-than-death", "survive", "restarts"},
     {"second-write-has-no-owner", "consistency", "an old"},
     {"view-is-never-read-back", "consistency", "different values"},
+    {"cached-list", "", "unchecked"},
+    {"count-drifts-from-rows", "", "counts twice"},
+    {"job-dies-between-steps", "", "between its changes"},
+    {"rate-limit-is-no-guard", "", "without any check"},
+    {"sold-out-before-the-fault", "", "in the same step"},
+    {"read-of-an-undone-write", "", "undone"},
+    {"store-beside-endpoints", "", "own calls"},
+    {"update-over-two-services", "", "writes it back"},
+    {"actors-forget", "", "state within"},
+    {"actors-restart", "", "state within"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
