@@ -114,10 +114,11 @@ core::Duration longest_deadline(const world::System& system) {
 core::Duration longest_patience(const world::System& system) {
   core::Duration longest{};
   for (const OwnSetting& setting : own_settings(system)) {
-    const bool is_of_protocol =
-        setting.callee != nullptr
-            ? setting.callee->contract.offer.is_lock() || setting.callee->contract.offer.is_topic()
-            : !is_cache(*setting.group) && !is_users(*setting.group);
+    const bool is_of_protocol = setting.callee != nullptr
+                                    ? setting.time() > std::chrono::seconds(5) ||
+                                          setting.callee->contract.offer.is_lock() ||
+                                          setting.callee->contract.offer.is_topic()
+                                    : !is_cache(*setting.group) && !is_users(*setting.group);
     if (is_of_protocol &&
         (setting.time() > setting.default_time() ||
          setting.default_time() > std::chrono::seconds(2)) &&

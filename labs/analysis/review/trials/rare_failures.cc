@@ -7,20 +7,6 @@
 namespace review {
 namespace {
 
-// Returns the names of those settings.
-std::vector<std::string> raise_small_chances(Experiment& experiment) {
-  constexpr double kSmall = 0.05, kNoticeable = 0.005;
-  std::vector<std::string> names;
-  for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
-    const double chance = number_of(*setting.group, setting.name);
-    if (chance <= 0 || chance >= kSmall) continue;
-    experiment.give("set " + setting.group->name + " " + setting.name + "=" +
-                    core::text(std::max(3 * chance, kNoticeable)));
-    names.push_back(wording::group(setting.full_name()));
-  }
-  return names;
-}
-
 // Empty if there is none.
 std::string lasting_harm(const LoadResult& load) {
   if (load.queue.grows() && load.queue.subscription)
@@ -42,6 +28,19 @@ bool has_long_penalty(const world::System& system) {
 
 }  // namespace
 
+std::vector<std::string> raise_small_chances(Experiment& experiment, double least) {
+  constexpr double kSmall = 0.05;
+  std::vector<std::string> names;
+  for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
+    const double chance = number_of(*setting.group, setting.name);
+    if (chance <= 0 || chance >= kSmall) continue;
+    experiment.give("set " + setting.group->name + " " + setting.name + "=" +
+                    core::text(std::max(3 * chance, least)));
+    names.push_back(wording::group(setting.full_name()));
+  }
+  return names;
+}
+
 std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) {
   constexpr double kRequestsInWindow = 2000;
   const int windows = has_long_penalty(usual.system)                                 ? 100
@@ -49,7 +48,7 @@ std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) 
                                                                                      : 15;
   if (windows == 0) return "";
   Experiment experiment = *usual.settled;
-  const std::vector<std::string> raised = raise_small_chances(experiment);
+  const std::vector<std::string> raised = raise_small_chances(experiment, 0.005);
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));
   for (int i = 0; i < windows; ++i)

@@ -5,6 +5,8 @@
 
 namespace review {
 
+// To three times their value, and no less than `least`. Returns the names of those settings.
+std::vector<std::string> raise_small_chances(Experiment& experiment, double least);
 // What they can set off, and what to do. Empty if they stay harmless.
 std::string gap_in_rare_failures(const Design& design, const LoadResult& usual);
 

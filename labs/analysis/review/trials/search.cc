@@ -5,6 +5,7 @@
 #include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
 #include "labs/text/strings.h"
@@ -46,6 +47,7 @@ void add_lull(Episodes& episodes, core::Duration length) {
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   Experiment start(runner, search.system(seed), seed);
+  if (seed % 4 == 0) raise_small_chances(start, 0.03);
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = timers_of(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {

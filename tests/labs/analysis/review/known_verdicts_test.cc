@@ -215,6 +215,8 @@ const KnownDesign kKnownDesigns[] = {
     {"update-over-two-services", "", "writes it back"},
     {"actors-forget", "", "state within"},
     {"actors-restart", "", "state within"},
+    {"rare-poison-payment", "rules", "counted only"},
+    {"pin-runs-out", "consistency", "an old"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
