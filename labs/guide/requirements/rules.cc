@@ -19,6 +19,9 @@ std::int64_t parse_amount(Phrase& phrase) {
 world::Rule rule_about(const Phrase& phrase, const std::string& keys, world::Rule rule) {
   if (keys.empty()) phrase.expected("the keys that the rule is about");
   rule.prefix = keys.substr(0, keys.find_first_of("*{"));
+  if (keys.find_first_of("*}") < keys.size() - 1)
+    phrase.refuse(
+        "a rule is about all keys with one prefix, so nothing can follow a `*` or a placeholder");
   rule.is_per_key = rule.type == world::Rule::Type::exactly_once && keys == rule.prefix + "{key}";
   return rule;
 }

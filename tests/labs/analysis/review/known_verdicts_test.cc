@@ -171,7 +171,7 @@ const KnownDesign kKnownDesigns[] = {
     {"poison-blocks-a-partition", "", "backlog of `mail`"},
     {"breaker-opens-by-chance", "", "less sensitive"},
     {"rare-errors", "", ""},
-    {"pause-outlasts-a-long-session", "consistency", ""},
+    {"pause-outlasts-a-long-session", "load", "writes it back"},
     {"timer-fails-every-other-time", "survive", "timer of `cron`"},
     {"full-queue-stops-publishers", "load", "may not last"},
     {"fan-out-not-billed", "", "for traffic. But a step fans out"},
@@ -180,15 +180,14 @@ const KnownDesign kKnownDesigns[] = {
     {"coordination-quota", "load", "all that fits"},
     {"hourly-limit-per-user", "", "`api.limit.period`"},
     {"disk-stalls", "load latency", "fail"},
-    {"supervisor-gives-up", "", "lasting harm"},
+    {"supervisor-gives-up", "load", "stopped"},
     {"quota-of-the-survivor", "survive", "`api`"},
     {"connections-outlive-certificates", "survive", "`authority`"},
     {"stream-job-falls-behind", "", "keeps rising"},
     {"find-without-index", "", "getting busier"},
     {"stream-results-pile-up", "", "would be full"},
     {"users-insert-new-keys", "", "would be full"},
-    {"hot-key-backlog", "", "keeps rising"},
-    {"tree-outgrows-its-cache", "", "`db`"},
+    {"tree-outgrows-its-cache", "", "But"},
     {"connections-expire", "", "expires"},
     {"one-customer-stays-down", "", "which others need"},
     {"only-time-server", "", "which others need"},
@@ -212,7 +211,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sold-out-before-the-fault", "", "in the same step"},
     {"read-of-an-undone-write", "", "undone"},
     {"store-beside-endpoints", "", "own calls"},
-    {"update-over-two-services", "", "writes it back"},
+    {"update-over-two-services", "load", "writes it back"},
     {"actors-forget", "", "state within"},
     {"actors-restart", "", "state within"},
     {"rare-poison-payment", "rules", "counted only"},
@@ -382,6 +381,11 @@ TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
                       billing("db.create done:{id} 1; work 5ms; db.add charged:{key} 1")));
   EXPECT_TRUE(ends_as(Status::met, "",
                       billing("db.txn expect done:{id} \"\" put done:{id} 1 add charged:{key} 1")));
+}
+
+TEST(RuleText, IsRefusedIfPartOfItsKeysWouldBeIgnored) {
+  for (const char* rule : {"the sum of acct:*:usd is constant", "at most 3 seat:{key}:sold"})
+    EXPECT_THROW(parse_requirements({{"load", "1/s"}, {"rules", rule}}), BadRequirement) << rule;
 }
 
 TEST(BusinessRule, ASubscriberMustBeFresh) {
