@@ -91,6 +91,9 @@ Needs::Needs(const review::Requirements& given, const review::Assumptions& assum
           write_share < 0.11 && ((has(Need::global) && reads_repeat) || has(Need::busy)));
   need_if(Need::one_zone, given.latency && given.latency->limit < kLocalDelays &&
                               !has(Need::zones) && !has(Need::global) && !has(Need::partitions));
+  const bool is_wait_cheap = !has(Need::global) && !has(Need::regions) &&
+                             (!given.latency || given.latency->limit > 2 * kLocalDelays);
+  need_if(Need::standby, has(Need::durability) || has(Need::sessions) || is_wait_cheap);
   if (!given.latency || (!has(Need::global) && !has(Need::regions))) return;
   const core::Duration read = farthest(home, users) + kLocalDelays;
   const core::Duration write = read + round_trip_between(home, places(Layout::majority)[1].region);

@@ -29,13 +29,14 @@ enum class Need : std::uint8_t {
   nearby_reads,  // There is no time to ask a leader in the home region.
   nearby_writes,
   one_zone,  // There is no time to change zones at each tier, and no need to outlive one.
+  standby,   // A write must wait for a second copy, or loses little time by doing so.
 };
 constexpr auto names(Need) {
-  return std::array<std::string_view, 22>{
+  return std::array<std::string_view, 23>{
       "sessions",   "causal",       "strong",        "transactions", "copies",        "zones",
       "regions",    "partitions",   "durability",    "safe-writes",  "remote-writes", "no-errors",
       "four-nines", "busy",         "large",         "much-data",    "mostly-reads",  "cache",
-      "global",     "nearby-reads", "nearby-writes", "one-zone"};
+      "global",     "nearby-reads", "nearby-writes", "one-zone",     "standby"};
 }
 
 // Where a store has its nodes.

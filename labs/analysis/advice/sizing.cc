@@ -35,6 +35,14 @@ std::string describe_places(const std::vector<core::Location>& places) {
          strings::join_list(titles);
 }
 
+// One in each zone, or two in each region: losing one must not send its users overseas. A second one
+// is in another zone, and there may be no time to go there.
+std::size_t tier_nodes(const std::vector<core::Location>& places, const Needs& needs) {
+  const auto& latency = needs.requirements.latency;
+  const bool is_hurried = latency && latency->limit <= std::chrono::milliseconds(20);
+  return places.size() * (places.front().zone == core::Zone::any && !is_hurried ? 2 : 1);
+}
+
 core::Duration longest_round_trip(const std::vector<core::Location>& from,
                                   const std::vector<core::Location>& to) {
   core::Duration longest{};
@@ -48,6 +56,7 @@ core::Duration longest_round_trip(const std::vector<core::Location>& from,
 // node in each of its places at a time. One that is nearly idle gets small machines.
 void fit_tiers_to_peak(world::System& system, const Needs& needs) {
   for (world::Group& group : system.groups) {
+    if (!group.owner.empty()) group.change_machine("size", "tiny");  // Such as a monitor.
     const double workers = number_of(group, group.kind->descriptor.workers.count);
     if (workers == 0 || !group.kind->calls_interfaces()) continue;
     const core::Duration time = service_time(group) + 4 * group.kind->descriptor.costs.message;
@@ -126,6 +135,8 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
   using std::chrono::milliseconds;
   constexpr double kMaxRate = 1000;  // For a run by hand. A review sets its own rates.
   const std::vector<core::Location> places = needs.places(blueprint.layout);
+  std::vector<core::Location> tiers = places;
+  tiers.erase(std::unique(tiers.begin(), tiers.end()), tiers.end());
   std::vector<core::Location> users;
   for (const core::Region region : needs.users) users.push_back({.region = region});
   const core::Duration among_nodes = longest_round_trip(places, places);
@@ -140,9 +151,8 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
       {"$reads", core::text(std::round(1e4 * (1 - needs.write_share)) / 1e4)},
       {"$home", std::string(name_of(needs.home))},
       {"$places", place_list(places)},
-      {"$tier_places",
-       place_list(needs.has(Need::one_zone) ? std::vector{places.front()} : places)},
-      {"$tier_nodes", std::to_string(places.size())},
+      {"$tier_places", place_list(needs.has(Need::one_zone) ? std::vector{tiers.front()} : tiers)},
+      {"$tier_nodes", std::to_string(tier_nodes(tiers, needs))},
       {"$where", describe_places(places)},
       {"$nodes", std::to_string(places.size() * blueprint.nodes_per_place)},
       {"$all_but_one", std::to_string(places.size() * blueprint.nodes_per_place - 1)},

@@ -218,6 +218,16 @@ TEST(Advise, NoUserTalksToAStore) {
     }
 }
 
+TEST(Advise, EachRegionHasASpareAppServer) {
+  const Advice given = unreviewed_advice({{"load", "50/s"}, {"users", "Virginia and Ireland"}});
+  for (const Candidate& candidate : given.candidates) {
+    const world::System system = system_in(candidate);
+    std::set<core::Region> regions;
+    for (const core::Location place : system.find("app")->place) regions.insert(place.region);
+    EXPECT_GE(system.find("app")->count, 2 * regions.size()) << candidate.title;
+  }
+}
+
 TEST(Advise, AGlobalCatalogGetsACacheInEachRegion) {
   const Advice given = advice::advise({{"load", "300/s, 99 % reads"},
                                        {"users", "Virginia, Ireland and Tokyo"},
