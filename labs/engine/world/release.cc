@@ -44,9 +44,9 @@ void World::release_effects(core::NodeId node, const core::Effects& effects, std
   }
   for (const auto& secret : effects.secrets) Attacker(*this).on_secret(node, secret);
   if (!attacker_.forged_calls.empty()) Attacker(*this).watch_replies(node, effects);
-  emit_state(node);
+  if (shows_insides_) emit_state(node);
   for (const auto& item : effects.parts)
-    if (item != interfaces::kTransportPart) emit_part_state(node, item);
+    if (shows_insides_ && item != interfaces::kTransportPart) emit_part_state(node, item);
   for (const auto& item : effects.sends) send(node, effects, item, cause);
   for (const auto& change : effects.timers)
     change_timer(slot(node), node,

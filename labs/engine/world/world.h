@@ -38,6 +38,7 @@ class World {
   // The listener gets the names used so far, then all events. It is not copied with the world.
   void add_listener(record::Listener* listener);
   void remove_listener(record::Listener* listener);
+  void hide_insides() { shows_insides_ = false; }  // No more `show` and `part` events.
 
   // Advances time. The first call starts the nodes.
   virtual void run_until(core::Time end) = 0;
@@ -252,7 +253,7 @@ class World {
   System system_;
   const core::Crypto* crypto_;
   AttackerState attacker_;
-  bool started_ = false;
+  bool started_ = false, shows_insides_ = true;
   bool residency_violated_ = false;  // Only the first copy abroad is reported.
   std::uint64_t events_ = 0;
   // Lamport clocks, by node; [0] is the world's own, used for commands.
@@ -293,8 +294,7 @@ class World {
   Links& links() { return links_; }
   const TypeLabel& label_at(std::uint32_t type) const { return labels_[type & (kForged - 1)]; }
   Packet& packet_at(std::uint32_t index) { return packets_[index]; }
-  // The stamp of its last event.
-  std::uint64_t lamport_time(core::NodeId node) const { return stamps_[node]; }
+  std::uint64_t lamport_time(core::NodeId node) const { return stamps_[node]; }  // Its last stamp.
 };
 
 }  // namespace world

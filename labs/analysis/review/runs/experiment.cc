@@ -69,6 +69,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
     if (is_active(group)) users_.push_back(group.name);
+  world_.hide_insides();  // Nobody looks at them, and they would take a third of the time.
   if (has_own_handlers(system)) world_.add_effect_check(ActionTally().clone());
   add_own_listeners();
   run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
