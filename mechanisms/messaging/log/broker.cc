@@ -346,7 +346,7 @@ BrokerInsides Broker::insides() const {
     shown.watermark += replica.watermark();
     shown.end += replica.log().end();
     shown.bytes += replica.log().bytes();
-    shown.newest = replica.insides().newest;
+    if (shown.copies.empty()) shown.newest = replica.insides().newest;
     if (shown.copies.size() < core::ShardCopy::kMaxShown)
       shown.copies.push_back({.id = partition, .role = replica.copy_role()});
     if (shown.strips.size() < kMaxStrips)
