@@ -1,9 +1,12 @@
 // The review's verdicts against plain long runs of generated systems, half of which are damaged. The
-// oracle uses only `faultline run` and SQL over the recorded operations, so it shares no code with the review.
+// oracle uses only a bare world and SQL over its events, so it shares no code with the review.
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
+#include "labs/engine/catalog/labs.h"
+#include "labs/engine/record/run_file.h"
+#include "labs/engine/world/simulated.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/rng.h"
 #include "tests/support/program.h"
@@ -149,59 +152,91 @@ std::string generate_design(std::uint64_t seed) {
   return text;
 }
 
-class Oracle {
+// The requests and the processed messages of one run, from 10 s after it was handed over.
+class Tables final : public record::Listener {
  public:
-  explicit Oracle(std::string design) : design_(std::move(design)) {}
+  Tables(world::SimulatedWorld world, const std::string& command, std::chrono::seconds end)
+      : from_(world.now() + std::chrono::seconds(10)) {
+    db_.execute(
+        "CREATE TABLE calls(id, endpoint, at); CREATE TABLE answers(id INTEGER PRIMARY KEY, ok, "
+        "at);"
+        "CREATE TABLE messages(at); CREATE VIEW requests AS SELECT endpoint, calls.at AS began, ok "
+        "IS 1 AS ok,"
+        " answers.at - calls.at AS ms FROM calls LEFT JOIN answers USING (id); BEGIN");
+    world.add_listener(this);
+    world.apply(command);
+    world.run_until(core::kStart + end);
+  }
 
-  // By topic: what breaks it, or nothing.
-  Variables judge() {
-    run("mark calm", 150);
-    Variables flaws{{"load", failures(150)},
-                    {"latency", endpoints_with("outcome IS NOT 'ok' OR latency_ns > 400e6", 150)}};
-    flaws["survive"] = flaws["load"];
-    for (const std::string& node : ask("SELECT name FROM nodes WHERE kind != 'users'")) {
-      if (!flaws["survive"].empty()) break;
-      run("at 8s crash " + node, 80);
-      if (const std::string flaw = failures(80); !flaw.empty())
-        flaws["survive"] = "without " + node + ": " + flaw;
-    }
-    return flaws;
+  // Those in which more than 1 % of the requests are like that.
+  std::string endpoints_with(const std::string& condition) {
+    return ask(
+        "SELECT endpoint FROM requests WHERE began < (SELECT max(at) - 2000 FROM calls) GROUP BY "
+        "endpoint HAVING avg(" +
+        condition + ") > 0.01");
+  }
+  std::string failures() {
+    return endpoints_with("NOT ok") +
+           ask("SELECT 'backlog' WHERE (SELECT count(*) FROM messages) < 0.97 * (SELECT count(*) "
+               "FROM requests WHERE endpoint = 'order' AND ok)");
   }
 
  private:
-  void run(const std::string& script, int seconds) {
-    const program::Ran ran =
-        program::faultline({"run", design_, "--seed", "7", "--script",
-                            folder_.file("script", script), "--for", std::to_string(seconds) + "s",
-                            "--record", folder_ / "a.run", "--force", "--level", "outline"});
-    EXPECT_LE(ran.code, 1) << ran.err;
+  void on_name(record::NameId id, std::string_view name) override {
+    if (name == "service_messages_total") processed_ = id;
   }
-  std::vector<std::string> ask(const std::string& query) {
-    const program::Ran ran = program::faultline({"sql", folder_ / "a.run", query, "--csv"});
-    EXPECT_EQ(ran.code, 0) << ran.err;
-    std::vector<std::string> rows = program::lines_of(strings::replace_all(ran.out, "\r", ""));
-    if (!rows.empty()) rows.erase(rows.begin());
-    return rows;
+  void on_event(const record::Event& event, core::BytesView body) override {
+    using record::EventKind;
+    if (event.at < from_) return;
+    const auto id = static_cast<std::int64_t>(event.ref);
+    const double at = core::to_ms(event.at - core::kStart);
+    if (event.kind == EventKind::metric && event.type == processed_)
+      record::Statement(db_, "INSERT INTO messages VALUES (?)").bind(1, at).step();
+    if (event.kind == EventKind::invoke)
+      record::Statement(db_, "INSERT INTO calls VALUES (?, ?, ?)")
+          .bind(1, id)
+          .bind(2, core::decode<core::Invocation>(body).value)
+          .bind(3, at)
+          .step();
+    if (event.kind != EventKind::complete) return;
+    const std::int64_t is_ok = core::decode<core::Completion>(body).outcome == core::Outcome::ok;
+    record::Statement(db_, "INSERT INTO answers VALUES (?, ?, ?)")
+        .bind(1, id)
+        .bind(2, is_ok)
+        .bind(3, at)
+        .step();
   }
-  // From 10 s after a crash.
-  std::string endpoints_with(const std::string& condition, int seconds) {
-    return strings::join(
-        ask("SELECT value FROM operations WHERE function = 'call' AND called_ns BETWEEN 18e9 AND " +
-            std::to_string(seconds - 2) + "e9 GROUP BY value HAVING avg(" + condition + ") > 0.01"),
-        " ");
-  }
-  std::string failures(int seconds) {
-    const auto backlog =
-        ask("SELECT 1 WHERE (SELECT total(value) FROM series WHERE metric = "
-            "'service_messages_total' AND t >= 18) < "
-            "0.97 * (SELECT count(*) FROM operations WHERE value = 'order' AND outcome = 'ok' AND "
-            "called_ns >= 18e9)");
-    return endpoints_with("outcome IS NOT 'ok'", seconds) + (backlog.empty() ? "" : " backlog");
+  std::string ask(const std::string& query) {
+    std::string words;
+    for (record::Statement rows(db_, query.c_str()); rows.step();) words += rows.text(0) + " ";
+    return words;
   }
 
-  std::string design_;
-  program::Folder folder_;
+  record::Database db_{"", record::Database::Mode::scratch};
+  core::Time from_;
+  std::optional<record::NameId> processed_;
 };
+
+// By topic: what breaks it, or nothing.
+Variables ask_oracle(const std::string& design) {
+  using std::chrono::seconds;
+  world::System system = guide::read_lab("design", design, catalog::kind_resolver()).system;
+  system.judge = false;
+  world::SimulatedWorld world(system, 7);
+  world.hide_insides();
+  world.run_for(seconds(8));
+  Tables calm(world, "mark calm", seconds(150));
+  Variables flaws{{"load", calm.failures()},
+                  {"latency", calm.endpoints_with("NOT ok OR ms > 400")},
+                  {"survive", calm.failures()}};
+  for (const record::NodeInfo& node : world.nodes()) {
+    if (node.kind == "users" || !flaws["survive"].empty()) continue;
+    if (const std::string flaw = Tables(world, "crash " + node.name, seconds(80)).failures();
+        !flaw.empty())
+      flaws["survive"] = "without " + node.name + ": " + flaw;
+  }
+  return flaws;
+}
 
 // In two halves, for two cores.
 class ReviewOracle : public testing::TestWithParam<std::uint64_t> {};
@@ -216,7 +251,7 @@ TEST_P(ReviewOracle, ContradictsNoMetAndFewMisses) {
     const std::string design = folder.file("design.md", generate_design(seed));
     const program::Ran ran = program::faultline({"review", design, "--quick", "--json"}, patiently);
     ASSERT_LE(ran.code, 2) << ran.err << generate_design(seed);
-    Variables flaws = Oracle(design).judge();
+    Variables flaws = ask_oracle(generate_design(seed));
     const auto report = nlohmann::json::parse(ran.out);
     for (const auto& verdict : report["verdicts"]) {
       const std::string status = verdict["status"], flaw = flaws.at(verdict["requirement"]);
@@ -224,6 +259,8 @@ TEST_P(ReviewOracle, ContradictsNoMetAndFewMisses) {
       ++counts["verdicts"];
       EXPECT_TRUE(status != "met" || flaw.empty()) << verdict["sentence"] << " But " << flaw << "\n"
                                                    << generate_design(seed);
+      if (status == "not measured")
+        std::cout << "Not measured for seed " << seed << ": " << verdict["sentence"] << std::endl;
       if (status != "missed" || !flaw.empty()) continue;
       ++counts["false alarms"];
       std::cout << "A false alarm for seed " << seed << ": " << verdict["sentence"] << std::endl;
