@@ -10,11 +10,28 @@ namespace {
 
 using core::Function;
 
-// It puts back what it has read, with something more.
+// The reads and writes from which its value may have come, through any number of copies.
+std::set<const DataUse*> ancestors_of(const DataUses& uses, const DataUse& write) {
+  std::set<const DataUse*> found;
+  for (std::vector open{&write}; !open.empty();) {
+    const DataUse& copy = *open.back();
+    open.pop_back();
+    if (!mentions(copy.value, "{result}") || !copy.source ||
+        !found.insert(&uses[*copy.source]).second)
+      continue;
+    for (const DataUse& other : uses)
+      if (other.writes() && other.meets(uses[*copy.source]) && found.insert(&other).second)
+        open.push_back(&other);
+  }
+  return found;
+}
+
+// It puts back what was read from its key, with something more.
 bool rebuilds(const DataUses& uses, const DataUse& write) {
-  return write.function == Function::put && mentions(write.value, "{result}") &&
-         write.value != "{result}" && write.source && uses[*write.source].has_same_store(write) &&
-         uses[*write.source].key == write.key;
+  return write.function == Function::put && write.value != "{result}" &&
+         std::ranges::any_of(ancestors_of(uses, write), [&](const DataUse* read) {
+           return read->reads() && read->has_same_store(write) && read->key == write.key;
+         });
 }
 
 // Without what it has read.
@@ -117,13 +134,13 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
 }
 
 double value_bytes(const DataUses& uses, const DataUse& write) {
-  if (!mentions(write.value, "{result}") || !write.source || rebuilds(uses, write))
-    return own_bytes(write);
-  const DataUse& read = uses[*write.source];
-  auto found =
-      static_cast<double>(read.store == nullptr ? 0 : core::full_size(read.store->preload_value));
-  for (const DataUse& other : uses)
-    if (other.writes() && other.meets(read)) found = std::max(found, own_bytes(other));
+  if (rebuilds(uses, write)) return own_bytes(write);
+  double found = 0;
+  for (const DataUse* const earlier : ancestors_of(uses, write)) {
+    if (earlier->writes()) found = std::max(found, own_bytes(*earlier));
+    else if (earlier->store != nullptr)
+      found = std::max(found, static_cast<double>(core::full_size(earlier->store->preload_value)));
+  }
   return own_bytes(write) + found;
 }
 

@@ -216,6 +216,8 @@ const KnownDesign kKnownDesigns[] = {
     {"actors-restart", "", "state within"},
     {"rare-poison-payment", "rules", "counted only"},
     {"pin-runs-out", "consistency", "an old"},
+    {"value-grows-through-a-draft", "load", "extends"},
+    {"copy-of-a-copy-is-free", "load budget", "for storage"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
