@@ -55,14 +55,18 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
     cost.storage += add_bytes("Storage for a month of new data", added, prices.storage_price);
   const double runs_in_month =
       usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usual.usage.length);
-  cost.traffic += add_bytes("Traffic between zones", usual.usage.zone_bytes * runs_in_month,
+  const double answers = usual.usage.user_bytes * runs_in_month;
+  const double aged = std::max(answers, answer_bytes(design, usual) * kHoursInMonth * 3600);
+  // What answers gain with age takes the same way as those that were measured.
+  const auto with_age = [&](double bytes) {
+    return bytes * runs_in_month +
+           (aged - answers) * std::min(1.0, bytes * runs_in_month / (answers + 1));
+  };
+  cost.traffic += add_bytes("Traffic between zones", with_age(usual.usage.zone_bytes),
                             prices.zone_traffic_price);
-  cost.traffic += add_bytes("Traffic between regions", usual.usage.region_bytes * runs_in_month,
+  cost.traffic += add_bytes("Traffic between regions", with_age(usual.usage.region_bytes),
                             prices.region_traffic_price);
-  cost.traffic += add_bytes("Traffic to users",
-                            std::max(usual.usage.user_bytes * runs_in_month,
-                                     answer_bytes(design, usual) * kHoursInMonth * 3600),
-                            prices.user_traffic_price);
+  cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;
 }
 

@@ -218,6 +218,9 @@ const KnownDesign kKnownDesigns[] = {
     {"pin-runs-out", "consistency", "an old"},
     {"value-grows-through-a-draft", "load", "extends"},
     {"copy-of-a-copy-is-free", "load budget", "for storage"},
+    {"cleanup-stops", "", "stop deleting"},
+    {"quota-by-looked-up-price", "", "fixed amount"},
+    {"blobs-cross-regions", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
