@@ -1,5 +1,7 @@
 #include "labs/analysis/review/runs/periods.h"
 
+#include <numeric>
+
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/endpoint/route.h"
@@ -52,6 +54,15 @@ std::vector<Period> timers_of(const world::System& system) {
     }
   std::ranges::stable_sort(timers, {}, &Period::length);
   return timers;
+}
+
+core::Duration common_period(const std::vector<Period>& timers, core::Duration limit) {
+  core::Duration common = timers.back().length;
+  for (const Period& timer : timers)
+    if (const auto times = timer.length.count() / std::gcd(timer.length.count(), common.count());
+        times <= limit / common)
+      common *= times;
+  return common;
 }
 
 // Within a group, one time may begin when another ends, as that for serving a stale value does.

@@ -13,6 +13,8 @@ struct Period {
 
 // The handlers that run at multiples of their period, the shortest first.
 std::vector<Period> timers_of(const world::System& system);
+// After which the longest of them is due with as many others as that limit allows.
+core::Duration common_period(const std::vector<Period>& timers, core::Duration limit);
 // By then every timer has run, and every TTL, lease and credential has expired once. It is named after
 // the setting that adds most to it.
 Period horizon_of(const world::System& system);

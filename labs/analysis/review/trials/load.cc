@@ -412,10 +412,15 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
 
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all) {
-  for (const Period& timer : timers_of(experiment.system())) {
-    if (timer.length <= all.usage.length || timer.length > design.assumptions.longest_run) continue;
+  const std::vector<Period> timers = timers_of(experiment.system());
+  for (const Period& timer : timers) {
+    // The last one is met when all the others are due too.
+    const core::Duration period = &timer == &timers.back()
+                                      ? common_period(timers, design.assumptions.longest_run)
+                                      : timer.length;
+    if (period <= all.usage.length || period > design.assumptions.longest_run) continue;
     if (!all.point.holds) return;
-    const core::Duration wait = timer.length - (experiment.now() - core::kStart) % timer.length;
+    const core::Duration wait = period - (experiment.now() - core::kStart) % period;
     const core::Time due = experiment.now() + wait;
     if (wait > warm_time) {
       run_lightly_for(experiment, wait - warm_time);

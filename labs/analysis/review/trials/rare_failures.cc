@@ -8,7 +8,12 @@ namespace review {
 namespace {
 
 // Empty if there is none.
-std::string lasting_harm(const LoadResult& load) {
+std::string lasting_harm(const Design& design, const LoadResult& usual, const LoadResult& load) {
+  for (const world::Rule& rule : design.requirements.rules)
+    if (load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag &&
+        usual.lags.contains(rule.subscriber) && usual.lags.at(rule.subscriber) <= rule.lag)
+      return wording::group(rule.subscriber) + " is " +
+             wording::time(load.lags.at(rule.subscriber)) + " behind. Let it retry sooner.";
   if (load.queue.grows() && load.queue.subscription)
     return "the backlog of " + wording::group(load.queue.subscription->subscriber) +
            " grows. Let it give up on a message after some attempts.";
@@ -52,7 +57,8 @@ std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) 
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));
   for (int i = 0; i < windows; ++i)
-    if (const std::string harm = lasting_harm(measure_window(experiment, design, length));
+    if (const std::string harm =
+            lasting_harm(design, usual, measure_window(experiment, design, length));
         !harm.empty())
       return (raised.empty() ? "But in a longer run, "
                              : "But a rare failure may do lasting harm. With a higher " +

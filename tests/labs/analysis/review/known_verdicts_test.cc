@@ -221,6 +221,8 @@ const KnownDesign kKnownDesigns[] = {
     {"cleanup-stops", "", "stop deleting"},
     {"quota-by-looked-up-price", "", "fixed amount"},
     {"blobs-cross-regions", "budget", "for traffic"},
+    {"timers-coincide", "rules", "behind"},
+    {"rare-error-delays-a-message", "", "retry sooner"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
