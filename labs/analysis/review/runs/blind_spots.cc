@@ -147,7 +147,7 @@ bool is_untraceable(const DataUses& uses, const DataUse& write) {
 // Both are in one list. A lock does not make them atomic, since its holder may pause.
 bool writes_back(const DataUse& read, const DataUse& write) {
   return &read < &write && write.request == read.request && write.step != read.step &&
-         !write.action.fenced && !write.is_guarded && mentions(write.value, "{result}") &&
+         !write.action.fenced && !write.is_guarded() && mentions(write.value, "{result}") &&
          std::none_of(&read + 1, &write, std::mem_fn(&DataUse::reads));
 }
 
@@ -184,7 +184,8 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
                 "Publish deletes too, and let the subscriber apply them.");
   if (std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0)
     return spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
-  if ((write.function == Function::add || write.function == Function::append) && !write.is_guarded)
+  if ((write.function == Function::add || write.function == Function::append) &&
+      !write.is_guarded())
     return spot("counts twice if a message comes again",
                 "Note each message's `{id}` in the same transaction.");
   if (is_untraceable(uses, write))
@@ -313,6 +314,15 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   return std::nullopt;
 }
 
+// A limit for each user or each request does not bound a key that they share.
+bool has_own_guard(const DataUse& use) {
+  return std::ranges::any_of(use.guards, [&](const std::string& guard) {
+    return std::ranges::all_of(handlers::kPlaceholders, [&](std::string_view placeholder) {
+      return !mentions(guard, placeholder) || mentions(use.key, placeholder);
+    });
+  });
+}
+
 std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
   std::ranges::stable_sort(spots, std::greater(), &BlindSpot::is_certain);
   return spots;
@@ -393,7 +403,7 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
-    if (!rule.needs_final_values() && nears_bound && !use.is_guarded)
+    if (!rule.needs_final_values() && nears_bound && !has_own_guard(use))
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
@@ -414,18 +424,21 @@ bool reads_written_store(const world::System& system) {
 std::optional<BlindSpot> abandoned_claim(const world::System& system) {
   const DataUses uses = trace_data(system);
   for (const DataUse& claim : uses) {
-    const bool excludes_others = claim.function == Function::create ||
-                                 (claim.writes() && claim.is_in_transaction() && claim.is_guarded);
+    const bool excludes_others =
+        claim.function == Function::create ||
+        (claim.writes() && std::ranges::count(claim.guards, claim.key) > 0);
     if (!excludes_others || claim.has_new_keys() || claim.is_volatile()) continue;
     std::set<std::size_t> releasing;
     for (const DataUse& use : uses)
-      if (use.function == Function::del && use.meets(claim)) releasing.insert(use.request);
+      if (use.writes() && use.step != claim.step && use.meets(claim) &&
+          (use.function == Function::del || claim.function != Function::create))
+        releasing.insert(use.request);
     if (releasing == std::set{claim.request})
-      return spot_at(
-          claim,
-          "leaves " + wording::group(claim.key) +
-              " behind if its node dies before the delete, and later requests are then declined",
-          "Use a lock, which expires.");
+      return spot_at(claim,
+                     "leaves " + wording::group(claim.key) +
+                         " behind if its node dies before it gives that back, and later requests "
+                         "are then declined",
+                     "Use a lock, which expires.");
   }
   return std::nullopt;
 }

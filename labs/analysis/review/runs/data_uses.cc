@@ -66,12 +66,19 @@ std::vector<KeyOperation> operations_of(const handlers::Action& action, const wo
   return {operation};
 }
 
-// Whether it is a transaction that can end its handler without an error of the system.
-bool can_decline(const handlers::Action& action) {
+// Those that a transaction with a condition both reads and writes.
+std::vector<std::string> checked_keys(const handlers::Action& action) {
   const auto has = [&](transactions::Op statement) {
     return std::ranges::count(action.arguments, core::name_of(statement)) > 0;
   };
-  return has(transactions::Op::require) || has(transactions::Op::expect);
+  if (!has(transactions::Op::require) && !has(transactions::Op::expect)) return {};
+  std::set<std::string> read;
+  std::vector<std::string> keys;
+  for (const KeyOperation& operation : statements_in(action.arguments)) {
+    if (operation.function == Function::get) read.insert(operation.key);
+    else if (read.contains(operation.key)) keys.push_back(operation.key);
+  }
+  return keys;
 }
 
 class DataTracer {
@@ -94,6 +101,7 @@ class DataTracer {
   // A request on its way. Its function, key and value are those that the current group has received.
   struct Flow : DataUse {
     std::string result{};
+    std::string counter{};  // The key that was last added to.
 
     std::string resolve(const std::string& text) const {
       constexpr std::size_t kLongest = 1000;  // Each call could double it.
@@ -158,7 +166,7 @@ class DataTracer {
 
   void take_action(const CallGraph::Visit& visit, std::size_t step, const handlers::Action& action,
                    Flow& flow) {
-    flow.is_guarded |= can_decline(action);
+    for (const std::string& key : checked_keys(action)) flow.guards.push_back(flow.resolve(key));
     const Flow before = flow;
     const world::Group* const callee = system_.find(action.group);
     const Function received = flow.function == Function::send ? Function::put : flow.function;
@@ -168,16 +176,19 @@ class DataTracer {
       // A message comes again until its handler gets through.
       if (own.timing == DataUse::Timing::awaited) own.reach *= measured_.reach_of(own.step);
       // What was read earlier may be out of date, even under a lock. A counter gives each number once.
-      own.is_guarded |= action.is_conditional() && before.result == kNewNumber;
+      if (action.is_conditional() && before.result == kNewNumber)
+        own.guards.push_back(before.counter);
       own.store = callee;
       own.action = action;
       own.function = operation.function;
       own.key = before.resolve(operation.key);
       own.value = before.resolve(operation.value);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
-      if (own.function == Function::add) flow.result = kNewNumber;
-      own.is_guarded |= action.limit.has_value();
-      flow.is_guarded |= (action.limit || own.function == Function::create) && !own.has_new_keys();
+      if (own.function == Function::add)
+        std::tie(flow.result, flow.counter) = std::pair(kNewNumber, own.key);
+      if (action.limit) own.guards.push_back(own.key);
+      if ((action.limit || own.function == Function::create) && !own.has_new_keys())
+        flow.guards.push_back(own.key);
       // Of a timer's nodes, only one gets past this.
       if (own.function == Function::create && mentions(own.key, "{tick}") &&
           own.period > core::Duration{})
@@ -194,7 +205,7 @@ class DataTracer {
     sent.is_cached |= call.is_cached;
     const Flow answer = follow(graph_.visits[call.visit], sent);
     if (!call.is_awaited || sent.function != Function::call) return;
-    if (!call.action.is_conditional()) caller.is_guarded |= answer.is_guarded;
+    if (!call.action.is_conditional()) caller.guards = answer.guards;
     if (!answer.result.empty())
       std::tie(caller.result, caller.source) = std::tie(answer.result, answer.source);
   }

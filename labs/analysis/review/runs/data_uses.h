@@ -19,8 +19,9 @@ struct DataUse {
   core::Duration period{};  // Of that timer.
   double rate = 0;          // Per second, if no request stops earlier.
   double reach = 1;         // The share of the requests that get this far.
-  // By an atomic check, here or earlier: in a transaction, by a counter, or by a `create` of a shared key.
-  bool is_guarded = false;
+  // The keys that an atomic step has both checked and changed, here or earlier: a transaction, a counter
+  // with a limit or a condition, or a `create`.
+  std::vector<std::string> guards{};
   bool is_cached = false;  // Some cache on its way may answer instead.
 
   const world::Group* service = nullptr;
@@ -40,6 +41,7 @@ struct DataUse {
   bool writes() const { return core::is_store_function(function) && !reads(); }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
+  bool is_guarded() const { return !guards.empty(); }
   bool has_new_keys() const;  // Time and again, without end.
   bool has_same_store(const DataUse& other) const {
     return store == other.store && (store != nullptr || service == other.service);

@@ -223,6 +223,9 @@ const KnownDesign kKnownDesigns[] = {
     {"blobs-cross-regions", "budget", "for traffic"},
     {"timers-coincide", "rules", "behind"},
     {"rare-error-delays-a-message", "", "retry sooner"},
+    {"limit-per-user-is-no-total", "load", "without any check"},
+    {"guard-on-the-wrong-key", "", "without any check"},
+    {"crash-in-mid-job", "", "Use a lock"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
