@@ -5,6 +5,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 
 namespace review {
 namespace {
@@ -323,6 +324,20 @@ bool has_own_guard(const DataUse& use) {
   });
 }
 
+// A search uses only the first few keys, so it may never take such a route.
+std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
+  std::vector<BlindSpot> spots;
+  for (const world::Group& group : system.groups)
+    for (const auto& [name, text] : group.settings)
+      if (routes::Route route; name.starts_with(routes::kSettingPrefix) &&
+                               parse_route(text, route).empty() &&
+                               strings::split_nonempty<std::string>(route.path, '/').size() > 1)
+        spots.push_back({group.name,
+                         wording::group(group.name + "." + name) + " is only for some keys",
+                         "Try it for its whole endpoint."});
+  return spots;
+}
+
 std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
   std::ranges::stable_sort(spots, std::greater(), &BlindSpot::is_certain);
   return spots;
@@ -357,7 +372,8 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
 }
 
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required) {
-  if (!has_named_endpoints(system)) return {};
+  if (auto routed = routes_for_some_keys(system); !routed.empty() || !has_named_endpoints(system))
+    return routed;
   const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::linearizable, spots);

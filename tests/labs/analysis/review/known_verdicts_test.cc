@@ -88,7 +88,7 @@ const KnownDesign kKnownDesigns[] = {
     {"growth-by-a-timer", "load", "`memory`"},
     {"copy-in-one-store", "consistency", "an old"},
     {"view-without-outbox", "consistency", "different values"},
-    {"two-keys-diverge", "", "drift apart"},
+    {"two-keys-diverge", "consistency", "different values"},
     {"copied-counter", "", "only a timer"},
     {"cached-counter", "consistency", "same user"},
     {"fenced-counter", "rules", "reaches 11"},
@@ -150,7 +150,7 @@ const KnownDesign kKnownDesigns[] = {
     {"thumbnail-hides-video", "budget", "for traffic"},
     {"download-through-pointer", "budget", "for traffic"},
     {"growing-thread-egress", "budget", "for traffic"},
-    {"backup-of-new-data", "budget", "for storage"},
+    {"backup-of-new-data", "load budget", "for storage"},
     {"idempotent-but-unchecked", "", "without any check"},
     {"sweep", "", ""},
     {"slots", "", ""},
@@ -226,6 +226,7 @@ const KnownDesign kKnownDesigns[] = {
     {"limit-per-user-is-no-total", "load", "without any check"},
     {"guard-on-the-wrong-key", "", "without any check"},
     {"crash-in-mid-job", "", "Use a lock"},
+    {"route-caches-one-page", "", "some keys"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
