@@ -24,12 +24,18 @@ void parse_load(Phrase& phrase, Requirements& into) {
   while (!phrase.at_end()) {
     phrase.skip_words("with|and|on average|average");
     if (phrase.at_end()) break;
-    if (phrase.take("peaks of|peak of|peaks at|peaking at|peaks|peak|up to")) {
+    if (phrase.take("peaks of|peaks to|peak of|peaks at|peaking at|peaks|peak|up to|bursts "
+                    "of|bursts to|spikes of|spikes to")) {
       into.peak = phrase.number();
       into.peak *= phrase.take("x|times") ? into.load : phrase.per_second();
       continue;
     }
-    const double share = phrase.percentage();
+    const double number = phrase.number(), share = number / 100;
+    if (!phrase.take("%|percent")) {
+      into.peak = number * (phrase.take("x|times") ? into.load : phrase.per_second());
+      if (!phrase.take("peak|peaks|at peak|at the peak|max")) phrase.expected("\"at peak\"");
+      continue;
+    }
     if (share > 1) phrase.refuse("a share cannot be above 100 %");
     if (phrase.take("writes")) into.write_share = share;
     else if (phrase.take("reads")) into.write_share = 1 - share;
@@ -45,7 +51,8 @@ void parse_latency(Phrase& phrase, Requirements& into) {
   Requirements::Latency& latency = into.latency.emplace(Requirements::Latency{});
   if (phrase.take("median")) latency.share = 0.5;
   else if (phrase.take("p999")) latency.share = 0.999;
-  else latency.share = phrase.take("p") ? phrase.number() / 100 : phrase.percentage();
+  else if (!phrase.take(kAtMost))
+    latency.share = phrase.take("p") ? phrase.number() / 100 : phrase.percentage();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
   phrase.take("latency");
@@ -82,7 +89,7 @@ void parse_consistency(Phrase& phrase, Requirements& into) {
        "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
        "write|read-after-write",
        "causal|causally", "linearizable|linearisable|linearizability|strong|strongly",
-       "serializable|serialisable|serializability"},
+       "serializable|serialisable|serializability|acid|transactional"},
       "a consistency model");
   phrase.take("consistency|consistent|transactions");
 }
@@ -95,18 +102,23 @@ void parse_survival(Phrase& phrase, Requirements& into) {
                     "|the|of|any|every|a|an|one|1|single|whole|entire|full");
   survival.is_of_two_nodes = phrase.take("two|2");
   survival.disaster = phrase.choice<Disaster>(
-      {"restart|restarts|reboot|node restart",
+      {"restart|restarts|reboot|reboots",
        "node|nodes|server|servers|machine|machines|host|hosts|instance|instances",
        "zone|availability zone|az|data center|datacenter", "region|regional",
        "partition|partitions|network partition|network partitions"},
       "a restart, one or two nodes, one zone or region, or any partition");
+  if (survival.disaster == Disaster::node && phrase.take("restart|restarts|reboot|reboots"))
+    survival.disaster = Disaster::restart;
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
   phrase.skip_words(std::string(kFailure) + "|at once");
   if (phrase.take("within")) survival.within = phrase.duration();
   else if (phrase.take("without errors|with no errors|without downtime")) survival.within = {};
   survival.may_lose_writes = phrase.take("may lose writes|may lose data");
-  if (!survival.may_lose_writes) phrase.take("without data loss|with no data loss|no data loss");
+  if (!survival.may_lose_writes)
+    phrase.take(
+        "without data loss|with no data loss|no data loss|with zero data loss|zero data "
+        "loss|without losing data");
 }
 
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }
@@ -127,20 +139,36 @@ void parse_budget(Phrase& phrase, Requirements& into) {
   if (into.budget <= 0.0) phrase.refuse("no system is free");
 }
 
+// A larger or a nearby place stands for the region that usually serves it.
+core::Region parse_region(Phrase& phrase) {
+  using enum core::Region;
+  const auto regions = names(none);
+  for (std::size_t i = 1; i < regions.size(); ++i)
+    if (const auto region = static_cast<core::Region>(i);
+        phrase.take(regions[i]) || phrase.take(strings::to_lower(core::continent_of(region))) ||
+        phrase.take(strings::to_lower(core::title_of(region))))
+      return region;
+  for (const auto& [places, region] :
+       {std::pair{"us west|us-west|california", oregon},
+        {"us east|us-east|us|usa|united states|new york|canada", virginia},
+        {"eu|uk|london|dublin", ireland},
+        {"germany|berlin|france|paris|amsterdam", frankfurt},
+        {"brazil", sao_paulo},
+        {"india", mumbai},
+        {"apac|southeast asia", singapore},
+        {"japan", tokyo},
+        {"australia", sydney}})
+    if (Phrase rest = phrase; rest.take(places) && !rest.take("-") && phrase.take(places))
+      return region;
+  phrase.expected("one of " + strings::join(std::span(regions).subspan(1), ", "));
+}
+
 void parse_users(Phrase& phrase, Requirements& into) {
-  const auto regions = names(core::Region{});
   while (!phrase.at_end()) {
-    phrase.take("in|and");
-    std::size_t i = 1;
-    // A continent stands for its first region.
-    while (i < regions.size() && !phrase.take(regions[i]) &&
-           !phrase.take(strings::to_lower(core::continent_of(static_cast<core::Region>(i)))) &&
-           !phrase.take(strings::to_lower(core::title_of(static_cast<core::Region>(i)))))
-      ++i;
-    if (i == regions.size())
-      phrase.expected("one of " + strings::join(std::span(regions).subspan(1), ", "));
-    if (std::ranges::count(into.users, static_cast<core::Region>(i)) == 0)
-      into.users.push_back(static_cast<core::Region>(i));
+    phrase.skip_words("in|and|the");
+    if (const core::Region region = parse_region(phrase);
+        std::ranges::count(into.users, region) == 0)
+      into.users.push_back(region);
   }
 }
 

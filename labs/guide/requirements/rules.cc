@@ -49,7 +49,8 @@ void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
   }
   const std::string subject = phrase.name();
   phrase.take("is|stays|request");
-  if (phrase.take("never negative")) return add(subject, {.type = Form::at_least});
+  if (phrase.take("never negative|never goes negative|must not go negative|cannot go negative"))
+    return add(subject, {.type = Form::at_least});
   if (phrase.take("adds")) {
     const std::int64_t amount = parse_amount(phrase);
     if (amount == 0) phrase.refuse("adding 0 has no effect to count");

@@ -37,6 +37,14 @@ TEST(Requirements, MayBeInEverydayWords) {
   };
   EXPECT_DOUBLE_EQ(read("load", "10,000 a day").load, 10'000 / 86'400.0);
   EXPECT_DOUBLE_EQ(read("load", "about 300 TPS on average, peaks of 3x").peak, 900);
+  EXPECT_DOUBLE_EQ(read("load", "100 rps, 200 rps peak, 98% reads").peak, 200);
+  EXPECT_DOUBLE_EQ(read("latency", "under 1 second").latency->share, 0.99);
+  EXPECT_EQ(read("consistency", "ACID transactions").consistency, Consistency::serializable);
+  EXPECT_EQ(read("survive", "a server reboot with zero data loss").survival->disaster,
+            Disaster::restart);
+  EXPECT_EQ(read("users", "the US, US West and London").users,
+            read("users", "Virginia, Oregon, Ireland").users);
+  EXPECT_EQ(read("rules", "balance never goes negative").rules.size(), 1u);
   EXPECT_EQ(read("budget", "$5000").budget, 5000);
   EXPECT_EQ(read("budget", "under $60k/yr.").budget, 5000);
   EXPECT_EQ(read("availability", "four nines").availability,
