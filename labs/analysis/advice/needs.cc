@@ -86,7 +86,7 @@ Needs::Needs(const review::Requirements& given, const review::Assumptions& assum
   need_if(Need::global, users.size() > 1);
   need_if(Need::much_data, given.data_bytes > kMuchData);
   // Under a light load, a replica in each region does as well, and costs less.
-  const bool reads_repeat = given.peak >= 100 || write_share < 0.02;
+  const bool reads_repeat = given.peak >= 1000 || write_share < 0.015;
   need_if(Need::cache,
           write_share < 0.11 && ((has(Need::global) && reads_repeat) || has(Need::busy)));
   need_if(Need::one_zone, given.latency && given.latency->limit < kLocalDelays &&

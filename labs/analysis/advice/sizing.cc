@@ -69,7 +69,7 @@ void fit_tiers_to_peak(world::System& system, const Needs& needs) {
     const double per_node = std::min<double>(workers, world::MachineSpec{}.cores);
     group.count =
         std::clamp(places * units_for(cores / per_node / spread), group.count, kMaxTierNodes);
-    if (cores < 1 && !is_cache(group)) group.change_machine("size", "small");
+    if (cores < (is_cache(group) ? 0.1 : 1)) group.change_machine("size", "small");
   }
 }
 
