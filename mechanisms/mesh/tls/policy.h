@@ -46,8 +46,8 @@ struct Policy {
       core::as_period(
           core::Setting{"lifetime", "1s", "24h", "", "How long a new certificate is valid."}),
       core::Setting{"rotate", "", "", "", "Nodes renew their certificates halfway through."},
-      core::Setting{"keep_alive", "0", "24h", "",
-                    "How long a connection is used before a new one replaces it."},
+      core::as_period(core::Setting{"keep_alive", "0", "24h", "",
+                                    "How long a connection is used before a new one replaces it."}),
       core::Setting{"resumption", "", "", "",
                     "A new connection resumes an earlier session, for a quarter of the CPU."},
       core::Setting{"version", "", "", "",

@@ -227,6 +227,7 @@ const KnownDesign kKnownDesigns[] = {
     {"guard-on-the-wrong-key", "", "without any check"},
     {"crash-in-mid-job", "", "Use a lock"},
     {"route-caches-one-page", "", "some keys"},
+    {"certificates-expire-first", "survive", "`authority`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
