@@ -187,7 +187,7 @@ const KnownDesign kKnownDesigns[] = {
     {"find-without-index", "", "getting busier"},
     {"stream-results-pile-up", "", "would be full"},
     {"users-insert-new-keys", "", "would be full"},
-    {"tree-outgrows-its-cache", "", "But"},
+    {"tree-outgrows-its-cache", "", "requests fail"},
     {"connections-expire", "", "expires"},
     {"one-customer-stays-down", "", "which others need"},
     {"only-time-server", "", "which others need"},
