@@ -5,6 +5,7 @@
 
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/world/command.h"
+#include "labs/output/charts/wall_time.h"
 #include "tests/app/window/panels/scene.h"
 #include "tests/app/window/playing.h"
 #include "tests/app/window/tester.h"
@@ -448,8 +449,8 @@ TEST_F(TopologyPanel, AMessageShowsItsContentsAndAClickSelectsItsRow) {
   const auto event = playing.view().run.at(dot.row).event;
   EXPECT_EQ(event.kind, record::EventKind::send);
   EXPECT_TRUE(sees_prefix("tooltip:" + playing.view().run.name(event.type))) << tester.all();
-  EXPECT_NE(tester.all().find("began 2026-"), std::string::npos)
-      << "by the clock on the wall" << tester.all();
+  const std::string began = charts::format_wall_time(playing.view().run.wall_start().value());
+  EXPECT_NE(tester.all().find("began " + began), std::string::npos) << tester.all();
   EXPECT_EQ(selection.hovered_row, dot.row);
   tester.click(to_imvec(dot.at));
   EXPECT_EQ(selection.row, dot.row);
