@@ -2,8 +2,6 @@
 
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
-#include "labs/analysis/review/trials/rare_failures.h"
-#include "labs/analysis/review/trials/soak.h"
 #include "labs/analysis/review/trials/worst_case.h"
 
 namespace review {
@@ -69,16 +67,18 @@ const Examination::Variant& Examination::worst_case() {
             : Variant{});
 }
 
-const std::string& Examination::late_doubt() {
-  if (late_doubt_) return *late_doubt_;
-  std::string doubt;
-  for (const auto trial : {gap_in_soak, gap_in_rare_failures})
-    if (doubt.empty() && usual().point.holds) doubt = trial(design_, usual());
-  return late_doubt_.emplace(std::move(doubt));
+const std::vector<Soak>& Examination::soaks() {
+  if (soaks_) return *soaks_;
+  std::vector<LoadResult> loads = required_loads();
+  if (!peak().point.holds) loads.pop_back();
+  if (!usual().point.holds || usual().point.load_run.is_estimate()) return soaks_.emplace();
+  return soaks_.emplace(run_soaks(runner_, design_, loads));
 }
 
 Cost Examination::cost() {
   Cost cost = cost_of(design_, usual());
+  if (cost.total() <= design_.requirements.budget && !soaks().empty())
+    cost = cost_of(design_, usual(), &soaks().front());
   if (availability_) cost.outages = cost_of_outages(cost, availability_->figures.estimate);
   return cost;
 }

@@ -3,6 +3,7 @@
 #pragma once
 #include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/trials/availability.h"
+#include "labs/analysis/review/trials/soak.h"
 
 namespace review {
 
@@ -27,9 +28,8 @@ class Examination {
   const AvailabilityResult& availability();
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
-  // What further runs say against a load that seems to hold. Empty: nothing.
-  const std::string& late_doubt();
-
+  // At the usual load and at the peak, as far as they hold in their own trials.
+  const std::vector<Soak>& soaks();
   // Of trials/worst_case.h.
   struct Variant {
     std::unique_ptr<Examination> examination{};  // Null if the design is its own worst case.
@@ -53,7 +53,7 @@ class Examination {
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<Variant> worst_case_;
-  std::optional<std::string> late_doubt_;
+  std::optional<std::vector<Soak>> soaks_;
 };
 
 }  // namespace review

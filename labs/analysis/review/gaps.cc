@@ -8,6 +8,10 @@
 namespace review {
 namespace {
 
+bool includes_peak(Topic topic) {
+  return topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
+}
+
 std::string gap_in_time(const Period& period, const Assumptions& assumed) {
   if (period.length <= assumed.longest_run) return "";
   return "But no run has outlasted " + wording::group(period.group + "." + period.setting) +
@@ -37,7 +41,7 @@ std::string gap_in_cost(const Design& design, const LoadResult& usual) {
 
 std::string gap_under_load(Examination& examination, Topic topic) {
   const Design& design = examination.design();
-  const bool is_at_peak = topic == Topic::load || topic == Topic::latency || topic == Topic::rules;
+  const bool is_at_peak = includes_peak(topic);
   const LoadResult& load = is_at_peak ? examination.peak() : examination.usual();
   const double required = is_at_peak ? design.requirements.peak : design.requirements.load;
   if (required > design.assumptions.simulated_rate)
@@ -86,6 +90,28 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   return "";
 }
 
+// The estimate has a shorter sample of the failures that need no fault.
+std::string gap_in_calm_failures(Examination& examination, const LoadResult& soak) {
+  const AvailabilityResult& found = examination.availability();
+  const double unseen =
+      soak.failures.requests.failed_share() - found.calm.failures.requests.failed_share();
+  if (soak.failures.requests.failed < 3 ||
+      found.figures.estimate - unseen >= *examination.design().requirements.availability)
+    return "";
+  return "But in a longer run without faults, " + soak.failures.clause() +
+         wording::because(soak.failures.requests.reason) + " Fix that first.";
+}
+
+std::string gap_in_soaks(Examination& examination, Topic topic) {
+  for (const Soak& soak : examination.soaks()) {
+    if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
+    if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
+    if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
+    if (!includes_peak(topic)) break;
+  }
+  return "";
+}
+
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
   const Examination::Variant& worst = examination.worst_case();
   if (!worst.examination) return "";
@@ -114,7 +140,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   }
   std::string gap = gap_under_load(examination, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
-  return gap.empty() && topic != Topic::budget ? examination.late_doubt() : gap;
+  return gap.empty() ? gap_in_soaks(examination, topic) : gap;
 }
 
 }  // namespace review

@@ -119,7 +119,8 @@ class Reviewer {
     if (knee == test.curve.end()) return;
     const std::string holds = (test.curve.back().holds ? "Holds at least " : "Holds up to about ") +
                               wording::rate(test.knee) + ".";
-    if (verdict.status == Status::missed) {
+    // The points of the curve are short runs, which a longer one may have overruled.
+    if (verdict.status == Status::missed && test.knee < examination_.design().requirements.peak) {
       verdict.sentence = holds + " " + verdict.sentence;
     } else if (verdict.status == Status::met &&
                test.knee >= examination_.design().requirements.peak) {

@@ -58,6 +58,9 @@ Judgment judge_load(Examination& examination) {
     full.front().weakness.run = point.load_run;
     return missed_for(full, "the data outgrows it", 1);
   }
+  for (const Soak& soak : examination.soaks())
+    if (!soak.load.point.holds)
+      return missed_for({diagnose_overload(soak.load)}, "fails in a long run", 1);
   return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
@@ -70,15 +73,9 @@ bool waits_grow(const LoadResult& load) {
          !load.over_limit.empty();
 }
 
-Judgment judge_latency(Examination& examination) {
+Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   const Requirements::Latency& required = *examination.design().requirements.latency;
   const double limit_ms = core::to_ms(required.limit);
-  const auto is_met = [&](const LoadResult& at) {
-    return at.tail.ms <= limit_ms && at.tail.is_certain && !waits_grow(at);
-  };
-  const LoadResult& load = is_met(examination.peak()) && !is_met(examination.usual())
-                               ? examination.usual()
-                               : examination.peak();
   const double tail_ms = load.tail.ms;
   if (load.tail.samples == 0)
     return {.verdict =
@@ -91,7 +88,8 @@ Judgment judge_latency(Examination& examination) {
                                strings::format_general(100 * required.share, 3) +
                                (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) +
                                " is " + figure + (waits_grow(load) ? " and rising." : ".");
-  if (is_met(load)) return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
+  if (tail_ms <= limit_ms && load.tail.is_certain && !waits_grow(load))
+    return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
   if (tail_ms <= limit_ms && !waits_grow(load))
     return {.verdict = verdict_of(
                 Status::not_measured, figure,
@@ -107,6 +105,23 @@ Judgment judge_latency(Examination& examination) {
       std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
   if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
   return missed;
+}
+
+Judgment judge_latency(Examination& examination) {
+  const Judgment at_peak = judge_latency_at(examination, examination.peak());
+  if (at_peak.verdict.status != Status::met) return at_peak;
+  if (Judgment usual = judge_latency_at(examination, examination.usual());
+      usual.verdict.status != Status::met)
+    return usual;
+  for (const Soak& soak : examination.soaks()) {
+    const Tail& tail = soak.load.tail;
+    const bool is_telling =
+        tail.is_certain ||
+        tail.samples >= std::max<std::uint64_t>(examination.peak().tail.samples, 1000);
+    if (is_telling && tail.ms > core::to_ms(examination.design().requirements.latency->limit))
+      return judge_latency_at(examination, soak.load);
+  }
+  return at_peak;
 }
 
 // No fault is tried, and no remedy: that for the load comes first.
@@ -363,6 +378,9 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
     return missed_for(
         {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
         "broken", 1);
+  for (const Soak& soak : examination.soaks())
+    if (const auto broken = soak.broken_rules.find(rule.text()); broken != soak.broken_rules.end())
+      return missed_for({{.weakness = broken->second}}, "broken", 1);
   const std::string keys = wording::group(rule.prefix + "*");
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
@@ -389,8 +407,17 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   return {.verdict = verdict_of(Status::not_measured, "", gap, found.run)};
 }
 
+const LoadResult& run_with_longest_lag(Examination& examination, const std::string& subscriber) {
+  if (!examination.peak().point.holds) return examination.peak();
+  std::vector runs{&examination.peak(), &examination.usual()};
+  for (const Soak& soak : examination.soaks()) runs.push_back(&soak.load);
+  return *std::ranges::max(runs, {}, [&](const LoadResult* run) {
+    return run->lags.contains(subscriber) ? run->lags.at(subscriber) : core::Duration::min();
+  });
+}
+
 Judgment judge_lag(Examination& examination, const std::string& subscriber, core::Duration limit) {
-  const LoadResult& load = examination.peak();
+  const LoadResult& load = run_with_longest_lag(examination, subscriber);
   const Evidence& run = load.point.load_run;
   if (!load.point.holds) return missed_for({overload_at(examination, load)}, "overloaded", kFarOff);
   for (const world::Group& candidate : load.system.groups) {

@@ -78,6 +78,17 @@ Period horizon_of(const world::System& system) {
   return horizons.empty() ? Period{} : std::ranges::max(horizons, {}, &Period::length);
 }
 
+std::vector<Period> cache_lifetimes(const world::System& system) {
+  std::vector<Period> lifetimes;
+  for (const world::Group& group : system.groups)
+    for (const Period& period : lifetimes_in(group))
+      if (period.length > core::Duration{} &&
+          (group.contract.has_cache || period.setting.starts_with(routes::kSettingPrefix)))
+        lifetimes.push_back(period);
+  std::ranges::stable_sort(lifetimes, {}, &Period::length);
+  return lifetimes;
+}
+
 core::Duration longest_work(world::System system) {
   core::Duration longest{};
   for (world::Group& group : system.groups) {

@@ -18,6 +18,8 @@ core::Duration common_period(const std::vector<Period>& timers, core::Duration l
 // By then every timer has run, and every TTL, lease and credential has expired once. It is named after
 // the setting that adds most to it.
 Period horizon_of(const world::System& system);
+// The TTLs of caches, of routes and of the users' own copies, the shortest first.
+std::vector<Period> cache_lifetimes(const world::System& system);
 // The longest period that is set for a node with workers, such as that of a rate limit. A light load
 // would not use it up.
 Period quota_period(const world::System& system);

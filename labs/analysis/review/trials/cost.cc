@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/cost.h"
 
 #include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -33,7 +34,13 @@ double price_of_nodes(const world::System& system, const world::Group& group,
   return static_cast<double>(group.count) * size * assumptions.node_price;
 }
 
-Cost cost_of(const Design& design, const LoadResult& usual) {
+Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
+  Usage usage = usual.usage;
+  double added = bytes_added(design, usual, kHoursInMonth * 3600);
+  if (soak != nullptr) {
+    keep_higher_traffic(soak->load.usage, usage);
+    added = std::max(added, soak->new_bytes * kHoursInMonth * 3600);
+  }
   const Assumptions& prices = design.assumptions;
   Cost cost{.outage_hour = design.requirements.load * 3600 * prices.failed_request_price,
             .run = usual.point.load_run};
@@ -51,20 +58,20 @@ Cost cost_of(const Design& design, const LoadResult& usual) {
   cost.storage = add_bytes("Storage, with all copies", stored_bytes(design), prices.storage_price);
   if (stored_bytes(design) == 0)
     cost.items.push_back({"Storage", "no size of the data is given", 0});
-  if (const double added = bytes_added(design, usual, kHoursInMonth * 3600); added > kGigabyte)
+  if (added > kGigabyte)
     cost.storage += add_bytes("Storage for a month of new data", added, prices.storage_price);
   const double runs_in_month =
-      usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usual.usage.length);
-  const double answers = usual.usage.user_bytes * runs_in_month;
+      usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usage.length);
+  const double answers = usage.user_bytes * runs_in_month;
   const double aged = std::max(answers, answer_bytes(design, usual) * kHoursInMonth * 3600);
   // What answers gain with age takes the same way as those that were measured.
   const auto with_age = [&](double bytes) {
     return bytes * runs_in_month +
            (aged - answers) * std::min(1.0, bytes * runs_in_month / (answers + 1));
   };
-  cost.traffic += add_bytes("Traffic between zones", with_age(usual.usage.zone_bytes),
-                            prices.zone_traffic_price);
-  cost.traffic += add_bytes("Traffic between regions", with_age(usual.usage.region_bytes),
+  cost.traffic +=
+      add_bytes("Traffic between zones", with_age(usage.zone_bytes), prices.zone_traffic_price);
+  cost.traffic += add_bytes("Traffic between regions", with_age(usage.region_bytes),
                             prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;

@@ -1,12 +1,13 @@
 // What a design costs in a month: its nodes, the copies of its data, and the traffic of a run.
 #pragma once
-#include "labs/analysis/review/trials/load.h"
+#include "labs/analysis/review/trials/soak.h"
 
 namespace review {
 
 double price_of_nodes(const world::System& system, const world::Group& group,
                       const Assumptions& assumptions);
-Cost cost_of(const Design& design, const LoadResult& usual);
+// Where a soak has measured more traffic or more growth, that counts.
+Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak = nullptr);
 // Of the requests that fail in a month.
 double cost_of_outages(const Cost& cost, double availability);
 

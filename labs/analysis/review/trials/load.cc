@@ -33,7 +33,7 @@ bool is_good(const LoadPoint& point, const Design& design) {
 }
 
 bool has_caches(const world::System& system) {
-  return std::ranges::any_of(system.groups, world::is_cache);
+  return std::ranges::any_of(system.groups, world::is_cache) || !cache_lifetimes(system).empty();
 }
 
 core::Duration affordable_time(const Experiment& experiment) {
@@ -172,15 +172,6 @@ void add_periodic_failures(const LoadResult& during, core::Duration period, Load
         period, extra * std::min(1.0, seconds(during.usage.length) / seconds(period)));
 }
 
-// What one run has sent beyond the steady state is spread over its period.
-void add_traffic_of_job(const Usage& during, core::Duration period, Usage& steady) {
-  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes}) {
-    const double extra =
-        during.*bytes - steady.*bytes * seconds(during.length) / seconds(steady.length);
-    steady.*bytes += std::max(0.0, extra) * seconds(steady.length) / seconds(period);
-  }
-}
-
 // Under the full load, for one period or else until the job and its messages are done.
 void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
   constexpr int kMaxWindows = 10;
@@ -197,7 +188,7 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
         measure_window(experiment, design, std::min(length, end - experiment.now()));
     const bool is_done = experiment.has_run_job(timer, began) &&
                          std::ranges::none_of(during.outcome.subscriptions, is_behind);
-    add_traffic_of_job(during.usage, timer.length, all.usage);
+    add_periodic_traffic(during.usage, timer.length, all.usage);
     add_periodic_failures(during, timer.length, all);
     during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
@@ -212,9 +203,7 @@ void add_expiry_under_load(Experiment experiment, const Design& design, core::Du
   LoadResult whole = measure_window(experiment, design, length);
   whole.occasion += ", once cached values expire";
   whole.point.holds = !fails_for_certain(whole);
-  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes})
-    all.usage.*bytes = std::max(all.usage.*bytes,
-                                whole.usage.*bytes * seconds(all.usage.length) / seconds(length));
+  keep_higher_traffic(whole.usage, all.usage);
   add_stretch(all, std::move(whole), design);
 }
 
@@ -317,17 +306,21 @@ std::optional<core::Duration> time_for_quotas(const world::System& system, doubl
 }
 
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
-  const core::Time from = experiment.now(), until = from + length;
-  const Usage before = experiment.usage();
-  const ActionCounts actions_before = experiment.action_counts();
+  const StretchStart start(experiment);
   experiment.run_for(length);
+  return measure_since(experiment, design, start);
+}
+
+LoadResult measure_since(Experiment& experiment, const Design& design, const StretchStart& start) {
+  const core::Time from = start.at, until = experiment.now();
   LoadResult load{.occasion = "At " + wording::rate(experiment.rate()),
                   .write_rate = experiment.write_rate(),
-                  .usage = experiment.usage().since(before),
+                  .usage = experiment.usage().since(start.usage),
                   .system = experiment.system()};
   while (experiment.account().settled_until() < until) experiment.run_for(50ms);
   load.outcome = experiment.account().between(from, until);
-  if (experiment.account().endpoint_names().empty() && experiment.rate() * seconds(length) > 20)
+  if (experiment.account().endpoint_names().empty() &&
+      experiment.rate() * seconds(until - from) > 20)
     throw guide::BadLab(
         "The users send nothing that a review can time. Let them get, put or call an endpoint.");
 
@@ -336,7 +329,7 @@ LoadResult measure_window(Experiment& experiment, const Design& design, core::Du
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
-  load.actions = experiment.action_counts().since(actions_before);
+  load.actions = experiment.action_counts().since(start.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
   load.point = {.rate = experiment.rate(),
@@ -478,14 +471,6 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   const double hottest = hottest_key_share(experiment);
   if (all.point.holds && design.requirements.budget)
     correct_rare_traffic(experiment, all.outcome, all.usage);
-  // The longest wait is far out in the tail.
-  if (all.point.holds && std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
-                                            &world::Rule::type) > 0)
-    for (const auto& [subscriber, lag] :
-         measure_window(experiment, design,
-                        std::clamp<core::Duration>(affordable_time(experiment), 2s, 10min))
-             .lags)
-      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
   if (all.point.holds) add_rare_requests(experiment, design, all);
   if (all.point.holds && design.requirements.latency) add_cold_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);

@@ -48,6 +48,17 @@ inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};
 // Long enough to use up any quota at that rate. Nullopt if that takes too many requests.
 std::optional<core::Duration> time_for_quotas(const world::System& system, double rate);
 
+// The totals of a run at the moment when a stretch begins.
+struct StretchStart {
+  explicit StretchStart(const Experiment& experiment)
+      : at(experiment.now()), usage(experiment.usage()), actions(experiment.action_counts()) {}
+
+  core::Time at;
+  Usage usage;
+  ActionCounts actions;
+};
+// Waits for the answers to all requests so far.
+LoadResult measure_since(Experiment& experiment, const Design& design, const StretchStart& start);
 // Runs for that long, and then waits for the answers.
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length);
 LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);

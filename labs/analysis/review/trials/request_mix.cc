@@ -9,6 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr std::array kTraffic{&Usage::zone_bytes, &Usage::region_bytes, &Usage::user_bytes};
+
 // Adds the bytes of that many requests, as measured while the users send nothing else.
 void add_traffic_of(Experiment experiment, const std::string& endpoint, double requests,
                     Usage& usage) {
@@ -34,7 +36,7 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
   const Usage busy = experiment.usage().since(before);
   const double sent =
       std::max(1.0, static_cast<double>(experiment.requests(began, experiment.now()).ended()));
-  for (double Usage::*bytes : {&Usage::zone_bytes, &Usage::region_bytes, &Usage::user_bytes}) {
+  for (double Usage::*bytes : kTraffic) {
     const double each =
         std::max(0.0, busy.*bytes - idle.*bytes * seconds(busy.length) / seconds(idle.length)) /
         sent;
@@ -80,6 +82,20 @@ void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window
   for (const auto& [endpoint, count] : expected)
     if (count < kPlenty && endpoint != outcome::kReads && endpoint != outcome::kWrites)
       add_traffic_of(warm, endpoint, count - seen[endpoint], usage);
+}
+
+void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady) {
+  for (double Usage::*bytes : kTraffic) {
+    const double extra =
+        during.*bytes - steady.*bytes * seconds(during.length) / seconds(steady.length);
+    steady.*bytes += std::max(0.0, extra) * seconds(steady.length) / seconds(period);
+  }
+}
+
+void keep_higher_traffic(const Usage& other, Usage& usage) {
+  for (double Usage::*bytes : kTraffic)
+    usage.*bytes =
+        std::max(usage.*bytes, other.*bytes * seconds(usage.length) / seconds(other.length));
 }
 
 }  // namespace review

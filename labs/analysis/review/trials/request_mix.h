@@ -9,4 +9,9 @@ double hottest_key_share(const Experiment& warm);
 // A window has a few rare requests more or fewer than their rate says. This adds or takes off their bytes.
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage);
 
+// What that stretch has sent beyond the steady state is taken to recur with this period.
+void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady);
+// Raises each kind of traffic to its rate in the other stretch.
+void keep_higher_traffic(const Usage& other, Usage& usage);
+
 }  // namespace review

@@ -2,13 +2,16 @@
 
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
 namespace review {
 namespace {
 
-constexpr double kSoakRequests = 12'000;
+using namespace std::chrono_literals;
+
 constexpr int kSoakWindows = 4;
 
 // If nothing were deleted, and all new keys went to it.
@@ -56,58 +59,164 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
   return "";
 }
 
-std::string gap_in_service(const Design& design, const Experiment& experiment,
-                           const outcome::Outcome& whole) {
-  const std::string lead = "But in a run of " + wording::time(whole.until - whole.from) + ", ";
-  if (const Failures failures = worst_failures(whole);
-      failures.are_too_many() && failures.is_certain)
-    return lead + failures.clause() + ". Raise the assumption `warm_up` to see why.";
-  const Tail tail = slowest_tail(experiment, whole, design.requirements);
-  if (design.requirements.latency && tail.ms > core::to_ms(design.requirements.latency->limit) &&
-      tail.samples > 1000)
-    return lead + "the slowest " + tail.name + " take " + wording::milliseconds(tail.ms) +
-           ". Look for something that expires, such as a connection.";
-  return "";
+double stored_bytes_in(const Census& census, const world::System& system, const Inflows& inflows) {
+  double bytes = 0;
+  for (const core::NodeId node : servers_of(system))
+    if (const world::Group& group = group_of(system, node); group.kind->has_local_store)
+      bytes += census.kept_bytes(node, group, inflows) * copies_with_backups(system, group) /
+               group.copies();
+  return bytes;
+}
+
+// Large values under new keys make a store rewrite its disk again and again, which takes time without events.
+double cost_of_new_data(const world::System& system) {
+  constexpr double kBytesPerEvent = 100;
+  double bytes = 0;
+  for (const DataUse& use : trace_data(system))
+    if (use.writes() && use.has_new_keys() && mentions(use.value, "{value}"))
+      bytes += use.rate * number_of(*use.origin, controls_of(*use.origin).value_size);
+  return bytes / kBytesPerEvent;
+}
+
+// As long as is affordable, and up to three times that if it then outlasts all that expires.
+core::Duration soak_length(const Design& design, const Experiment& experiment,
+                           double events_per_second) {
+  constexpr double kFewestRequests = 12'000;
+  const core::Duration affordable =
+      from_seconds(design.assumptions.soak_events * 1e6 / events_per_second);
+  core::Duration length = std::max(
+      affordable, from_seconds(std::clamp(kFewestRequests / experiment.rate(), 2.0, 80.0)));
+  if (const core::Duration horizon = horizon_of(experiment.system()).length * 11 / 10;
+      horizon < 3 * affordable)
+    length = std::max(length, horizon);
+  return std::min(length, design.assumptions.longest_run);
+}
+
+// A burst of failures counts against at least a minute, unless it is still going on.
+std::optional<LoadResult> first_breakdown(const std::vector<LoadResult>& windows) {
+  for (const LoadResult& window : windows) {
+    const double weight =
+        &window == &windows.back() ? 1 : std::min(1.0, seconds(window.usage.length) / 60);
+    if (window.failures.is_certain &&
+        weight * window.failures.requests.failed_share() >= kMaxFailedShare)
+      return window;
+  }
+  return std::nullopt;
+}
+
+LoadResult keep_running(Experiment& experiment, const Design& design, core::Duration window_length,
+                        std::string& doubt) {
+  Gauges gauges(experiment.system());
+  experiment.add_listener(gauges);
+  const StretchStart start(experiment);
+  std::vector<LoadResult> windows;
+  // A trend may be chance, so it must last as long again.
+  while (windows.size() < kSoakWindows || (windows.size() < 2 * kSoakWindows && !doubt.empty())) {
+    windows.push_back(measure_window(experiment, design, window_length));
+    if (windows.size() >= kSoakWindows) doubt = gap_in_trends(gauges, windows);
+    const auto fails = [](const LoadResult& window) {
+      return window.failures.are_too_many() && window.failures.is_certain;
+    };
+    if (windows.size() > 1 && std::all_of(windows.end() - 2, windows.end(), fails)) break;
+  }
+  experiment.remove_listener(gauges);
+  if (std::optional<LoadResult> broken = first_breakdown(windows)) {
+    broken->occasion += ", within " + wording::time(broken->outcome.until - start.at);
+    return *broken;
+  }
+  LoadResult whole = measure_since(experiment, design, start);
+  whole.occasion += ", over " + wording::time(whole.usage.length);
+  whole.point.holds = !whole.queue.grows();
+  if (whole.failures.are_too_many() && whole.failures.is_certain)
+    doubt = "But in a run of " + wording::time(whole.usage.length) + ", " +
+            whole.failures.clause() +
+            ". Raise the assumption `soak_events` to see whether that lasts.";
+  return whole;
+}
+
+// Subscribers and timers get their turn to delete what the last requests have written.
+void await_cleanup(Experiment& experiment, core::Duration period, core::Duration affordable) {
+  const core::Duration wait = period + 3 * (outcome::kLongWait + longest_work(experiment.system()));
+  if (wait > affordable) slow_down_for(experiment, wait);
+  experiment.run_for(wait);
+}
+
+std::map<std::string, Weakness> find_broken_rules(Experiment& experiment) {
+  constexpr std::size_t kMaxKeysToRead = 2000;
+  const auto has_few_keys = [](const auto& check) {
+    return check->unread_keys().size() <= kMaxKeysToRead;
+  };
+  experiment.give("load off");
+  if (std::ranges::all_of(experiment.world().effect_checks(), has_few_keys) &&
+      check::wait_for_quiet(experiment))
+    check::read_final_values(experiment);
+  std::map<std::string, Weakness> broken;
+  for (const world::Rule& rule : experiment.system().rules)
+    if (const auto* const report =
+            experiment.reports().find(record::EventKind::violation, rule.text()))
+      broken[rule.text()] = {Weakness::Type::broken_rule,
+                             group_of(experiment.system(), report->event.node).name,
+                             report->text() + " It took no fault.",
+                             experiment.evidence("A run that breaks a rule", report->event.at)};
+  return broken;
+}
+
+Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const core::Duration window = length / kSoakWindows;
+  // Keys that are used again and again have mostly been written in the first window.
+  Census census(experiment.now() + window, experiment.now() + length);
+  if (!is_peak) experiment.add_listener(census);
+  Soak soak;
+  soak.load = keep_running(experiment, design, window, soak.doubt);
+  const std::vector<Period> timers = timers_of(system);
+  const core::Duration period = timers.empty() ? 0s : timers.back().length;
+  // With a longer timer, no verdict is "met" anyway.
+  if (!is_peak && soak.load.point.holds && period <= design.assumptions.longest_run) {
+    const Inflows inflows = inflows_of(trace_data(system, soak.load.actions));
+    const bool is_billed = design.requirements.budget.has_value();
+    // When cached values expire, they are fetched again as they were at the start.
+    for (const Period& ttl : cache_lifetimes(system))
+      if (ttl.length > length)
+        add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
+    if (is_billed) correct_rare_traffic(experiment, soak.load.outcome, soak.load.usage);
+    if (could_fill_a_node(system, inflows) || (is_billed && !timers.empty()))
+      await_cleanup(experiment, period, 2 * length);
+    soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
+    if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
+  }
+  if (!experiment.system().rules.empty()) soak.broken_rules = find_broken_rules(experiment);
+  return soak;
 }
 
 }  // namespace
 
-std::string gap_in_soak(const Design& design, const LoadResult& usual) {
-  const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(trace_data(system, usual.actions));
-  const core::Duration length =
-      from_seconds(std::clamp(kSoakRequests / usual.point.rate, 2.0, 80.0) / kSoakWindows);
-  const core::Time from = usual.settled->now();
-  // Keys that are used again and again have mostly been written before that.
-  Census census(from + length, from + kSoakWindows * length);
-  Gauges gauges(system);
-  Experiment experiment = *usual.settled;
-  experiment.add_listener(census);
-  experiment.add_listener(gauges);
-  std::vector<LoadResult> windows;
-  // A trend may be chance, so it must last as long again.
-  while (windows.size() < kSoakWindows ||
-         (windows.size() < 2 * kSoakWindows && !gap_in_trends(gauges, windows).empty()))
-    windows.push_back(measure_window(experiment, design, length));
-  if (std::string gap = gap_in_trends(gauges, windows); !gap.empty()) return gap;
-  Design unless_missed = design;
-  if (const auto& latency = design.requirements.latency;
-      latency && usual.tail.ms > core::to_ms(latency->limit))
-    unless_missed.requirements.latency.reset();
-  if (std::string gap =
-          gap_in_service(unless_missed, experiment,
-                         experiment.account().between(from, windows.back().outcome.until));
-      !gap.empty())
-    return gap;
-  // Subscribers and timers get their turn to clean up.
-  if (could_fill_a_node(system, inflows)) {
-    const std::vector<Period> timers = timers_of(system);
-    const core::Duration wait = 3 * (outcome::kLongWait + longest_work(system)) +
-                                (timers.empty() ? core::Duration{} : timers.back().length);
-    if (wait > 10 * length) slow_down_for(experiment, wait);
-    experiment.run_for(wait);
-  }
-  return gap_in_keys(system, inflows, census, (kSoakWindows - 1) * length);
+std::vector<Soak> run_soaks(Runner& runner, const Design& design,
+                            const std::vector<LoadResult>& loads) {
+  const double usual_rate = loads.front().point.rate;
+  world::System system = system_under_load(design, usual_rate);
+  for (const world::Rule& rule : design.requirements.rules)
+    if (rule.type != world::Rule::Type::max_lag) system.rules.push_back(rule);
+  system.judge = !system.rules.empty();
+  Experiment warm(runner, system);
+  warm_up(warm, design);
+  const core::Time began = warm.now();
+  const std::uint64_t first_event = warm.world().event_count();
+  measure_until_stable(warm, design, kBriefEffort);
+  const double events_per_second =
+      static_cast<double>(warm.world().event_count() - first_event + 1) /
+          seconds(warm.now() - began) +
+      cost_of_new_data(system);
+  return runner.map(loads, [&](const LoadResult& load) {
+    const double factor = load.point.rate / usual_rate;
+    Experiment experiment = warm;
+    experiment.set_pace({.factor = factor});
+    Soak soak = soak_for(experiment, design,
+                         soak_length(design, experiment, factor * events_per_second), factor > 1);
+    if (soak.doubt.empty() && soak.load.point.holds)
+      soak.doubt = gap_in_rare_failures(design, load);
+    return soak;
+  });
 }
 
 }  // namespace review

@@ -1,12 +1,24 @@
-// A plain run that goes on after the steady state, and knows nothing of handlers or kinds. Whatever keeps
-// rising in it is a reason for doubt: the keys on a node, a gauge that should be low, or the work that a
-// request takes.
+// The run by which a user would check a verdict: the design as it was drawn, left running under its
+// load. The other trials age the system, skip time, change the mix and compute growth, and each such
+// shortcut can hide something. So no requirement is met that the soak contradicts.
+//
+// Whatever is still rising at its end is a reason for doubt: the keys on a node, a gauge that should be
+// low, or the work that a request takes.
 #pragma once
 #include "labs/analysis/review/trials/load.h"
 
 namespace review {
 
-// What has not settled, and what to do. Empty if all has.
-std::string gap_in_soak(const Design& design, const LoadResult& usual);
+struct Soak {
+  LoadResult load{};  // The first stretch that does not hold, or else the whole run.
+  std::map<std::string, Weakness> broken_rules{};  // By their text.
+  double new_bytes = 0;  // That all stores gain in a second, with their copies.
+  std::string doubt{};   // What has not settled, and what to do.
+};
+
+// One for each of these results, which must hold. The first is for the usual load. A peak begins as a
+// sudden step from there.
+std::vector<Soak> run_soaks(Runner& runner, const Design& design,
+                            const std::vector<LoadResult>& loads);
 
 }  // namespace review

@@ -19,7 +19,7 @@ using advice::Candidate;
 using review::Entries;
 using review::Topic;
 
-const Entries kShortReviews{{"search_runs", "3"}};
+const Entries kShortReviews{{"soak_events", "0"}, {"search_runs", "3"}};
 
 Advice unreviewed_advice(const Entries& requirements) {
   return advice::advise(requirements, {}, {.go_on = [] { return false; }});

@@ -54,7 +54,8 @@ inline std::string edited(std::string_view system, std::string_view from, std::s
 }
 
 inline Design design_of(std::string_view system, const Entries& requirements,
-                        const Entries& assumptions = {}) {
+                        Entries assumptions = {}) {
+  assumptions.emplace("soak_events", "0");  // A long soak would cover for the other trials.
   const std::string text =
       with_block("# Test\n", kSystemBlock, "link.delay = \"500us\"\n" + std::string(system));
   return read_design("test", with_entries(with_entries(text, kRequirementsBlock, requirements),

@@ -11,8 +11,14 @@ namespace {
 Design design_in(const std::string& name) {
   for (const auto& file : std::filesystem::recursive_directory_iterator(
            source_path("tests/labs/analysis/review/designs")))
-    if (file.path().filename() == name + ".md")
-      return read_design("known", program::text_of(file.path()));
+    if (file.path().filename() == name + ".md") {
+      Design design = read_design("known", program::text_of(file.path()));
+      // The other flaws must be found even where they would show only after the soak.
+      if (const auto folder = file.path().parent_path().filename();
+          folder != "soak" && folder != "sound")
+        design.assumptions.soak_events = 0;
+      return design;
+    }
   throw std::invalid_argument("there is no design " + name);
 }
 
@@ -77,7 +83,7 @@ const KnownDesign kKnownDesigns[] = {
     {"key-for-each-second", "load", "each disk"},
     {"rare-and-cold", "latency", "`rep`"},
     {"quota-never-resets", "load", "used up"},
-    {"late-branch", "", "never reach"},
+    {"late-branch", "rules", "reaches -1"},
     {"unread-memory", "", ""},
     {"derived-value", "", ""},
     {"key-from-a-caller", "load budget", "each disk"},
@@ -135,7 +141,7 @@ const KnownDesign kKnownDesigns[] = {
     {"read-only-from-cache", "", "has dropped a value"},
     {"reordered-view", "", "out of order"},
     {"safety-margin", "rules", "reaches 11"},
-    {"second-stock-unguarded", "", "without any check"},
+    {"second-stock-unguarded", "rules", "reaches -1"},
     {"twin-in-another-service", "", "drift apart"},
     {"txn-reads-timer-copy", "", "only a timer"},
     {"blob-overwritten", "", ""},
@@ -187,8 +193,8 @@ const KnownDesign kKnownDesigns[] = {
     {"find-without-index", "", "getting busier"},
     {"stream-results-pile-up", "", "would be full"},
     {"users-insert-new-keys", "", "would be full"},
-    {"tree-outgrows-its-cache", "", "requests fail"},
-    {"connections-expire", "", "expires"},
+    {"tree-outgrows-its-cache", "load", "`db` does not answer"},
+    {"connections-expire", "latency", "p99 is"},
     {"one-customer-stays-down", "", "which others need"},
     {"only-time-server", "", "which others need"},
     {"stream-job-stops", "", "which others need"},
@@ -228,6 +234,17 @@ const KnownDesign kKnownDesigns[] = {
     {"crash-in-mid-job", "", "Use a lock"},
     {"route-caches-one-page", "", "some keys"},
     {"certificates-expire-first", "survive", "`authority`"},
+    {"users-refetch-their-copies", "budget", "for traffic"},
+    {"route-cache-stampede", "latency", "p99.5"},
+    {"more-users-than-cache-entries", "latency", "`db`"},
+    {"cache-refills-across-regions", "budget", "for traffic"},
+    {"users-pick-the-same-seat", "rules", "reaches 2"},
+    {"autoscaler-misses-the-step", "load latency", "`api`"},
+    {"breaker-opens-only-at-peak", "load", "breaker"},
+    {"search-slows-at-peak", "load", "within"},
+    {"inserted-keys-not-billed", "budget", "for storage"},
+    {"window-closes-after-the-run", "load", "backlog of `w`"},
+    {"raft-log-fills-the-disk", "load", "within"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

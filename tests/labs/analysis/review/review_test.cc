@@ -45,7 +45,8 @@ TEST(Review, AnAnomalyHappensWithinItsRun) {
     for (const char* consistency : {"linearizable", "causal"}) {
       const std::string text = with_entries(catalog::load_lab(name).text, kRequirementsBlock,
                                             {{"load", "50/s"}, {"consistency", consistency}});
-      const Report report = quick_review(read_design(name, text));
+      const Report report = quick_review(
+          read_design(name, with_entries(text, kAssumptionsBlock, {{"soak_events", "0"}})));
       for (const Verdict& verdict : report.verdicts) {
         SCOPED_TRACE(name);
         EXPECT_FALSE(std::regex_search(verdict.sentence, std::regex("[0-9.]{7} s")))
