@@ -166,8 +166,10 @@ world::System system_under_load(const Design& design, double rate) {
     change_settings(*group, {{std::string(load.rate), core::text(rate * weight_of(group) / total)},
                              {std::string(load.active), "true"}});
     apply_setting_list(*group, controls_of(*group).steady);
+    const core::SettingValues own = group->settings;
     for (const std::string& callee : group->to)
       apply_setting_list(*group, controls_of(*group).connections, world::connection_prefix(callee));
+    change_settings(*group, own);  // A limit that the design has set is part of it.
     if (design.requirements.write_share) set_write_share(*group, *design.requirements.write_share);
   }
   return system;

@@ -245,6 +245,7 @@ const KnownDesign kKnownDesigns[] = {
     {"inserted-keys-not-billed", "budget", "for storage"},
     {"window-closes-after-the-run", "load", "backlog of `w`"},
     {"raft-log-fills-the-disk", "load", "within"},
+    {"one-session-for-all", "load latency", "fail"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
