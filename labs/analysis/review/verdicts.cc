@@ -276,11 +276,7 @@ Causes failures_to_survive(Examination& examination, FaultType type) {
   const Requirements::Survival& required = *examination.design().requirements.survival;
   Causes causes;
   for (const Trial& trial : examination.trials(type)) {
-    // Without errors, a wait is all right.
-    const auto outage =
-        required.within > core::Duration{} ? trial.impact.outage() : trial.impact.recovery;
-    if (trial.impact.is_lasting() || outage > required.within ||
-        !trial.impact.late_subscriber.empty())
+    if (trial.impact.exceeds(required.within))
       causes.push_back(diagnose_outage(examination.baseline(), trial));
     if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
       causes.push_back(diagnose_loss(examination.design().system, trial));

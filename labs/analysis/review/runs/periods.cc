@@ -159,4 +159,12 @@ Period quota_period(const world::System& system) {
   return longest;
 }
 
+core::Duration longest_cycle(const world::System& system) {
+  core::Duration longest = std::chrono::seconds(1);
+  for (const OwnSetting& own : own_settings(system))
+    if (own.callee != nullptr || (!is_cache(*own.group) && !is_users(*own.group)))
+      if (own.time() <= std::chrono::minutes(10)) longest = std::max(longest, own.time());
+  return longest;
+}
+
 }  // namespace review

@@ -30,6 +30,8 @@ double requests_to_meet_stalls(world::System system);
 // The longest of the timeouts and leases that the design has set for its servers, topics and locks,
 // up to ten minutes. A shorter fault never shows what they do when they give up. May be 0.
 core::Duration longest_patience(const world::System& system);
+// The longest that a probe, a heartbeat or a renewal may take to come round again, up to ten minutes.
+core::Duration longest_cycle(const world::System& system);
 // How long the most patient users wait for an answer.
 core::Duration longest_deadline(const world::System& system);
 

@@ -163,7 +163,9 @@ Fault draw_victim(const world::World& world, const Fault& fault, const Nodes& do
 
 Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::size_t number) {
   core::Rng rng(core::derive_seed(number, stratum.title));
-  Experiment experiment = *baseline.warm;
+  const bool meets_expiry =
+      !stratum.has_pairs() && !baseline.before_expiry.empty() && number % 2 == 0;
+  Experiment experiment = meets_expiry ? baseline.before_expiry.back() : *baseline.warm;
   const world::World& world = experiment.world();
   const Hazard& hazard = draw_hazard(stratum, rng);
   Fault fault = draw_victim(world, hazard.first, {}, rng);

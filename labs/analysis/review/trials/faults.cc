@@ -360,10 +360,12 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual)
     : design(reviewed), jobs(usual.jobs), lags(usual.lags) {
+  core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
     warm.emplace(runner, design, design.requirements.load);
     const bool is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});
+    users_began = warm->now();
     warm_up(*warm, design);
     calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
     const bool is_faithful =
@@ -377,6 +379,17 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usu
   const core::Duration within =
       design.requirements.survival.value_or(Requirements::Survival{}).within;
   patience = std::max<core::Duration>({10s, within, quiet});
+  for (const Period& ttl : cache_lifetimes(warm->system()))
+    if (const core::Duration wait = users_began + ttl.length - warm->now();
+        wait > 0s && wait < design.assumptions.longest_run)
+      run_lightly_for(before_expiry.emplace_back(*warm), wait);
+}
+
+void inject(Experiment& experiment, const Fault& fault) {
+  experiment.give(fault.command);
+  if (fault.type != FaultType::restart) return;
+  experiment.run_for(1s);
+  experiment.give(fault.repair);
 }
 
 Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time began,
@@ -410,11 +423,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   Experiment experiment = *baseline.warm;
   await_use_of_lock(experiment, baseline, fault.victims);
   const core::Time began = experiment.now();
-  experiment.give(fault.command);
-  if (fault.type == FaultType::restart) {
-    experiment.run_for(1s);
-    experiment.give(fault.repair);
-  }
+  inject(experiment, fault);
   // A whole group has nothing to fail over to, so there is less to wait for.
   const bool is_whole_group = fault.type == FaultType::slow || fault.type == FaultType::cut_off;
   Impact impact = is_whole_group

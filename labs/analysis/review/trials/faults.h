@@ -12,6 +12,7 @@ struct Baseline {
 
   const Design& design;
   std::optional<Experiment> warm;
+  std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
   LoadResult calm;
   std::vector<Period> jobs;  // As in LoadResult.
   check::Lags lags;          // Likewise.
@@ -44,11 +45,17 @@ struct Impact {
   Evidence run{};
 
   bool is_lasting() const { return !recovery || backlog || !stopped_job.empty(); }
+  // 0 stands for "without errors", where a wait is all right.
+  bool exceeds(core::Duration within) const {
+    return is_lasting() || (within > core::Duration{} ? outage() : recovery) > within ||
+           !late_subscriber.empty();
+  }
   std::optional<core::Duration> outage() const {
     return recovery ? std::optional(*recovery + stall) : std::nullopt;
   }
 };
 
+void inject(Experiment& experiment, const Fault& fault);  // A restart takes a second.
 // Goes on from a fault at `began` until the users have recovered, or it is clear that they will not.
 Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time began,
                 const Nodes& down);

@@ -246,6 +246,8 @@ const KnownDesign kKnownDesigns[] = {
     {"window-closes-after-the-run", "load", "backlog of `w`"},
     {"raft-log-fills-the-disk", "load", "within"},
     {"one-session-for-all", "load latency", "fail"},
+    {"crash-just-after-a-probe", "survive", "fail for 1"},
+    {"cache-hides-slow-failover", "survive", "`db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
