@@ -188,13 +188,18 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   }
 }
 
+// "Without errors" says nothing about subscribers, so they have the usual time.
+core::Duration time_to_resume(const Design& design) {
+  const Requirements::Survival usual{}, required = design.requirements.survival.value_or(usual);
+  return required.within > 0s ? required.within : usual.within;
+}
+
 // A few messages that were under way may come again much later. So a subscriber is late only if a fifth of the
 // new ones still wait, or ever more of them do.
 void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
                        Impact& impact) {
-  const core::Duration within =
-      baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
-  if (within == core::Duration{} || impact.is_lasting()) return;
+  const core::Duration within = time_to_resume(baseline.design);
+  if (impact.is_lasting()) return;
   const outcome::Account& account = experiment.account();
   const core::Time limit = began + within + outcome::kTick;
   const auto is_behind = [&](const outcome::Subscription& messages) {
@@ -235,9 +240,8 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, core::T
 // Messages that wait in an outbox have no age yet.
 void check_relays(const Experiment& experiment, const Baseline& baseline, core::Time began,
                   Impact& impact) {
-  const core::Duration within =
-      baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
-  if (within < 2s || impact.is_lasting() || experiment.now() < began + within) return;
+  const core::Duration within = std::max<core::Duration>(time_to_resume(baseline.design), 2s);
+  if (impact.is_lasting() || experiment.now() < began + within) return;
   const auto starved =
       starved_subscription({.outcome = experiment.account().between(began, began + within),
                             .system = experiment.system()},

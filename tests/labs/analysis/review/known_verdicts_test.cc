@@ -248,6 +248,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-session-for-all", "load latency", "fail"},
     {"crash-just-after-a-probe", "survive", "fail for 1"},
     {"cache-hides-slow-failover", "survive", "`db`"},
+    {"subscriber-stalls-without-errors", "survive", "messages wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
