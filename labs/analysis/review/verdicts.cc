@@ -328,7 +328,12 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                  ? " It loses up to " + strings::format_integer(lost, "write") + "."
                              : is_checked ? " No acknowledged write is lost."
                                           : "";
-  return {.verdict = verdict_of(Status::met, figure, recovery + writes + degraded, slowest.run)};
+  const char* const scope =
+      required.disaster == Disaster::partition
+          ? " That is for cuts around a region, a zone or a node, and not for a single broken link."
+          : "";
+  return {.verdict =
+              verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
 }
 
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {

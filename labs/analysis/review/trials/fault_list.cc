@@ -76,6 +76,23 @@ std::vector<Fault> place_faults(const world::World& world, FaultType type) {
   return faults;
 }
 
+// Unlike a dead node, it goes on in its role. Its callers may even still reach it.
+void add_cuts_of_node(const world::World& world, const Fault& death, std::vector<Fault>& faults) {
+  Fault cut{.type = FaultType::partition,
+            .target = death.target,
+            .title = death.title.substr(0, death.title.rfind(' ')) + " is cut off",
+            .victims = death.victims,
+            .command = check::cut_off_command(world, death.victims),
+            .repair = "heal",
+            .alike = death.alike};
+  faults.push_back(cut);
+  const world::Group& group = *world.system().find(death.target);
+  if (group.count == 1 || group.kind->calls_interfaces()) return;
+  cut.title += " from its peers";
+  cut.command = check::cut_from_peers_command(world, death.victims);
+  faults.push_back(cut);
+}
+
 // The victims are those that the users can no longer reach. Within one region, the users keep the last
 // node of each group and shard.
 std::vector<Fault> partition_faults(const world::World& world) {
@@ -90,6 +107,8 @@ std::vector<Fault> partition_faults(const world::World& world) {
   }
   std::map<std::string, Nodes> sides = nodes_by_place(world, all, /*by_region=*/true);
   if (sides.size() == 1) sides = {{"a minority", few}};
+  for (const auto& [zone, nodes] : nodes_by_place(world, all, /*by_region=*/false))
+    if (nodes != all && !std::ranges::all_of(nodes, is_user)) sides.emplace(zone, nodes);
   std::vector<Fault> faults;
   for (const auto& [place, nodes] : sides) {
     Nodes beyond;
@@ -101,14 +120,19 @@ std::vector<Fault> partition_faults(const world::World& world) {
                       .command = check::cut_off_command(world, nodes),
                       .repair = "heal"});
   }
+  for (const Fault& death : faults_of(world, FaultType::node_dies))
+    add_cuts_of_node(world, death, faults);
   return faults;
+}
+
+bool has_tied_callers(const world::System& system, const world::Group& group) {
+  return std::ranges::count(own_settings(system, core::LateEffect::affinity), &group,
+                            &OwnSetting::callee) > 0;
 }
 
 // Callers balance over the nodes of a service, and a leader's followers all have the same data.
 bool nodes_differ(const world::System& system, const world::Group& group) {
-  if (std::ranges::count(own_settings(system, core::LateEffect::affinity), &group,
-                         &OwnSetting::callee) > 0)
-    return true;
+  if (has_tied_callers(system, group)) return true;
   if (group.kind->calls_interfaces()) return is_cache(group);
   return group.kind->leading_role.empty() ||
          group.copies() < static_cast<double>(group.shard_size());
@@ -210,9 +234,14 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
       added += differs;
     }
   }
-  if (type == FaultType::two_nodes_die)
-    for (const Fault& single : distinct_faults(world, FaultType::node_dies, calm))
-      add_pair_in_shard(world, single, faults);
+  if (type != FaultType::two_nodes_die) return faults;
+  const std::vector<Fault> singles = distinct_faults(world, FaultType::node_dies, calm);
+  for (auto first = singles.begin(); first != singles.end(); ++first) {
+    add_pair_in_shard(world, *first, faults);
+    if (!has_tied_callers(world.system(), *world.system().find(first->target))) continue;
+    for (auto second = first + 1; second != singles.end(); ++second)
+      if (second->target == first->target) faults.push_back(overlap(world, *first, *second));
+  }
   return faults;
 }
 

@@ -249,6 +249,9 @@ const KnownDesign kKnownDesigns[] = {
     {"crash-just-after-a-probe", "survive", "fail for 1"},
     {"cache-hides-slow-failover", "survive", "`db`"},
     {"subscriber-stalls-without-errors", "survive", "messages wait"},
+    {"leader-cut-from-its-peers", "survive", "cut"},
+    {"zone-is-cut-off", "survive", "us-east-1c"},
+    {"untried-pair-of-nodes", "survive", "Two nodes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
