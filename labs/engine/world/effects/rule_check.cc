@@ -13,6 +13,19 @@ namespace {
 constexpr core::Duration kPeriod = std::chrono::seconds(5);
 constexpr std::size_t kMaxEntries = 200'000;
 
+using ByStore = std::map<std::string, std::int64_t>;
+
+// Several stores may each have counted a part of the requests. If together they have more than
+// is possible, they hold copies, and each must have it all.
+std::int64_t effects_of(const ByStore& counts, std::int64_t possible) {
+  std::int64_t sum = 0, least = possible;
+  for (const auto& [store, count] : counts) {
+    sum += count;
+    least = std::min(least, count);
+  }
+  return sum > possible ? least : sum;
+}
+
 // An absent key counts as 0, and a fenced value follows its token. The limit keeps the sum of all entries from overflowing.
 std::optional<std::int64_t> stored_number(const std::string& text) {
   constexpr std::int64_t kLimit = 10'000'000'000'000;
@@ -134,22 +147,24 @@ void RuleCheck::check_final_values() {
   is_exercised_ =
       rule_.type == Rule::Type::constant_sum ||
       std::ranges::any_of(tallies_, [](const auto& entry) { return entry.second.served > 0; });
-  std::map<std::string, std::int64_t> changes;
-  for (const auto& [key, value] : values_)
-    changes[tally_name(value.key)] += *value.final - value.initial;
-  if (rule_.type == Rule::Type::constant_sum && changes[""] != 0)
-    violation_ = sum_text(changes[""]);
+  std::map<std::string, ByStore> changes;  // By tally.
+  std::int64_t sum = 0;
+  for (const auto& [key, value] : values_) {
+    sum += *value.final - value.initial;
+    changes[tally_name(value.key)][value.store] += toward_effect(*value.final - value.initial);
+  }
+  if (rule_.type == Rule::Type::constant_sum && sum != 0) violation_ = sum_text(sum);
   for (const auto& [key, tally] : tallies_)
     if (violation_.empty())
-      violation_ = shortfall_text(key, toward_effect(changes[key]), tally.served);
+      violation_ = shortfall_text(
+          key, effects_of(changes[key], tally.offered * std::abs(rule_.amount)), tally.served);
 }
 
 std::string RuleCheck::end_period() {
   if (rule_.type == Rule::Type::constant_sum && !std::exchange(was_balanced_, false))
     return sum_text(sum_change_);
   for (auto& [key, tally] : tallies_) {
-    std::int64_t effects = 0;
-    for (const auto& [store, added] : tally.added) effects += added;
+    const std::int64_t effects = effects_of(tally.added, tally.offered * std::abs(rule_.amount));
     const std::int64_t due = std::exchange(tally.served_earlier, tally.served);
     if (std::string wrong = shortfall_text(key, effects, due); !wrong.empty()) return wrong;
   }

@@ -252,6 +252,7 @@ const KnownDesign kKnownDesigns[] = {
     {"leader-cut-from-its-peers", "survive", "cut"},
     {"zone-is-cut-off", "survive", "us-east-1c"},
     {"untried-pair-of-nodes", "survive", "Two nodes"},
+    {"copy-hides-lost-charges", "rules", "counted only"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
