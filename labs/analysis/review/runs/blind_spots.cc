@@ -6,6 +6,7 @@
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace review {
 namespace {
@@ -324,6 +325,18 @@ bool has_own_guard(const DataUse& use) {
   });
 }
 
+// A search may never get that key near its bound.
+bool has_loose_guard(const DataUse& use, const world::Rule& rule) {
+  const auto bound = static_cast<double>(rule.amount);
+  if (use.guards != std::vector{use.key}) return false;
+  if (use.action.limit) return use.amount() < 0 || static_cast<double>(*use.action.limit) > bound;
+  const std::vector<std::string>& words = use.action.arguments;
+  const auto check = std::ranges::find(words, core::name_of(transactions::Op::require));
+  double least = 0;
+  return words.end() - check > 1 && core::parse(check[1], least) &&
+         (use.amount() > 0 || least + use.amount() < bound);
+}
+
 // A search uses only the first few keys, so it may never take such a route.
 std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   std::vector<BlindSpot> spots;
@@ -423,6 +436,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
+    if (!rule.needs_final_values() && nears_bound && has_loose_guard(use, rule))
+      return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
+                     "Make that check stricter.");
   }
   return std::nullopt;
 }

@@ -49,7 +49,7 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
     constexpr double kMaxRate = 2000;
     const bool is_crowded = seed % 12 == 6;
     world::System system =
-        is_crowded ? with_visible_accesses(design, std::min(design.requirements.peak, kMaxRate))
+        is_crowded ? system_under_load(design, std::min(design.requirements.peak, kMaxRate))
                    : contended_system(design, seed);
     system.judge = true;
     system.rules = {rule};

@@ -253,6 +253,7 @@ const KnownDesign kKnownDesigns[] = {
     {"zone-is-cut-off", "survive", "us-east-1c"},
     {"untried-pair-of-nodes", "survive", "Two nodes"},
     {"copy-hides-lost-charges", "rules", "counted only"},
+    {"guard-too-small", "", "stricter"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
