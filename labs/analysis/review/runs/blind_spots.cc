@@ -278,6 +278,17 @@ std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& 
                  "Write it to a store.", use.store == nullptr && is_read_again(uses, use));
 }
 
+// A store keeps only its own writes in order. The checker does not follow an order through a counter either.
+bool may_miss_a_cause(const world::System& system, const DataUses& uses, const DataUse& read) {
+  return !guarantees(*read.store, core::Property::linearizable) &&
+         is_written(system, uses, *read.store) &&
+         std::ranges::any_of(uses, [&](const DataUse& write) {
+           return write.writes() && !write.is_volatile() && !write.meets(read) &&
+                  is_read_again(uses, write) &&
+                  (write.store != read.store || !core::is_overwrite(write.function));
+         });
+}
+
 std::optional<BlindSpot> doubt_about_read(const world::System& system, const DataUses& uses,
                                           const DataUse& use, Consistency required) {
   const std::string store = wording::group(use.action.group);
@@ -301,6 +312,11 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   if (use.is_volatile() && std::ranges::none_of(uses, asks_store))
     return spot_at(use, "finds nothing once " + store + " has dropped a value",
                    "Read from the store, `via` that cache.");
+  if (required == Consistency::causal && !use.is_volatile() && may_miss_a_cause(system, uses, use))
+    return spot_at(use,
+                   "reads " + wording::group(use.key) + " from " + store +
+                       ", which may lag behind other keys that depend on it",
+                   "Read it from a linearizable store.");
   if (required == Consistency::eventual || use.is_volatile()) return std::nullopt;
   if (use.action.fallback)
     return spot_at(use, "makes up a value if " + store + " does not answer", "Remove its `or`.");

@@ -137,7 +137,7 @@ core::Duration longest_patience(const world::System& system) {
   core::Duration longest{};
   for (const OwnSetting& setting : own_settings(system)) {
     const bool is_of_protocol = setting.callee != nullptr
-                                    ? setting.time() > std::chrono::seconds(5) ||
+                                    ? setting.time() > std::chrono::seconds(1) ||
                                           setting.callee->contract.offer.is_lock() ||
                                           setting.callee->contract.offer.is_topic()
                                     : !is_cache(*setting.group) && !is_users(*setting.group);

@@ -228,6 +228,23 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
               judge_growing_values(experiment, growing, promise, quiet.value_or(0)));
 }
 
+// Users leave their searches out of the history. A scan of a linearizable store is trusted.
+bool has_unchecked_search(const Experiment& experiment) {
+  const world::System& system = experiment.system();
+  const auto may_lag = [](const world::Group& store) {
+    const core::Operations offered = store.contract.offer.operations;
+    return holds_data(store) &&
+           (offered.contains(core::Function::find) ||
+            (offered.contains(core::Function::scan) &&
+             !store.kind->descriptor.properties.contains(core::Property::linearizable)));
+  };
+  if (has_named_endpoints(system) || std::ranges::none_of(system.groups, may_lag)) return false;
+  const outcome::Outcome run = experiment.account().whole_run();
+  return std::ranges::any_of(run.connections, [&](const outcome::Connection& made) {
+    return is_users(*system.find(made.caller)) && made.calls > run.all.offered();
+  });
+}
+
 Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool has_faults) {
   if (const auto* const violation = experiment.reports().find(record::EventKind::violation))
     return {.is_broken = true, .sentence = "An invariant is violated: " + violation->text() + "."};
@@ -256,6 +273,9 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
     Ledger ledger(experiment);
     play(experiment, promise == Promise::convergent ? with_early_stop(episodes) : episodes);
     Finding found = judge_run(experiment, ledger, promise, !episodes.empty());
+    if (!found.is_broken && promise != Promise::convergent && episodes.empty() &&
+        has_unchecked_search(experiment))
+      found = {.is_doubtful = true, .sentence = "the users search an index or a copy that may lag"};
     if (found.run.empty())
       found.run = experiment.evidence("A search for stale reads", experiment.now());
     return found;

@@ -254,6 +254,10 @@ const KnownDesign kKnownDesigns[] = {
     {"untried-pair-of-nodes", "survive", "Two nodes"},
     {"copy-hides-lost-charges", "rules", "counted only"},
     {"guard-too-small", "", "stricter"},
+    {"short-pin-runs-out", "consistency", "an old"},
+    {"counter-ahead-of-its-post", "", "may lag behind"},
+    {"notice-ahead-of-its-post", "", "may lag behind"},
+    {"users-search-a-late-index", "", "search an index"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
