@@ -64,7 +64,10 @@ struct WorkerSettings {
 struct DataSettings {
   std::string_view accounts{}, balance{};  // It opens the accounts a1, a2, .. by itself.
   std::string_view max_age{};              // Of the messages in a log; 0: it keeps them forever.
-  std::string_view snapshots{};            // How many full copies of its store an archive keeps.
+  std::string_view
+      ignores_age{};  // A setting and the value that turns `max_age` off: `cleanup=compact`.
+  std::string_view history{};    // For how long it keeps the values that were overwritten.
+  std::string_view snapshots{};  // How many full copies of its store an archive keeps.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.

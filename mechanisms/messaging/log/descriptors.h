@@ -25,7 +25,7 @@ inline constexpr core::Descriptor kBroker{
                       .caption = "records behind",
                       .limit = 1000,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
-    .data = {.max_age = "retention_age"},
+    .data = {.max_age = "retention_age", .ignores_age = "cleanup=compact"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .properties = {core::Property::durable, core::Property::available},

@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kSpanner{
                       .title = "Clock error",
                       .caption = "clock error",
                       .limit = 250}}},
+    .data = {.history = "retention"},
     .provides = {core::Interface::store},
     .uses = {core::Interface::clock},
     .operations = core::kStoreOperations | core::Operations{core::Function::statements},

@@ -145,6 +145,7 @@ class DataTracer {
       for (const handlers::Action& action : visit.handler[step]) {
         ++flow.step.position;
         if (!action.is_work()) take_action(visit, step, action, flow);
+        if (action.undo) take_undo(visit, step, *action.undo, flow);
       }
     if (visit.handler.empty()) forward(visit, flow);
     return flow;
@@ -197,6 +198,18 @@ class DataTracer {
       for (const CallGraph::Call& call : visit.calls)
         if (call.step == step && call.action == action) make_call(call, own, flow);
     }
+  }
+
+  // It runs as often as a later step has failed. A delete or a count only takes back what was there.
+  void take_undo(const CallGraph::Visit& visit, std::size_t step, const handlers::Invocation& undo,
+                 Flow flow) {
+    ActionId next = flow.step, end = flow.step;
+    ++next.position;
+    for (const handlers::ParallelActions& actions : visit.handler) end.position += actions.size();
+    flow.rate *= measured_.reach_of(next) - measured_.reach_of(end);
+    if (flow.rate > 0 && undo.operation != name_of(Function::del) &&
+        undo.operation != name_of(Function::add))
+      take_action(visit, step, {undo}, flow);
   }
 
   void make_call(const CallGraph::Call& call, Flow sent, Flow& caller) {

@@ -34,13 +34,17 @@ bool rebuilds(const DataUses& uses, const DataUse& write) {
          });
 }
 
+double occurrences(const std::string& text, std::string_view placeholder) {
+  double count = 0;
+  for (std::size_t at = 0; (at = text.find(placeholder, at)) != text.npos; ++at) ++count;
+  return count;
+}
+
 // Without what it has read.
 double own_bytes(const DataUse& write) {
   const double sent = number_of(*write.origin, controls_of(*write.origin).value_size);
-  auto bytes = static_cast<double>(core::full_size(write.value));
-  for (std::size_t at = 0; (at = write.value.find("{value}", at)) != std::string::npos; ++at)
-    bytes += sent;
-  return bytes;
+  return static_cast<double>(core::full_size(write.value)) +
+         occurrences(write.value, "{value}") * sent;
 }
 
 bool is_replaced_at_once(const DataUses& uses, const DataUse& write) {
@@ -141,7 +145,7 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
     else if (earlier->store != nullptr)
       found = std::max(found, static_cast<double>(core::full_size(earlier->store->preload_value)));
   }
-  return own_bytes(write) + found;
+  return own_bytes(write) + occurrences(write.value, "{result}") * found;
 }
 
 Inflows inflows_of(const DataUses& uses) {

@@ -17,10 +17,14 @@ double snapshots_of(const world::Group& store, const world::Group& backup) {
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
+  core::Duration history{};
+  core::parse(setting_of(group, group.kind->descriptor.data.history), history);
   double bytes = 0;
   for (Inflow inflow : inflows) {
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
-      bytes += inflow.bytes_after(length) * group.copies() / nodes;
+      bytes += std::max(inflow.bytes_after(length),
+                        inflow.gross_rate * inflow.bytes * std::min(length, seconds(history))) *
+               group.copies() / nodes;
     if (inflow.write.store != nullptr)
       bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
     if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
@@ -40,6 +44,10 @@ bool keeps_data_on_disk(const world::Group& group) {
 }
 
 std::optional<double> age_limit(const world::Group& log) {
+  const std::string_view unless = log.kind->descriptor.data.ignores_age;
+  if (const std::size_t sign = unless.find('=');
+      sign != unless.npos && setting_of(log, unless.substr(0, sign)) == unless.substr(sign + 1))
+    return std::nullopt;
   core::Duration age{};
   core::parse(setting_of(log, log.kind->descriptor.data.max_age), age);
   return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;

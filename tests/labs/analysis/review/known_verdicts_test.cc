@@ -258,6 +258,10 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-ahead-of-its-post", "", "may lag behind"},
     {"notice-ahead-of-its-post", "", "may lag behind"},
     {"users-search-a-late-index", "", "search an index"},
+    {"old-versions-fill-the-disk", "load", "each disk of `db`"},
+    {"retention-never-deletes", "", "would not fit"},
+    {"undo-grows-a-value", "load", "extends"},
+    {"result-is-stored-many-times", "load budget", "for storage"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
