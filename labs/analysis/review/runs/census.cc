@@ -21,10 +21,24 @@ void Census::on_event(const record::Event& event, core::BytesView body) {
   if (event.kind != record::EventKind::fact) return;
   const auto fact = core::decode<core::KeyFact>(body);
   if (fact.proposed || fact.key.empty()) return;
-  if (fact.value.empty()) rows_[event.node].erase(fact.key);
-  else if (event.at <= until_ || rows_[event.node].contains(fact.key))
-    rows_[event.node].try_emplace(fact.key, Row{event.at}).first->second.bytes =
-        static_cast<double>(fact.key.size() + core::full_size(fact.value));
+  std::map<std::string, Row>& rows = rows_[event.node];
+  if (fact.value.empty()) rows.erase(fact.key);
+  if (fact.value.empty() || (event.at > until_ && !rows.contains(fact.key))) return;
+  const auto [entry, is_new] = rows.try_emplace(fact.key, Row{event.at});
+  Row& row = entry->second;
+  row.bytes = static_cast<double>(fact.key.size() + core::full_size(fact.value));
+  if (event.at <= until_) core::parse(fact.value, row.number);
+  if (is_new || event.at < from_) row.first_number = row.number;
+}
+
+double Census::largest_gain(core::NodeId node, const DataUse& write) const {
+  double largest = 0;
+  if (rows_.contains(node))
+    for (const auto& [key, row] : rows_.at(node))
+      if (row.written < from_ && row.number - row.first_number > largest &&
+          can_be_same_key(write.key, key))
+        largest = row.number - row.first_number;
+  return largest;
 }
 
 double Census::kept_bytes(core::NodeId node, const world::Group& group,

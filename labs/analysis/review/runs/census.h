@@ -16,10 +16,14 @@ class Census final : public record::Listener {
   // Without the keys of which there can only be so many, and less what may be chance.
   double kept_bytes(core::NodeId node, const world::Group& group, const Inflows& known) const;
 
+  // Of all counters that such a write may have reached: how much the fastest has gained.
+  double largest_gain(core::NodeId node, const DataUse& write) const;
+
  private:
   struct Row {
     core::Time written{};
     double bytes = 0;
+    double first_number = 0, number = 0;  // If it is a counter: at `from`, and by `until`.
   };
   core::Time from_, until_;
   std::map<core::NodeId, std::map<std::string, Row>> rows_;

@@ -1,5 +1,7 @@
 #include "labs/analysis/review/trials/soak.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/rare_failures.h"
@@ -38,6 +40,23 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
              strings::format_bytes(rate) + " a second, and would be full after " +
              wording::time(from_seconds(room / rate)) +
              ". Delete old keys, and spread new ones over all nodes.";
+  }
+  return "";
+}
+
+// The handlers do not tell how many requests end up at the same counter.
+std::string gap_in_quotas(const world::System& system, const Inflows& inflows, const Census& census,
+                          core::Duration length) {
+  for (const Inflow& inflow : inflows) {
+    if (!inflow.write.action.limit || mentions(inflow.write.key, "{second}")) continue;
+    for (const core::NodeId node : nodes_of(system, inflow.home().name)) {
+      const double writes = census.largest_gain(node, inflow.write) / inflow.write.amount();
+      const double rate = (writes - 4 * std::sqrt(writes)) / seconds(length);
+      if (rate * std::min(kWeek, inflow.lifetime) > inflow.quota)
+        return "But one counter of " + describe_action(inflow.write.step, inflow.write.action) +
+               " would reach its limit after " + wording::time(from_seconds(inflow.quota / rate)) +
+               ". Add a step that resets it.";
+    }
   }
   return "";
 }
@@ -183,7 +202,8 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     if (could_fill_a_node(system, inflows) || (is_billed && !timers.empty()))
       await_cleanup(experiment, period, 2 * length);
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
-    if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
+    for (const auto gap : {gap_in_keys, gap_in_quotas})
+      if (soak.doubt.empty()) soak.doubt = gap(system, inflows, census, length - window);
   }
   if (!experiment.system().rules.empty()) soak.broken_rules = find_broken_rules(experiment);
   return soak;

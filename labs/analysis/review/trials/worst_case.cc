@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -30,6 +31,15 @@ ActionCounts counts_with_aged_keys(Runner& runner, const Design& design) {
   return experiment.action_counts().since(young);
 }
 
+// In time it passes any threshold, however many others have passed that already.
+bool has_drifting_counter(const Design& design, const ActionCounts& measured) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  return std::ranges::any_of(inflows_of(trace_data(system, measured)), [](const Inflow& inflow) {
+    return inflow.write.function == core::Function::add && !inflow.write.has_new_keys() &&
+           inflow.rate > 0 && inflow.lifetime == kCountless;
+  });
+}
+
 using Branches = std::map<ActionId, handlers::Action>;
 
 Branches unsettled_branches(Runner& runner, const Design& design, const ActionCounts& measured) {
@@ -41,7 +51,8 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
     const ActionCount count = measured.of(where);
     if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1) continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
-                      !tests(action, id);
+                      !tests(action, id) &&
+                      !(action.compares_result() && has_drifting_counter(design, measured));
     // A value may be a result that was passed on.
     if (is_settled && (action.compares_result() || tests(action, result) || tests(action, value))) {
       if (!aged) aged = counts_with_aged_keys(runner, design);

@@ -262,6 +262,8 @@ const KnownDesign kKnownDesigns[] = {
     {"retention-never-deletes", "", "would not fit"},
     {"undo-grows-a-value", "load", "extends"},
     {"result-is-stored-many-times", "load budget", "for storage"},
+    {"all-share-one-quota", "", "reach its limit"},
+    {"second-counter-passes-threshold", "", "always runs"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
