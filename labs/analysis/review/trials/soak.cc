@@ -233,8 +233,9 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     experiment.set_pace({.factor = factor});
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
-    if (soak.doubt.empty() && soak.load.point.holds)
-      soak.doubt = gap_in_rare_failures(design, load);
+    if (!soak.load.point.holds) return soak;
+    if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(design, load);
+    if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
     return soak;
   });
 }

@@ -264,6 +264,7 @@ const KnownDesign kKnownDesigns[] = {
     {"result-is-stored-many-times", "load budget", "for storage"},
     {"all-share-one-quota", "", "reach its limit"},
     {"second-counter-passes-threshold", "", "always runs"},
+    {"rare-export-takes-a-worker", "", "holds up the others"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
