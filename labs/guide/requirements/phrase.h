@@ -84,7 +84,8 @@ class Phrase {
     if (digits_at(0) == 0 || error != std::errc() || value > 1e15) expected("a number");
     const bool ends_clause = *end == ';' || *end == ',';  // A `k` after that is a key.
     skip(static_cast<std::size_t>(end - rest_.data()));
-    if (ends_clause) return value;
+    const bool is_before_keys = rest_.find_first_of("*:{_0123456789") == 1;  // As in `10 k*`.
+    if (ends_clause || is_before_keys) return value;
     return value * (take("k|thousand")   ? 1e3
                     : take("m|million")  ? 1e6
                     : take("billion|bn") ? 1e9

@@ -437,6 +437,13 @@ TEST(RuleText, IsRefusedIfPartOfItsKeysWouldBeIgnored) {
     EXPECT_THROW(parse_requirements({{"load", "1/s"}, {"rules", rule}}), BadRequirement) << rule;
 }
 
+TEST(RuleText, DoesNotTakeTheFirstLetterOfItsKeysForAThousand) {
+  for (const auto& [rule, amount] :
+       {std::pair{"at most 10 k*", 10}, {"at most 10 m:{key}", 10}, {"at most 10k sold", 10'000}})
+    EXPECT_EQ(parse_requirements({{"load", "1/s"}, {"rules", rule}}).rules.at(0).amount, amount)
+        << rule;
+}
+
 TEST(BusinessRule, ASubscriberMustBeFresh) {
   const auto within = [](const std::string& rule) {
     return small_design("",
