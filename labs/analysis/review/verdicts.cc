@@ -285,6 +285,16 @@ Causes failures_to_survive(Examination& examination, FaultType type) {
   return causes;
 }
 
+// What a reader may take "met" to cover, although it was not tried.
+std::string scope_of_survival(const Requirements& required) {
+  std::string scope;
+  if (required.peak > required.load)
+    scope += " Faults were tried at the usual load, and not at the peak.";
+  if (required.survival->disaster == Disaster::partition)
+    scope += " Regions, zones and nodes were cut off, but no single links.";
+  return scope;
+}
+
 Judgment describe_survival(Examination& examination, const std::vector<FaultType>& types) {
   const Requirements::Survival& required = *examination.design().requirements.survival;
   Impact slowest{.recovery = core::Duration{}};
@@ -328,10 +338,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                  ? " It loses up to " + strings::format_integer(lost, "write") + "."
                              : is_checked ? " No acknowledged write is lost."
                                           : "";
-  const char* const scope =
-      required.disaster == Disaster::partition
-          ? " That is for cuts around a region, a zone or a node, and not for a single broken link."
-          : "";
+  const std::string scope = scope_of_survival(examination.design().requirements);
   return {.verdict =
               verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
 }

@@ -12,6 +12,15 @@ core::Duration upper_end(const core::SettingInfo& declared, const std::string& t
   return span.high;
 }
 
+// A group may give its callers other defaults than the declared ones, such as health checks.
+bool overrides_callee(const OwnSetting& setting) {
+  if (setting.callee == nullptr) return false;
+  const std::string defaults = " " + setting.callee->contract.offer.connection_defaults + " ";
+  const std::string assignment = " " + setting.declared->name + "=";
+  return defaults.find(assignment) != defaults.npos &&
+         defaults.find(assignment + setting.value + " ") == defaults.npos;
+}
+
 void find_declaration(const world::System& system, OwnSetting& setting) {
   const auto look_in = [&](const std::vector<core::SettingInfo>& all, const std::string& name) {
     const auto found = std::ranges::find(all, name, &core::SettingInfo::name);
@@ -39,7 +48,8 @@ std::vector<OwnSetting> own_settings(const world::System& system) {
     for (const auto& entry : group.settings) {
       OwnSetting setting{.group = &group, .name = entry.first, .value = entry.second};
       find_declaration(system, setting);
-      if (setting.declared != nullptr && setting.value != setting.declared->initial &&
+      if (setting.declared != nullptr &&
+          (setting.value != setting.declared->initial || overrides_callee(setting)) &&
           std::ranges::count(group.wide_area_defaults, entry) == 0)
         settings.push_back(std::move(setting));
     }

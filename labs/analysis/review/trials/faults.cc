@@ -112,12 +112,12 @@ std::optional<outcome::Subscription> starved_subscription(const LoadResult& load
 void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
                     Impact& impact) {
   Effort effort = kBriefEffort;
-  effort.shortest = time_for_quotas(experiment.system(), experiment.rate()).value_or(0s);
+  effort.shortest = baseline.shortest_window;
   LoadResult load = measure_until_stable(experiment, baseline.design, effort);
   const auto starved = [&] { return starved_subscription(load, baseline.calm.outcome); };
   if ((!load.point.holds || starved()) && load.outcome.from < began + baseline.patience) {
     experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));
-    load = measure_until_stable(experiment, baseline.design, kBriefEffort);
+    load = measure_until_stable(experiment, baseline.design, effort);
   }
   impact.backlog = starved();
   add_timers(experiment, baseline.design, baseline.patience, load);
@@ -263,7 +263,17 @@ void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact)
   experiment.set_pace({.ceiling = 20});
   const core::Time began = experiment.now();
   experiment.give(fault.command);
-  experiment.run_for(baseline.patience + 70s);
+  core::Duration penalty{};
+  for (const OwnSetting& own : own_settings(baseline.design.system, core::LateEffect::penalty))
+    penalty = std::max(penalty, own.time());
+  const Assumptions& assumed = baseline.design.assumptions;
+  const auto last_event =
+      experiment.world().event_count() + static_cast<std::uint64_t>(assumed.soak_events * 1e5);
+  experiment.run_for(baseline.patience + 70s + std::min(penalty, assumed.longest_run));
+  // Retries may hide the dead node until their budget is spent.
+  while (experiment.world().event_count() < last_event &&
+         experiment.now() < began + assumed.repair_time)
+    experiment.run_for(10s);
   const outcome::Outcome later =
       experiment.account().between(began + baseline.patience, experiment.now());
   if (later.all.failed < 2 || !is_worse(later, baseline.calm.outcome)) return;
@@ -378,6 +388,7 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usu
     if (is_real_mix || is_faithful) break;
   }
   write_rate = warm->write_rate();
+  shortest_window = shortest_window_for(design, warm->rate());
   const double enough = std::max(300 / warm->rate(), 30 / warm->rarest_rate());
   quiet = std::chrono::seconds(static_cast<int>(std::clamp(enough, 2.0, 120.0)));
   const core::Duration within =

@@ -14,11 +14,12 @@ struct Baseline {
   std::optional<Experiment> warm;
   std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
   LoadResult calm;
-  std::vector<Period> jobs;  // As in LoadResult.
-  check::Lags lags;          // Likewise.
-  double write_rate = 0;     // Per second, before any request was made more frequent.
-  core::Duration quiet;      // After this long without failures, the users have recovered,
-  core::Duration patience;   // and they are watched for this long at full load.
+  std::vector<Period> jobs;          // As in LoadResult.
+  check::Lags lags;                  // Likewise.
+  double write_rate = 0;             // Per second, before any request was made more frequent.
+  core::Duration shortest_window{};  // To tell whether the survivors hold the load.
+  core::Duration quiet;              // After this long without failures, the users have recovered,
+  core::Duration patience;           // and they are watched for this long at full load.
 };
 
 // What a fault has cost one class of requests, beyond its failures in the calm system.

@@ -305,6 +305,12 @@ std::optional<core::Duration> time_for_quotas(const world::System& system, doubl
                                                                              : std::nullopt;
 }
 
+core::Duration shortest_window_for(const Design& design, double rate) {
+  return std::min(std::max(from_seconds(requests_to_meet_stalls(design.system) / rate),
+                           time_for_quotas(design.system, rate).value_or(0s)),
+                  design.assumptions.longest_run);
+}
+
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
   const StretchStart start(experiment);
   experiment.run_for(length);
@@ -457,15 +463,12 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
   Experiment experiment(runner, design, rate);
   const core::Time began = experiment.now();
-  LoadResult all = measure_with_timers(
-      experiment, design,
-      {.requests = requests_for(design, 20),
-       .events = 4'000'000,
-       .is_precise = design.requirements.latency.has_value(),
-       .shortest = std::min(
-           std::max(from_seconds(requests_to_meet_stalls(design.system) / experiment.rate()),
-                    time_for_quotas(design.system, rate).value_or(0s)),
-           design.assumptions.longest_run)});
+  LoadResult all =
+      measure_with_timers(experiment, design,
+                          {.requests = requests_for(design, 20),
+                           .events = 4'000'000,
+                           .is_precise = design.requirements.latency.has_value(),
+                           .shortest = shortest_window_for(design, experiment.rate())});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const auto settled = all.point.holds ? std::make_shared<Experiment>(experiment) : nullptr;
   const double hottest = hottest_key_share(experiment);

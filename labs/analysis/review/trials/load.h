@@ -48,6 +48,9 @@ inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};
 // Long enough to use up any quota at that rate. Nullopt if that takes too many requests.
 std::optional<core::Duration> time_for_quotas(const world::System& system, double rate);
 
+// Long enough for that, and to meet the rare stalls that the design declares.
+core::Duration shortest_window_for(const Design& design, double rate);
+
 // The totals of a run at the moment when a stretch begins.
 struct StretchStart {
   explicit StretchStart(const Experiment& experiment)

@@ -265,6 +265,9 @@ const KnownDesign kKnownDesigns[] = {
     {"all-share-one-quota", "", "reach its limit"},
     {"second-counter-passes-threshold", "", "always runs"},
     {"rare-export-takes-a-worker", "", "holds up the others"},
+    {"long-ejection-ends", "survive", "`api`"},
+    {"survivor-stalls-too-often", "survive", "`w`"},
+    {"retries-run-out-after-a-fault", "survive", "`api`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
