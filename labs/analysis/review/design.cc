@@ -108,7 +108,10 @@ Design read_draft(std::string name, std::string_view text) {
   std::vector<BadRequirement> unread;
   Requirements requirements =
       parse_readable_requirements(read_entries(text, kRequirementsBlock), unread);
-  const Assumptions assumptions = parse_assumptions(read_entries(text, kAssumptionsBlock));
+  Entries assumed = read_entries(text, kAssumptionsBlock);
+  assumed.emplace("region_traffic_price", core::text(lab.system.link.regions.price));
+  assumed.emplace("zone_traffic_price", core::text(lab.system.link.regions.zone_price));
+  const Assumptions assumptions = parse_assumptions(assumed);
   return {.name = std::move(lab.name),
           .title = std::move(lab.title),
           .text = std::move(lab.text),

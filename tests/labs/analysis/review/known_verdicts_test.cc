@@ -268,6 +268,7 @@ const KnownDesign kKnownDesigns[] = {
     {"long-ejection-ends", "survive", "`api`"},
     {"survivor-stalls-too-often", "survive", "`w`"},
     {"retries-run-out-after-a-fault", "survive", "`api`"},
+    {"own-price-of-traffic", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
