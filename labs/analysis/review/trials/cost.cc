@@ -71,8 +71,10 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
   };
   cost.traffic +=
       add_bytes("Traffic between zones", with_age(usage.zone_bytes), prices.zone_traffic_price);
-  cost.traffic += add_bytes("Traffic between regions", with_age(usage.region_bytes),
-                            prices.region_traffic_price);
+  cost.traffic += add_bytes(
+      "Traffic between regions",
+      with_age(usage.region_bytes) + distant_read_bytes(design, usual) * kHoursInMonth * 3600,
+      prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;
 }

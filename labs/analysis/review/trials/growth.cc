@@ -108,8 +108,11 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double hottest_s
   return found;
 }
 
-// The mean size of what a get finds after a week.
+// The mean size of what a read finds after a week.
 double aged_value_bytes(const DataUse& read, const Inflows& inflows) {
+  // A search returns keys.
+  if (read.searches())
+    return aged_read(read, inflows, 0).entries * static_cast<double>(read.key.size() + 8);
   double bytes = 0;
   for (const Inflow& inflow : inflows)
     if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
@@ -117,6 +120,13 @@ double aged_value_bytes(const DataUse& read, const Inflows& inflows) {
           std::max(bytes, inflow.write.has_new_keys() ? inflow.bytes
                                                       : inflow.bytes_after(kWeek) / inflow.keys);
   return bytes;
+}
+
+bool is_far_from(const world::Group& service, const world::Group& store) {
+  return !store.place.empty() &&
+         std::ranges::any_of(service.place, [&](const core::Location& place) {
+           return std::ranges::count(store.place, place.region, &core::Location::region) == 0;
+         });
 }
 
 // Per second.
@@ -234,6 +244,18 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 double answer_bytes(const Design& design, const LoadResult& usual) {
   return aged_answer_bytes(
       trace_data(system_under_load(design, design.requirements.load), usual.actions));
+}
+
+double distant_read_bytes(const Design& design, const LoadResult& usual) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, usual.actions);
+  const Inflows inflows = inflows_of(uses);
+  double bytes = 0;
+  for (const DataUse& read : uses)
+    if (read.reads() && !read.is_answer && read.store != nullptr &&
+        aged_read(read, inflows, 0).entries > 0 && is_far_from(*read.service, *read.store))
+      bytes += read.rate * aged_value_bytes(read, inflows);
+  return bytes;
 }
 
 double copies_with_backups(const world::System& system, const world::Group& store) {

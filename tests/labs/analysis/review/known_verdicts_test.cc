@@ -269,6 +269,8 @@ const KnownDesign kKnownDesigns[] = {
     {"survivor-stalls-too-often", "survive", "`w`"},
     {"retries-run-out-after-a-fault", "survive", "`api`"},
     {"own-price-of-traffic", "budget", "for traffic"},
+    {"inner-read-grows", "budget", "for traffic"},
+    {"scan-answers-grow", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
