@@ -1,6 +1,7 @@
 #include "labs/analysis/review/gaps.h"
 
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
@@ -93,11 +94,16 @@ std::string gap_under_load(Examination& examination, Topic topic) {
 // The estimate has a shorter sample of the failures that need no fault.
 std::string gap_in_calm_failures(Examination& examination, const LoadResult& soak) {
   const AvailabilityResult& found = examination.availability();
+  const double spare = found.figures.estimate - *examination.design().requirements.availability;
+  for (const OwnSetting& own : own_settings(soak.system, core::LateEffect::chance))
+    if (const double chance = number_of(*own.group, own.name);
+        chance > spare && chance * static_cast<double>(found.calm.outcome.all.ended()) < 3)
+      return "But " + wording::group(own.full_name()) +
+             " is too rare to show in these runs, and common enough to matter. Raise it to see "
+             "whether retries hide it.";
   const double unseen =
       soak.failures.requests.failed_share() - found.calm.failures.requests.failed_share();
-  if (soak.failures.requests.failed < 3 ||
-      found.figures.estimate - unseen >= *examination.design().requirements.availability)
-    return "";
+  if (soak.failures.requests.failed < 3 || unseen <= spare) return "";
   return "But in a longer run without faults, " + soak.failures.clause() +
          wording::because(soak.failures.requests.reason) + " Fix that first.";
 }

@@ -271,6 +271,7 @@ const KnownDesign kKnownDesigns[] = {
     {"own-price-of-traffic", "budget", "for traffic"},
     {"inner-read-grows", "budget", "for traffic"},
     {"scan-answers-grow", "budget", "for traffic"},
+    {"declared-errors-unseen", "", "too rare to show"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
