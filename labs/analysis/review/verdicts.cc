@@ -392,7 +392,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const std::string keys = wording::group(rule.prefix + "*");
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
-  if (!spot) spot = rule_blind_spot(design.system, rule);
+  if (!spot) spot = rule_blind_spot(design.system, rule, found.actions);
   if (is_exercised && spot)
     return {.verdict = verdict_of(Status::not_measured, "",
                                   "No run breaks the rule for " + keys + ", but " + spot->clause +

@@ -429,12 +429,18 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
   return std::nullopt;
 }
 
-std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule) {
+std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule,
+                                         const ActionCounts& counts) {
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
     if (!use.writes() || use.step.position == 0 ||
         !can_be_same_key(strings::to_lower(use.key), rule.prefix + "{item}"))
       continue;
+    // A few requests are still open when their node crashes.
+    if (rule.needs_final_values() &&
+        counts.reach_of({use.step.group, use.step.handler, use.step.position + 1}) < 0.005)
+      return spot_at(use, "has hardly ever got to change " + wording::group(use.key),
+                     "Give the store initial data that passes its check.");
     if (use.is_volatile() && use.function == Function::add)
       return spot_at(use,
                      "counts in " + wording::group(use.action.group) + ", where no rule is checked",

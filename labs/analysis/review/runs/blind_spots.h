@@ -15,7 +15,8 @@ struct BlindSpot {
 // Those that are certain come first.
 std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
-std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule);
+std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule,
+                                         const ActionCounts& counts);
 // A row that a handler uses as a lock, and that nothing removes if its node dies.
 std::optional<BlindSpot> abandoned_claim(const world::System& system);
 // A call whose condition has always or never held, in the runs with these counts.

@@ -272,6 +272,7 @@ const KnownDesign kKnownDesigns[] = {
     {"inner-read-grows", "budget", "for traffic"},
     {"scan-answers-grow", "budget", "for traffic"},
     {"declared-errors-unseen", "", "too rare to show"},
+    {"bonus-behind-a-check", "", "hardly ever"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
