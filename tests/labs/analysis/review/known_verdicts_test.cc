@@ -273,6 +273,7 @@ const KnownDesign kKnownDesigns[] = {
     {"scan-answers-grow", "budget", "for traffic"},
     {"declared-errors-unseen", "", "too rare to show"},
     {"bonus-behind-a-check", "", "hardly ever"},
+    {"users-scan-a-store", "", "not counted"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
