@@ -342,15 +342,23 @@ bool has_own_guard(const DataUse& use) {
 }
 
 // A search may never get that key near its bound.
-bool has_loose_guard(const DataUse& use, const world::Rule& rule) {
+bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
-  if (use.guards != std::vector{use.key}) return false;
+  // Another key may be what bounds it, as the stock does for the number that are sold.
+  if (use.amount() > 0 ? std::ranges::count(use.guards, use.key) < std::ssize(use.guards)
+                       : std::ranges::count(use.guards, use.key) == 0)
+    return false;
   if (use.action.limit) return use.amount() < 0 || static_cast<double>(*use.action.limit) > bound;
   const std::vector<std::string>& words = use.action.arguments;
-  const auto check = std::ranges::find(words, core::name_of(transactions::Op::require));
-  double least = 0;
+  const auto check = std::find(std::ranges::find(words, use.key), words.end(),
+                               core::name_of(transactions::Op::require));
+  double least = 0, change = 0;
+  for (const DataUse& other : uses)
+    if (other.request == use.request && other.step == use.step && other.key == use.key &&
+        other.function == Function::add)
+      change += other.amount();
   return words.end() - check > 1 && core::parse(check[1], least) &&
-         (use.amount() > 0 || least + use.amount() < bound);
+         (use.amount() > 0 || least + change < bound);
 }
 
 // A search uses only the first few keys, so it may never take such a route.
@@ -458,7 +466,7 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
-    if (!rule.needs_final_values() && nears_bound && has_loose_guard(use, rule))
+    if (!rule.needs_final_values() && nears_bound && has_loose_guard(uses, use, rule))
       return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
                      "Make that check stricter.");
   }

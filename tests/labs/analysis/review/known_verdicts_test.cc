@@ -272,6 +272,7 @@ const KnownDesign kKnownDesigns[] = {
     {"inner-read-grows", "budget", "for traffic"},
     {"scan-answers-grow", "budget", "for traffic"},
     {"declared-errors-unseen", "", "too rare to show"},
+    {"fee-after-the-guard", "", "stricter"},
     {"bonus-behind-a-check", "", "hardly ever"},
     {"users-scan-a-store", "", "not counted"},
     {"optional-read", "consistency", "an old"}};
