@@ -107,8 +107,6 @@ std::vector<Fault> partition_faults(const world::World& world) {
   }
   std::map<std::string, Nodes> sides = nodes_by_place(world, all, /*by_region=*/true);
   if (sides.size() == 1) sides = {{"a minority", few}};
-  for (const auto& [zone, nodes] : nodes_by_place(world, all, /*by_region=*/false))
-    if (nodes != all && !std::ranges::all_of(nodes, is_user)) sides.emplace(zone, nodes);
   std::vector<Fault> faults;
   for (const auto& [place, nodes] : sides) {
     Nodes beyond;

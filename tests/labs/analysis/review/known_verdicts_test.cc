@@ -250,7 +250,6 @@ const KnownDesign kKnownDesigns[] = {
     {"cache-hides-slow-failover", "survive", "`db`"},
     {"subscriber-stalls-without-errors", "survive", "messages wait"},
     {"leader-cut-from-its-peers", "survive", "cut"},
-    {"zone-is-cut-off", "survive", "us-east-1c"},
     {"untried-pair-of-nodes", "survive", "Two nodes"},
     {"copy-hides-lost-charges", "rules", "counted only"},
     {"guard-too-small", "", "stricter"},
