@@ -291,7 +291,7 @@ std::string scope_of_survival(const Requirements& required) {
   if (required.peak > required.load)
     scope += " Faults were tried at the usual load, and not at the peak.";
   if (required.survival->disaster == Disaster::partition)
-    scope += " Cuts around one zone, or of a single link, were not tried.";
+    scope += " Cuts around one zone, and most partial partitions, were not tried.";
   return scope;
 }
 
