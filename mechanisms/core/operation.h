@@ -32,9 +32,9 @@ enum class Function : std::uint8_t {
   write,
   acquire,
   release,
-  scan,  // Of a range of keys: interfaces/store/scan.h. Only in calls between nodes.
+  scan,  // Of a range of keys: interfaces/store/scan.h.
   call,  // Of a service's endpoint, by name. In a history, the value is that name.
-  // Only some databases have these, and only in calls between nodes.
+  // Only some databases have these.
   statements,  // A transaction of interfaces/store/access.h. In a history, it is a `txn`.
   find,        // The keys of the rows that have a value.
 };
@@ -58,6 +58,10 @@ constexpr bool is_read(Function function) {
 // Whether it is one of a store's operations that change nothing.
 constexpr bool is_lookup(Function function) {
   return function == Function::get || function == Function::scan;
+}
+// Whether it looks for any number of keys. No checker has a model of that.
+constexpr bool is_search(Function function) {
+  return function == Function::scan || function == Function::find;
 }
 // Whether it unconditionally replaces the value of one key or register.
 constexpr bool is_overwrite(Function function) {

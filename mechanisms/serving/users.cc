@@ -13,11 +13,6 @@ namespace {
 constexpr std::uint64_t kFlooding = 1;  // Key of TimerKind::arrival: the next request of a flood.
 constexpr std::uint64_t kSurging = 2;   // Likewise, of a surge.
 
-// No checker supports these.
-bool is_search(Function function) {
-  return function == Function::scan || function == Function::find;
-}
-
 core::Invocation to_invocation(std::uint64_t id, std::uint64_t process,
                                const clients::KvOperation& wants,
                                const storage::InitialData& initial_data) {
@@ -208,8 +203,7 @@ void Users::begin(Step& step, std::size_t slot, clients::KvOperation wants) {
   session.known_version = known == newest_versions_.end() ? 0 : known->second;
   session.lease = 0;
   ++counts_.open;
-  if (!is_search(session.wants.function))
-    step.invoke(to_invocation(session.operation, session.process, session.wants, initial_data()));
+  step.invoke(to_invocation(session.operation, session.process, session.wants, initial_data()));
   if (identity_ == core::kNobody) return send(step, slot);
   session.brings_token = session.wants.headers.contains(interfaces::kAuthorization);
   if (session.brings_token) send(step, slot);
@@ -294,7 +288,7 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
   if (session.intent.theft && is_denied(reply.status)) completion.declined = true;
   // The request may still take effect at any time, so its process must not make another.
   if (completion.outcome == core::Outcome::unknown) session.process = 0;
-  if (!is_search(function)) step.complete(std::move(completion));
+  step.complete(std::move(completion));
   if (function == Function::find && session.wants.key.empty() && reply.status == Status::ok)
     step.log("found " + std::to_string(core::split_words(reply.value).size()) + " rows with " +
              session.wants.value);

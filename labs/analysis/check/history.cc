@@ -4,12 +4,12 @@
 
 namespace check {
 
-// In place of an index: no checker has a model of what an endpoint does.
-constexpr std::size_t kEndpointCall = ~std::size_t{0};
+// In place of an index: no checker has a model of an endpoint or of a search.
+constexpr std::size_t kLeftOut = ~std::size_t{0};
 
 void History::begin(const core::Invocation& i, std::uint64_t line) {
-  if (i.function == core::Function::call) {
-    open_.emplace(i.id, kEndpointCall);
+  if (i.function == core::Function::call || core::is_search(i.function)) {
+    open_.emplace(i.id, kLeftOut);
     return;
   }
   if (const auto open = busy_.find(i.process); has_gaps && open != busy_.end()) {
@@ -39,7 +39,7 @@ void History::end(const core::Completion& c, bool result_known) {
   if (it == open_.end() && has_gaps) return;
   if (it == open_.end())
     throw BadHistory("operation " + std::to_string(c.id) + " ends but never began");
-  if (it->second == kEndpointCall) {
+  if (it->second == kLeftOut) {
     open_.erase(it);
     return;
   }

@@ -107,7 +107,7 @@ std::vector<std::size_t> KeyHistory::writes_of_value(const std::string& value) c
 
 void KeyHistory::begin(std::size_t row, const record::Event& e, core::BytesView body) {
   const auto asked = core::decode<core::Invocation>(body);
-  if (asked.key != key_) return;
+  if (asked.key != key_ || core::is_search(asked.function)) return;
   open_[e.ref] = uses_.size();
   if (asked.function == core::Function::put) last_put_of_[asked.value] = uses_.size();
   else if (asked.function != core::Function::get) only_put_ = false;

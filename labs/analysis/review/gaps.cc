@@ -111,11 +111,6 @@ std::string gap_in_calm_failures(Examination& examination, const LoadResult& soa
 std::string gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
-    if (const double sent = soak.load.point.rate * seconds(soak.load.usage.length);
-        static_cast<double>(soak.load.outcome.all.offered()) < 0.98 * sent - 5 * std::sqrt(sent) &&
-        topic != Topic::budget)
-      return "But some requests were not counted, such as scans that users send straight to a "
-             "store. Send those through an endpoint.";
     if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
     if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
     if (!includes_peak(topic)) break;

@@ -172,6 +172,7 @@ void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
   if (function == core::Function::poll) return;
   if (function == core::Function::send && member.has_libraries) return;
   std::string_view endpoint = core::is_read(function) ? kReads : kWrites;
+  if (core::is_search(function)) endpoint = kSearches;
   if (function == core::Function::call) endpoint = invocation.value;
   requests.begin(now, node, member, invocation.id, endpoint);
 }

@@ -16,7 +16,10 @@
 namespace outcome {
 
 // The endpoints that stand for the operations of a store.
-inline constexpr std::string_view kReads = "reads", kWrites = "writes";
+inline constexpr std::string_view kReads = "reads", kWrites = "writes", kSearches = "searches";
+constexpr bool is_store_request(std::string_view endpoint) {
+  return endpoint == kReads || endpoint == kWrites || endpoint == kSearches;
+}
 
 enum class Health : std::uint8_t { normal, degraded, failing };
 // The one scale for endpoints, connections and groups.

@@ -192,7 +192,7 @@ class Narrator {
 }  // namespace
 
 std::string requests_noun(const std::string& endpoint) {
-  if (endpoint == kReads || endpoint == kWrites) return endpoint;
+  if (is_store_request(endpoint)) return endpoint;
   return endpoint.empty() ? "requests" : endpoint + " requests";
 }
 

@@ -34,9 +34,7 @@ struct DataUse {
 
   bool is_answer = false;  // The user gets what it reads.
 
-  bool searches() const {
-    return function == core::Function::scan || function == core::Function::find;
-  }
+  bool searches() const { return core::is_search(function); }
   bool reads() const { return function == core::Function::get || searches(); }
   bool writes() const { return core::is_store_function(function) && !reads(); }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }

@@ -12,13 +12,10 @@ namespace review {
 namespace {
 
 using Direction = QueueTrend::Direction;
+using outcome::is_store_request;
 using Latency = Requirements::Latency;
 
 constexpr int kSections = 10;
-
-bool is_store_request(const std::string& endpoint) {
-  return endpoint == outcome::kReads || endpoint == outcome::kWrites;
-}
 
 std::string class_name(const std::string& endpoint) {
   return is_store_request(endpoint) ? endpoint : wording::group(endpoint) + " requests";

@@ -228,7 +228,7 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
               judge_growing_values(experiment, growing, promise, quiet.value_or(0)));
 }
 
-// Users leave their searches out of the history. A scan of a linearizable store is trusted.
+// Searches are in no history. A scan of a linearizable store is trusted.
 bool has_unchecked_search(const Experiment& experiment) {
   const world::System& system = experiment.system();
   const auto may_lag = [](const world::Group& store) {
@@ -238,11 +238,8 @@ bool has_unchecked_search(const Experiment& experiment) {
             (offered.contains(core::Function::scan) &&
              !store.kind->descriptor.properties.contains(core::Property::linearizable)));
   };
-  if (has_named_endpoints(system) || std::ranges::none_of(system.groups, may_lag)) return false;
-  const outcome::Outcome run = experiment.account().whole_run();
-  return std::ranges::any_of(run.connections, [&](const outcome::Connection& made) {
-    return is_users(*system.find(made.caller)) && made.calls > run.all.offered();
-  });
+  return std::ranges::any_of(system.groups, may_lag) &&
+         std::ranges::count(experiment.account().endpoint_names(), outcome::kSearches) > 0;
 }
 
 Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool has_faults) {

@@ -273,7 +273,7 @@ const KnownDesign kKnownDesigns[] = {
     {"declared-errors-unseen", "", "too rare to show"},
     {"fee-after-the-guard", "", "stricter"},
     {"bonus-behind-a-check", "", "hardly ever"},
-    {"users-scan-a-store", "", "not counted"},
+    {"users-scan-a-store", "latency", "p99"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
