@@ -92,6 +92,8 @@ class LibraryProtocol : public clients::LibraryProtocol<ClientSession> {
   }
   static clients::ReplyAction on_receive(core::Step&, core::NodeId from, const Reply&,
                                          Session& session);
+  // A coordinator without a quorum may have lost its peers, while others still have theirs.
+  static bool can_serve(const Reply& m) { return m.status != Status::unavailable; }
   static bool can_probe(const Session& session) { return !may_write(session); }
   static bool can_retry(const Session& session) { return !may_write(session); }
   std::optional<interfaces::CallResult> end_operation(core::Step& step, Session& session,

@@ -72,7 +72,8 @@ class Library {
   }
 
   void on_message(Step& step, core::NodeId from, const typename Protocol::Reply& m) {
-    protocol_.silent_servers.on_reply(from);
+    if (protocol_.can_serve(m)) protocol_.silent_servers.on_reply(from);
+    else protocol_.silent_servers.on_timeout(from);
     const auto slot = std::ranges::find_if(slots_, [&](const Slot& candidate) {
       const Session& session = candidate.session;
       return (session.open || candidate.is_orphan || kSendsItself) &&

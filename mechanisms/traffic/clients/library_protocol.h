@@ -162,6 +162,8 @@ class LibraryProtocol {
   static bool may_write(const Session& session) { return !core::is_lookup(session.wants.function); }
   // `session.target` has not answered within the attempt's time. The call may have ended already.
   static void on_timeout(const Session&) {}
+  // False: the server has answered, but is to be avoided like a silent one.
+  static bool can_serve(const auto& /*reply*/) { return true; }
   // Whether the operation is a read that any server can answer, so that it can probe silent ones.
   static bool can_probe(const Session&) { return false; }
   // Called after a timeout. False: a retry could apply the operation twice.

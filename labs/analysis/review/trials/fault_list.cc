@@ -87,7 +87,7 @@ void add_cuts_of_node(const world::World& world, const Fault& death, std::vector
             .alike = death.alike};
   faults.push_back(cut);
   const world::Group& group = *world.system().find(death.target);
-  if (group.count == 1 || group.kind->leading_role.empty()) return;
+  if (group.count == 1 || (group.kind->leading_role.empty() && !holds_data(group))) return;
   cut.title += " from its peers";
   cut.command = check::cut_from_peers_command(world, death.victims);
   faults.push_back(cut);

@@ -36,6 +36,18 @@ TEST(LeaderlessLibrary, AWriteFirstReadsItsKeyAndGoesToTheNodeThatAnswered) {
   EXPECT_EQ(d.target, alive);
 }
 
+TEST(LeaderlessLibrary, AvoidsACoordinatorThatHasFoundNoQuorum) {
+  Desk d;
+  d.call("get cart");
+  const core::NodeId alone = d.target;
+  d.answer({}, Status::unavailable);
+  for (int i = 0; i < 20; ++i) {
+    d.call("put cart x");
+    EXPECT_NE(d.target, alone);
+    d.answer({});
+  }
+}
+
 TEST(LeaderlessLibrary, OrCarriesTheContextOfItsUsersLastReadOfThatKey) {
   Desk d;
   d.call("get cart");
