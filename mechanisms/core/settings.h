@@ -51,6 +51,7 @@ enum class LateEffect : std::uint8_t {
   none,
   period,    // After this time, something expires or recurs.
   deferral,  // Work is put off for this long.
+  reserve,   // A count that must be used up or reached before a limit begins to act.
   penalty,   // After some failures, a target is avoided for this long.
   chance,    // This share of the requests fails.
   affinity,  // It ties a request to some nodes of a group, so the others cannot stand in.
@@ -72,6 +73,7 @@ constexpr Setting with_late_effect(Setting setting) {
 }
 inline constexpr auto as_period = with_late_effect<LateEffect::period>;
 inline constexpr auto as_deferral = with_late_effect<LateEffect::deferral>;
+inline constexpr auto as_reserve = with_late_effect<LateEffect::reserve>;
 inline constexpr auto as_penalty = with_late_effect<LateEffect::penalty>;
 inline constexpr auto as_chance = with_late_effect<LateEffect::chance>;
 inline constexpr auto as_affinity = with_late_effect<LateEffect::affinity>;

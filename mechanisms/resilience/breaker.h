@@ -70,10 +70,11 @@ class Breaker {
     static constexpr auto kDeclared = std::array{
         core::Setting{"window", "", "", "",
                       "Whether the sliding window is count-based or time-based."},
-        core::Setting{"window_calls", "1", "100000", "calls", "Size of a count-based window."},
+        core::as_reserve(
+            core::Setting{"window_calls", "1", "100000", "calls", "Size of a count-based window."}),
         core::Setting{"window_time", "10ms", "1h", "", "Length of a time-based window."},
-        core::Setting{"minimum_calls", "1", "100000", "calls",
-                      "Minimum calls in the window before the breaker can open."},
+        core::as_reserve(core::Setting{"minimum_calls", "1", "100000", "calls",
+                                       "Minimum calls in the window before the breaker can open."}),
         core::Setting{"failure_rate", "0.1", "100", "percent",
                       "Opens when this share of the window's calls has failed."},
         core::Setting{"slow_rate", "0.1", "100", "percent",

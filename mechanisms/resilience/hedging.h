@@ -32,8 +32,8 @@ class Hedging {
         core::Setting{"percentile", "50", "99.99", "percent",
                       "Hedge a request once it is slower than this latency percentile."},
         core::Setting{"min_delay", "0", "1h", "", "Minimum delay before hedging."},
-        core::Setting{"samples", "1", "100000", "requests",
-                      "Latency samples required before hedging starts."},
+        core::as_reserve(core::Setting{"samples", "1", "100000", "requests",
+                                       "Latency samples required before hedging starts."}),
         core::Setting{"budget", "0", "100", "percent",
                       "Maximum share of requests that may be hedged."},
         core::Setting{"window", "10ms", "1h", "", "Time window for counting requests and hedges."}};

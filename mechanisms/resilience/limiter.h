@@ -116,8 +116,9 @@ class Limiter {
                       "Rate limiting algorithm: how calls are counted and bursts are handled."},
         core::Setting{"limit", "1", "1000000", "calls", "Calls allowed per period."},
         core::as_period(core::Setting{"period", "1ms", "1h", "", "Length of a period."}),
-        core::Setting{"burst", "1", "1000000", "calls",
-                      "Maximum burst (buckets, gcra) or queue length (leaky_queue)."},
+        core::as_reserve(
+            core::Setting{"burst", "1", "1000000", "calls",
+                          "Maximum burst (buckets, gcra) or queue length (leaky_queue)."}),
         core::Setting{"count_rejected", "", "", "",
                       "With sliding_counter: rejected calls count too, as in HAProxy, so a caller "
                       "is shut out until it slows down."}};

@@ -41,8 +41,9 @@ class RetryBudget {
         core::Setting{"min_retries", "0", "1000000", "/s",
                       "Extra retries allowed per second, for low-traffic callers."},
         core::Setting{"window", "10ms", "1h", "", "Time window for counting requests and retries."},
-        core::Setting{"tokens", "1", "1000", "tokens",
-                      "Maximum tokens; a retry requires half of them to be left."},
+        core::as_reserve(
+            core::Setting{"tokens", "1", "1000", "tokens",
+                          "Maximum tokens; a retry requires half of them to be left."}),
         core::Setting{"token_ratio", "0", "1000", "tokens",
                       "Tokens refunded per success; each failure costs one."}};
   };

@@ -47,15 +47,16 @@ struct WriteBackSettings {
   std::uint64_t dirty_limit = 10'000;
   WriteBackFlaws flaws;
   FIELDS(WriteBackSettings, flush_after, flush_count, batch, dirty_limit, flaws)
-  static constexpr auto kDeclared = std::array{
-      core::as_deferral(
-          core::Setting{"flush_after", "0s", "1h", "",
-                        "How long a written value waits before it is flushed to the store."}),
-      core::Setting{"flush_count", "1", "1000000", "keys",
-                    "Flush early when this many keys are waiting."},
-      core::Setting{"batch", "1", "1000000", "keys", "Maximum keys per flush."},
-      core::Setting{"dirty_limit", "1", "10000000", "keys",
-                    "Maximum dirty keys; at the limit, writes to other keys are rejected."}};
+  static constexpr auto kDeclared =
+      std::array{core::as_deferral(core::Setting{
+                     "flush_after", "0s", "1h", "",
+                     "How long a written value waits before it is flushed to the store."}),
+                 core::Setting{"flush_count", "1", "1000000", "keys",
+                               "Flush early when this many keys are waiting."},
+                 core::Setting{"batch", "1", "1000000", "keys", "Maximum keys per flush."},
+                 core::as_reserve(core::Setting{
+                     "dirty_limit", "1", "10000000", "keys",
+                     "Maximum dirty keys; at the limit, writes to other keys are rejected."})};
   std::string conflict() const {
     return flush_count > dirty_limit
                ? "`flush_count` above `dirty_limit` is never reached: writes are refused first"
