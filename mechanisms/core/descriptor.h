@@ -68,6 +68,10 @@ struct DataSettings {
       ignores_age{};  // A setting and the value that turns `max_age` off: `cleanup=compact`.
   std::string_view history{};    // For how long it keeps the values that were overwritten.
   std::string_view snapshots{};  // How many full copies of its store an archive keeps.
+  std::string_view
+      max_bytes{};  // Of the rows that are written to one node, however large its disk.
+  std::string_view
+      replicas{};  // How many more copies a driver makes of the store that it is connected to.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.

@@ -30,6 +30,7 @@ inline constexpr core::Descriptor kShard{
     .key_metrics =
         {{{.name = "replica_lag_ms", .title = "Replication lag", .caption = "lag", .limit = 1000}}},
     .workers = {.count = "workers", .time = "time"},
+    .data = {.max_bytes = "memory"},
     .sharding = {.holds_shards = true},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations,
@@ -51,6 +52,7 @@ inline constexpr core::Descriptor kPlacement{
     .key_metrics = {{{.name = "placement_imbalance_percent",
                       .title = "Load imbalance",
                       .caption = "imbalance"}}},
+    .data = {.replicas = "replicas"},
     .sharding = {.order_setting = "order"},
 };
 

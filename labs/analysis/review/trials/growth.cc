@@ -199,8 +199,10 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
 
 double free_bytes(const world::System& system, const world::Group& group) {
   if (!keeps_data_on_disk(group)) return static_cast<double>(group.contract.memory_store_bytes);
-  return static_cast<double>(system.machine_of(group).disk) -
-         static_cast<double>(group.data_per_node());
+  const double disk = static_cast<double>(system.machine_of(group).disk) -
+                      static_cast<double>(group.data_per_node());
+  const double limit = number_of(group, group.kind->descriptor.data.max_bytes);
+  return limit > 0 ? std::min(disk, limit) : disk;
 }
 
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
@@ -260,7 +262,9 @@ double distant_read_bytes(const Design& design, const LoadResult& usual) {
 
 double copies_with_backups(const world::System& system, const world::Group& store) {
   double copies = store.copies();
-  for (const world::Group& backup : system.groups) copies += snapshots_of(store, backup);
+  for (const world::Group& other : system.groups)
+    if (std::ranges::count(other.to, store.name) > 0)
+      copies += snapshots_of(store, other) + number_of(other, other.kind->descriptor.data.replicas);
   return copies;
 }
 

@@ -274,6 +274,8 @@ const KnownDesign kKnownDesigns[] = {
     {"fee-after-the-guard", "", "stricter"},
     {"bonus-behind-a-check", "", "hardly ever"},
     {"users-scan-a-store", "latency", "p99"},
+    {"read-replicas-not-billed", "budget", "storage"},
+    {"shard-memory-fills", "load", "all that fits"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
