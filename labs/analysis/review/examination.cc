@@ -62,12 +62,12 @@ const Causes& Examination::wrong_effects(core::Weakness hazard) {
   return wrong_effects_[hazard] = std::move(causes);
 }
 
-const Examination::Variant& Examination::worst_case() {
-  if (worst_case_) return *worst_case_;
-  const std::optional<WorstCase> worst = worst_case_of(runner_, design_, usual().actions);
-  return worst_case_.emplace(
-      worst ? Variant{std::make_unique<Examination>(runner_, worst->design), worst->gap}
-            : Variant{});
+const std::vector<Examination::Variant>& Examination::worst_cases() {
+  if (worst_cases_) return *worst_cases_;
+  std::vector<Variant> variants;
+  for (const WorstCase& worst : worst_cases_of(runner_, design_, usual().actions))
+    variants.push_back({std::make_unique<Examination>(runner_, worst.design), worst.gap});
+  return worst_cases_.emplace(std::move(variants));
 }
 
 const std::vector<Soak>& Examination::soaks() {

@@ -32,10 +32,10 @@ class Examination {
   const std::vector<Soak>& soaks();
   // Of trials/worst_case.h.
   struct Variant {
-    std::unique_ptr<Examination> examination{};  // Null if the design is its own worst case.
+    std::unique_ptr<Examination> examination{};
     std::string gap{};
   };
-  const Variant& worst_case();
+  const std::vector<Variant>& worst_cases();
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
@@ -52,7 +52,7 @@ class Examination {
   std::map<FaultType, std::vector<Trial>> trials_;
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
-  std::optional<Variant> worst_case_;
+  std::optional<std::vector<Variant>> worst_cases_;
   std::optional<std::vector<Soak>> soaks_;
 };
 

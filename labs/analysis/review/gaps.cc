@@ -119,9 +119,9 @@ std::string gap_in_soaks(Examination& examination, Topic topic) {
 }
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
-  const Examination::Variant& worst = examination.worst_case();
-  if (!worst.examination) return "";
-  return judge(*worst.examination, topic).verdict.status == Status::met ? "" : worst.gap;
+  for (const Examination::Variant& worst : examination.worst_cases())
+    if (judge(*worst.examination, topic).verdict.status != Status::met) return worst.gap;
+  return "";
 }
 
 }  // namespace

@@ -156,15 +156,11 @@ std::string gap_in_slots(const DataUses& uses) {
 }
 
 // What the computation would have to guess.
-std::string gap_in_amounts(const DataUses& uses, const ActionCounts& measured) {
+std::string gap_in_amounts(const DataUses& uses) {
   for (const DataUse& use : uses) {
     if (use.action.limit && mentions(use.value, "{") && !use.has_new_keys())
       return "But it is not known how fast " + describe_action(use.step, use.action) +
              " uses up its limit. Try it with a fixed amount.";
-    if (use.function == core::Function::del && use.action.compares_result() &&
-        measured.of(use.step).frequency() == 1)
-      return "But " + describe_action(use.step, use.action) +
-             " may stop deleting. Remove its condition.";
   }
   return gap_in_slots(uses);
 }
@@ -192,7 +188,7 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
     return "But most reads found nothing, while in a week they return " +
            strings::format_bytes(answers) +
            " a second. Keep large values under `{key}`, in a store of their own.";
-  return gap_in_amounts(uses, usual.actions);
+  return gap_in_amounts(uses);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
@@ -10,6 +11,8 @@
 
 namespace review {
 namespace {
+
+constexpr char kAlways[] = "{key}={key}";  // A condition.
 
 bool tests(const handlers::Action& action, handlers::Placeholder placeholder) {
   return (action.when + action.unless)
@@ -49,7 +52,9 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   std::optional<ActionCounts> aged;
   for (const auto& [where, action] : varying_actions(design.system)) {
     const ActionCount count = measured.of(where);
-    if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1) continue;
+    if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1 ||
+        action.unless == kAlways)
+      continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
                       !tests(action, id) &&
                       !(action.compares_result() && has_drifting_counter(design, measured));
@@ -64,7 +69,7 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   return unsettled;
 }
 
-// Both return the gap, which is empty if they have changed nothing.
+// These return the gap, which is empty if they have changed nothing.
 std::string take_branches(const Branches& branches, world::System& system) {
   for (world::Group& group : system.groups)
     change_actions(group,
@@ -95,15 +100,119 @@ std::string hasten_deferred_work(world::System& system) {
          ". If that is done sooner, this is no longer met. Use the default to see why.";
 }
 
+bool has_conflicting_settings(const Design& design, const world::System& system) try {
+  with_system(design, system);
+  return false;
+} catch (const guide::BadLab&) {
+  return true;
+}
+
+// A few times the default still absorb the bursts that come by chance.
+std::string spend_reserves(const Design& design, world::System& system) {
+  constexpr double kShallow = 3;
+  std::vector<std::string> names;
+  for (const OwnSetting& setting : own_settings(system, core::LateEffect::reserve)) {
+    double own = 0, usual = 0;
+    core::parse(setting.declared->initial, usual);
+    if (core::parse(setting.value, own) && own <= kShallow * usual) continue;
+    world::Group& group = system.groups[setting.group - system.groups.data()];
+    change_settings(group, {{setting.name, std::to_string(std::lround(kShallow * usual))}});
+    if (has_conflicting_settings(design, system))
+      change_settings(group, {{setting.name, setting.value}});
+    else names.push_back(wording::group(setting.full_name()));
+  }
+  if (names.empty()) return "";
+  return "But short runs do not use up " + strings::join_list(names) +
+         ". With less in reserve, this is no longer met. Use the default to see why.";
+}
+
+// A request is more likely to meet a long run of a job than a short one. This is the mean length of the
+// run that it meets (the inspection paradox: Feller, An Introduction to Probability Theory, II, I.4).
+core::Duration length_as_met(const core::Distribution& time) {
+  constexpr int kDraws = 20'000;
+  core::Rng rng(1);
+  double sum = 0, squares = 0;
+  for (int i = 0; i < kDraws; ++i) {
+    const double length = seconds(time.draw(rng));
+    sum += length;
+    squares += length * length;
+  }
+  return from_seconds(sum > 0 ? squares / sum : 0);
+}
+
+// Those that only timers run, directly or through calls and messages.
+std::set<std::pair<std::string, std::string>> handlers_of_jobs(const world::System& system) {
+  std::set<std::pair<std::string, std::string>> found;
+  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
+  for (const CallGraph::Visit& visit : graph.visits)
+    found.emplace(system.groups[visit.group].name, visit.request);
+  for (const CallGraph::Visit& visit : graph.visits)
+    if (is_users(system.groups[visit.origin]))
+      found.erase({system.groups[visit.group].name, visit.request});
+  return found;
+}
+
+std::string lengthen_jobs(world::System& system) {
+  constexpr core::Duration kNoticeable = std::chrono::milliseconds(500);
+  const auto jobs = handlers_of_jobs(system);
+  std::string gap;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
+      if (!action.is_work() || action.work_time().is_fixed() ||
+          !jobs.contains({group.name, handler}))
+        return;
+      const core::Duration length = length_as_met(action.work_time());
+      if (length < kNoticeable) return;
+      gap = "But " + describe_action({group.name, handler}, action) +
+            " runs too seldom to show how long it can take. If it takes " + wording::time(length) +
+            ", this is no longer met. Give it that time to see why.";
+      action.arguments = {core::text(length)};
+    });
+  return gap;
+}
+
+// A step whose condition holds today may be what cleans up, refills or releases.
+std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
+                                 world::System& system) {
+  using enum handlers::Placeholder;
+  std::vector<std::string> steps;
+  for (world::Group& group : system.groups)
+    change_actions(
+        group, [&](handlers::Action& action, const std::string& handler, std::size_t position) {
+          const ActionId where{group.name, handler, position};
+          const double frequency = measured.of(where).frequency();
+          const bool can_change =
+              action.compares_result() ||
+              std::ranges::any_of(std::array{result, value, second, tick, id},
+                                  [&](auto placeholder) { return tests(action, placeholder); });
+          if (action.is_work() || !can_change || frequency == 0) return;
+          if (frequency < 1 && !(action.up_to && has_drifting_counter(design, measured))) return;
+          steps.push_back(describe_action(where, action));
+          action.above = action.up_to = std::nullopt;
+          action.when = "";
+          action.unless = kAlways;
+        });
+  if (steps.empty()) return "";
+  return "But the condition of " + strings::join_list(steps) +
+         " may stop holding, and then this is no longer met. Remove the condition.";
+}
+
 }  // namespace
 
-std::optional<WorstCase> worst_case_of(Runner& runner, const Design& design,
-                                       const ActionCounts& measured) {
-  world::System system = design.system;
-  std::string gap = take_branches(unsettled_branches(runner, design, measured), system);
-  gap += " " + hasten_deferred_work(system);
-  if (strings::trim(gap).empty()) return std::nullopt;
-  return WorstCase{with_system(design, system), std::string(strings::trim(gap))};
+std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
+                                      const ActionCounts& measured) {
+  std::vector<WorstCase> cases;
+  world::System busier = design.system;
+  std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
+                   hasten_deferred_work(busier), spend_reserves(design, busier),
+                   lengthen_jobs(busier)};
+  std::erase(gaps, "");
+  if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});
+
+  world::System idler = design.system;
+  if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
+    cases.push_back({with_system(design, idler), gap});
+  return cases;
 }
 
 }  // namespace review

@@ -1,6 +1,6 @@
-// Some work is rare in a trial and common a week later: a step whose condition holds once counters have
-// risen and keys have filled, or a flush that is put off. A verdict stands only if it is the same
-// for the design in which all such work is done at once.
+// A trial sees a young system. A week later its counters have passed their thresholds, its reserves are
+// spent, the work that it has put off is due, and its timers have had their slow runs. A verdict stands
+// only if it is the same for the designs in which all that has already happened.
 #pragma once
 #include "labs/analysis/review/runs/experiment.h"
 
@@ -10,8 +10,8 @@ struct WorstCase {
   Design design;
   std::string gap;  // What to say if a requirement is not met there.
 };
-// Nullopt if the trial has seen all work as often as it will ever run.
-std::optional<WorstCase> worst_case_of(Runner& runner, const Design& design,
-                                       const ActionCounts& measured);
+// Empty if the trial has seen the design as it will always be.
+std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
+                                      const ActionCounts& measured);
 
 }  // namespace review

@@ -224,7 +224,7 @@ const KnownDesign kKnownDesigns[] = {
     {"pin-runs-out", "consistency", "an old"},
     {"value-grows-through-a-draft", "load", "extends"},
     {"copy-of-a-copy-is-free", "load budget", "for storage"},
-    {"cleanup-stops", "", "stop deleting"},
+    {"cleanup-stops", "", "stop holding"},
     {"quota-by-looked-up-price", "", "fixed amount"},
     {"blobs-cross-regions", "budget", "for traffic"},
     {"timers-coincide", "rules", "behind"},
@@ -276,6 +276,10 @@ const KnownDesign kKnownDesigns[] = {
     {"users-scan-a-store", "latency", "p99"},
     {"read-replicas-not-billed", "budget", "storage"},
     {"shard-memory-fills", "load", "all that fits"},
+    {"job-is-sometimes-long", "", "too seldom"},
+    {"retry-tokens-drain", "", "use up"},
+    {"deep-bucket-per-user", "", "use up"},
+    {"remote-cleanup-stops", "", "stop holding"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
