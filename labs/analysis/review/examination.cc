@@ -6,6 +6,24 @@
 #include "labs/analysis/review/trials/worst_case.h"
 
 namespace review {
+namespace {
+
+void add_lost_messages(Trial& trial) {
+  if (trial.impact.lost_messages > (trial.loss ? trial.loss->lost : 0))
+    trial.loss = WriteLoss{.lost = trial.impact.lost_messages, .run = trial.impact.run};
+}
+
+std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
+  const Design& design = start.design;
+  std::vector<Fault> faults = distinct_faults(start.warm->world(), type, start.calm.outcome);
+  // Only a cache, which comes back empty, does more harm by a restart than by staying away.
+  if (type == FaultType::restart && design.requirements.survival->disaster != Disaster::restart)
+    std::erase_if(faults,
+                  [&](const Fault& fault) { return !is_cache(*design.system.find(fault.target)); });
+  return faults;
+}
+
+}  // namespace
 
 const std::vector<LoadResult>& Examination::required_loads() {
   if (!loads_.empty()) return loads_;
@@ -32,16 +50,21 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
     if ((is_thorough_ || design_.requirements.survival) && start.write_rate > 0 &&
         endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);
-    if (trial.impact.lost_messages > (trial.loss ? trial.loss->lost : 0))
-      trial.loss = WriteLoss{.lost = trial.impact.lost_messages, .run = trial.impact.run};
+    add_lost_messages(trial);
     return trial;
   };
-  std::vector<Fault> faults = distinct_faults(start.warm->world(), type, start.calm.outcome);
-  // Only a cache, which comes back empty, does more harm by a restart than by staying away.
-  if (type == FaultType::restart && design_.requirements.survival->disaster != Disaster::restart)
-    std::erase_if(
-        faults, [&](const Fault& fault) { return !is_cache(*design_.system.find(fault.target)); });
-  return trials_[type] = runner_.map(faults, run_trial);
+  return trials_[type] = runner_.map(faults_to_try(start, type), run_trial);
+}
+
+const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
+  if (peak_trials_.contains(type)) return peak_trials_[type];
+  if (!peak_baseline_) peak_baseline_.emplace(runner_, design_, peak());
+  return peak_trials_[type] = runner_.map(faults_to_try(*peak_baseline_, type), [&](Fault fault) {
+    fault.title += " at the peak";
+    Trial trial{.fault = fault, .impact = try_fault(*peak_baseline_, fault)};
+    add_lost_messages(trial);
+    return trial;
+  });
 }
 
 const AvailabilityResult& Examination::availability() {

@@ -25,6 +25,8 @@ class Examination {
   const LoadResult& peak() { return required_loads().back(); }
   const Baseline& baseline();
   const std::vector<Trial>& trials(FaultType type);
+  const std::vector<Trial>& trials_at_peak(
+      FaultType type);  // Which must hold. No writes are read back.
   const AvailabilityResult& availability();
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
@@ -48,8 +50,8 @@ class Examination {
   Design written_, design_;
   bool is_thorough_;
   std::vector<LoadResult> loads_;
-  std::optional<Baseline> baseline_;
-  std::map<FaultType, std::vector<Trial>> trials_;
+  std::optional<Baseline> baseline_, peak_baseline_;
+  std::map<FaultType, std::vector<Trial>> trials_, peak_trials_;
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<std::vector<Variant>> worst_cases_;

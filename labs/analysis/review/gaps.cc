@@ -144,6 +144,11 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     const std::vector<Period> timers = timers_of(design.system);
     return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   }
+  if (topic == Topic::survival && design.requirements.must_survive_at_peak() &&
+      (!examination.peak().point.holds ||
+       design.requirements.peak > design.assumptions.simulated_rate))
+    return "But no fault was tried at the peak. Meet the load first, or add \", at the usual "
+           "load\".";
   std::string gap = gap_under_load(examination, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   return gap.empty() ? gap_in_soaks(examination, topic) : gap;

@@ -112,6 +112,11 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
   phrase.skip_words(std::string(kFailure) + "|at once");
+  const auto take_load = [&] {
+    if (phrase.take("at the usual load|off peak|off-peak")) survival.includes_peak = false;
+    else phrase.take("at the peak|at peak");
+  };
+  take_load();
   if (phrase.take("within")) survival.within = phrase.duration();
   else if (phrase.take("without errors|with no errors|without downtime")) survival.within = {};
   survival.may_lose_writes = phrase.take("may lose writes|may lose data");
@@ -119,6 +124,7 @@ void parse_survival(Phrase& phrase, Requirements& into) {
     phrase.take(
         "without data loss|with no data loss|no data loss|with zero data loss|zero data "
         "loss|without losing data");
+  take_load();
 }
 
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }

@@ -62,6 +62,7 @@ struct Requirements {
     core::Duration within = std::chrono::seconds(10);  // 0: `without errors`.
     bool may_lose_writes = false;                      // `, may lose writes`
     bool is_of_two_nodes = false;                      // With Disaster::node.
+    bool includes_peak = true;                         // Unless it says `at the usual load`.
   };
 
   double load = 0, peak = 0;            // Requests per second, of all users together.
@@ -74,6 +75,8 @@ struct Requirements {
   std::optional<Survival> survival{};
   std::vector<world::Rule> rules{};
   std::optional<double> budget{};  // Dollars a month.
+
+  bool must_survive_at_peak() const { return survival && survival->includes_peak && peak > load; }
 };
 
 // The lines of a block, by key. An empty text is the same as none.

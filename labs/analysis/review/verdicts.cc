@@ -272,10 +272,23 @@ std::vector<FaultType> faults_to_survive(const Design& design) {
   return types;
 }
 
-Causes failures_to_survive(Examination& examination, FaultType type) {
+// Each type of fault under the usual load, and then each at the peak.
+std::size_t count_stages(Examination& examination, const std::vector<FaultType>& types) {
+  const bool has_peak =
+      examination.design().requirements.must_survive_at_peak() && examination.peak().point.holds;
+  return types.size() * (has_peak ? 2 : 1);
+}
+
+const std::vector<Trial>& trials_of_stage(Examination& examination,
+                                          const std::vector<FaultType>& types, std::size_t stage) {
+  return stage < types.size() ? examination.trials(types[stage])
+                              : examination.trials_at_peak(types[stage - types.size()]);
+}
+
+Causes failures_to_survive(Examination& examination, const std::vector<Trial>& trials) {
   const Requirements::Survival& required = *examination.design().requirements.survival;
   Causes causes;
-  for (const Trial& trial : examination.trials(type)) {
+  for (const Trial& trial : trials) {
     if (trial.impact.exceeds(required.within))
       causes.push_back(diagnose_outage(examination.baseline(), trial));
     if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
@@ -288,8 +301,8 @@ Causes failures_to_survive(Examination& examination, FaultType type) {
 // What a reader may take "met" to cover, although it was not tried.
 std::string scope_of_survival(const Requirements& required) {
   std::string scope;
-  if (required.peak > required.load)
-    scope += " Faults were tried at the usual load, and not at the peak.";
+  if (required.peak > required.load && !required.survival->includes_peak)
+    scope += " That is at the usual load, and not at the peak.";
   if (required.survival->disaster == Disaster::partition)
     scope += " Cuts around one zone, and most partial partitions, were not tried.";
   return scope;
@@ -302,8 +315,8 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   std::uint64_t lost = 0;
   bool is_seamless = true;
   std::string degraded;
-  for (const FaultType type : types) {
-    for (const Trial& trial : examination.trials(type)) {
+  for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage) {
+    for (const Trial& trial : trials_of_stage(examination, types, stage)) {
       if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
       if (trial.impact.recovery > core::Duration{}) is_seamless = false;
       if (!trial.impact.fallback.empty())
@@ -357,14 +370,16 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
 Judgment judge_survival(Examination& examination, std::size_t first) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const std::vector<FaultType> types = faults_to_survive(examination.design());
-  for (std::size_t tried = 0; tried < types.size(); ++tried) {
-    const std::size_t i = (first + tried) % types.size();
-    const Causes causes = failures_to_survive(examination, types[i]);
+  const std::size_t stages = count_stages(examination, types);
+  for (std::size_t tried = 0; tried < stages; ++tried) {
+    const std::size_t i = (first + tried) % stages;
+    const Causes causes = failures_to_survive(examination, trials_of_stage(examination, types, i));
     if (causes.empty()) continue;
     // Failing a smaller disaster is much further from the goal.
     double shortfall = 0;
     for (const Cause& cause : causes)
-      shortfall += cause.severity * (1 << 8 * (types.size() - 1 - i));
+      shortfall += std::ldexp(cause.severity,
+                              8 * (static_cast<int>(types.size()) - 1 - static_cast<int>(i)));
     Judgment missed = missed_for(causes, core::text(causes.front().weakness.type), shortfall);
     missed.disasters_survived = i;
     return missed;

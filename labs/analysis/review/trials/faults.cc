@@ -372,23 +372,27 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
   }
 }
 
-Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual)
-    : design(reviewed), jobs(usual.jobs), lags(usual.lags) {
+Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& load)
+    : design(reviewed), jobs(load.jobs), lags(load.lags) {
+  constexpr double kAffordableRate = 1000;
+  const double rate =
+      std::max(design.requirements.load, std::min(load.point.rate, kAffordableRate));
+  surge = std::max(1.0, load.point.rate / rate);
   core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
-    warm.emplace(runner, design, design.requirements.load);
+    warm.emplace(runner, design, rate);
     const bool is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});
     users_began = warm->now();
     warm_up(*warm, design);
     calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
     const bool is_faithful =
-        calm.point.holds && !is_worse(calm.outcome, usual.outcome) &&
-        calm.point.utilization <= std::max(0.2, usual.point.utilization + 0.05);
+        calm.point.holds && !is_worse(calm.outcome, load.outcome) &&
+        calm.point.utilization <= std::max(0.2, load.point.utilization / surge + 0.05);
     if (is_real_mix || is_faithful) break;
   }
   write_rate = warm->write_rate();
-  shortest_window = shortest_window_for(design, warm->rate());
+  shortest_window = shortest_window_for(design, surge * warm->rate());
   const double enough = std::max(300 / warm->rate(), 30 / warm->rarest_rate());
   quiet = std::chrono::seconds(static_cast<int>(std::clamp(enough, 2.0, 120.0)));
   const core::Duration within =
@@ -430,7 +434,11 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
 
 void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
                       Impact& impact) {
-  if (impact.recovery) check_headroom(experiment, baseline, began, impact);
+  if (!impact.recovery) return;
+  const Pace pace = experiment.pace();
+  experiment.set_pace({.factor = baseline.surge, .floor = pace.floor});
+  check_headroom(experiment, baseline, began, impact);
+  experiment.set_pace(pace);
   if (impact.recovery) check_expiry(experiment, baseline, began, impact);
 }
 

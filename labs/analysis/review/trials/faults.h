@@ -5,18 +5,21 @@
 
 namespace review {
 
-// The system under its usual load, from which every fault starts. An outage could pass between two rare
+// The system under a required load, from which every fault starts. An outage could pass between two rare
 // requests, so those are more frequent here, as far as that does no harm by itself.
 struct Baseline {
-  Baseline(Runner& runner, const Design& reviewed, const LoadResult& usual);
+  Baseline(Runner& runner, const Design& reviewed, const LoadResult& load);
 
   const Design& design;
   std::optional<Experiment> warm;
   std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
   LoadResult calm;
-  std::vector<Period> jobs;          // As in LoadResult.
-  check::Lags lags;                  // Likewise.
-  double write_rate = 0;             // Per second, before any request was made more frequent.
+  std::vector<Period> jobs;  // As in LoadResult.
+  check::Lags lags;          // Likewise.
+  double write_rate = 0;     // Per second, before any request was made more frequent.
+  // A high peak is costly to keep up through a whole failover. So the fault strikes under a part of it,
+  // and the survivors then get this many times as much.
+  double surge = 1;
   core::Duration shortest_window{};  // To tell whether the survivors hold the load.
   core::Duration quiet;              // After this long without failures, the users have recovered,
   core::Duration patience;           // and they are watched for this long at full load.

@@ -280,6 +280,10 @@ const KnownDesign kKnownDesigns[] = {
     {"retry-tokens-drain", "", "use up"},
     {"deep-bucket-per-user", "", "use up"},
     {"remote-cleanup-stops", "", "stop holding"},
+    {"node-dies-at-the-peak", "survive", "at the peak"},
+    {"node-dies-at-a-high-peak", "survive", "at the peak"},
+    {"no-spare-for-the-peak", "", ""},
+    {"spare-for-the-peak", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
