@@ -304,7 +304,7 @@ std::string scope_of_survival(const Requirements& required) {
   if (required.peak > required.load && !required.survival->includes_peak)
     scope += " That is at the usual load, and not at the peak.";
   if (required.survival->disaster == Disaster::partition)
-    scope += " Cuts around one zone, and most partial partitions, were not tried.";
+    scope += " That is for cuts around a region, a zone or a node, and not for single links.";
   return scope;
 }
 

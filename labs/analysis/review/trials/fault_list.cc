@@ -93,6 +93,21 @@ void add_cuts_of_node(const world::World& world, const Fault& death, std::vector
   faults.push_back(cut);
 }
 
+// Users who are only given a region reach it from outside, so they stay with its other zones.
+std::map<std::string, Nodes> zones_with_their_users(const world::World& world) {
+  std::map<std::string, Nodes> zones =
+      nodes_by_place(world, servers_of(world.system()), /*by_region=*/false);
+  if (zones.size() == 1) return {};
+  for (const world::Group& users : world.system().groups)
+    for (const core::NodeId node : nodes_of(world.system(), users.name)) {
+      const core::Location place = world.locations().of(node);
+      const auto zone = zones.find(core::location_text(place));
+      if (is_users(users) && std::ranges::count(users.place, place) > 0 && zone != zones.end())
+        zone->second.insert(std::ranges::lower_bound(zone->second, node), node);
+    }
+  return zones;
+}
+
 // The victims are those that the users can no longer reach. Within one region, the users keep the last
 // node of each group and shard.
 std::vector<Fault> partition_faults(const world::World& world) {
@@ -107,6 +122,7 @@ std::vector<Fault> partition_faults(const world::World& world) {
   }
   std::map<std::string, Nodes> sides = nodes_by_place(world, all, /*by_region=*/true);
   if (sides.size() == 1) sides = {{"a minority", few}};
+  sides.merge(zones_with_their_users(world));
   std::vector<Fault> faults;
   for (const auto& [place, nodes] : sides) {
     Nodes beyond;

@@ -284,6 +284,7 @@ const KnownDesign kKnownDesigns[] = {
     {"node-dies-at-a-high-peak", "survive", "at the peak"},
     {"no-spare-for-the-peak", "", ""},
     {"spare-for-the-peak", "", ""},
+    {"zone-is-cut-off", "survive", "us-east-1c"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
