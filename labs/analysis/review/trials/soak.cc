@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/soak.h"
 
 #include <cmath>
+#include <numeric>
 
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/trials/growth.h"
@@ -180,6 +181,34 @@ std::map<std::string, Weakness> find_broken_rules(Experiment& experiment) {
   return broken;
 }
 
+// The longest wait grows with the logarithm of the time that it is watched. Its scale is how far the worst
+// blocks of the run are above the median one (Coles, Statistical Modeling of Extreme Values, 2001, 4.3).
+check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
+                         core::Duration horizon) {
+  constexpr int kBlocks = 12;
+  const core::Duration block = run.usage.length / kBlocks;
+  // The batch of a slow timer is no chance event.
+  for (const DataUse& use : trace_data(run.system))
+    if (use.function == core::Function::send && use.period > block) return run.lags;
+  std::map<std::string, std::vector<double>> maxima;
+  for (int i = 0; i < kBlocks; ++i) {
+    const core::Time from = run.outcome.from + i * block;
+    for (const auto& [subscriber, lag] :
+         check::longest_lags(experiment.account(), from, from + block))
+      maxima[subscriber].push_back(seconds(lag));
+  }
+  check::Lags projected = run.lags;
+  const double growth = std::log(std::max(1.0, seconds(horizon) / seconds(run.usage.length)));
+  for (auto& [subscriber, lags] : maxima) {
+    std::ranges::sort(lags);
+    const auto median = lags.begin() + std::ssize(lags) / 2;
+    const double scale =
+        std::reduce(median, lags.end()) / static_cast<double>(lags.end() - median) - *median;
+    projected[subscriber] += from_seconds(scale * growth);
+  }
+  return projected;
+}
+
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -188,6 +217,8 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak.doubt);
+  if (!design.requirements.rules.empty())
+    soak.rare_lags = project_lags(experiment, soak.load, from_seconds(is_peak ? 3600 : kWeek));
   const std::vector<Period> timers = timers_of(system);
   const core::Duration period = timers.empty() ? 0s : timers.back().length;
   // With a longer timer, no verdict is "met" anyway.

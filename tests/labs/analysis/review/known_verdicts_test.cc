@@ -285,6 +285,7 @@ const KnownDesign kKnownDesigns[] = {
     {"no-spare-for-the-peak", "", ""},
     {"spare-for-the-peak", "", ""},
     {"zone-is-cut-off", "survive", "us-east-1c"},
+    {"lag-has-a-tail", "", "varies so much"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
