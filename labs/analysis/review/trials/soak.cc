@@ -240,6 +240,31 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   return soak;
 }
 
+// Every other run has warm caches and the users' keys in its stores. A person who presses Run has neither.
+std::string gap_in_cold_start(Runner& runner, const Design& design, world::System system,
+                              core::Duration patience) {
+  if (cache_lifetimes(system).empty() && std::ranges::none_of(system.groups, world::is_cache))
+    return "";
+  std::vector<std::string> empty;
+  for (world::Group& store : system.groups)
+    if (design.system.find(store.name)->preload == 0 && std::exchange(store.preload, 0) > 0)
+      empty.push_back(wording::group(store.name));
+  Experiment experiment(runner, system);
+  experiment.start_users();
+  LoadResult load;
+  for (core::Duration window = 2s; window <= std::max<core::Duration>(patience, 8s); window *= 2) {
+    load = measure_window(experiment, design, window);
+    if (!load.failures.are_too_many() && !load.queue.rises()) return "";
+  }
+  if (!load.failures.are_too_many()) return "";
+  return "But that is with warm caches. " + wording::time(load.outcome.from - core::kStart) +
+         " after a cold start, " + load.failures.clause() +
+         wording::because(load.failures.requests.reason) +
+         (empty.empty() ? " Let the group behind the cache shed load."
+                        : " A cache keeps only keys that exist, so give " +
+                              strings::join_list(empty) + " initial data.");
+}
+
 }  // namespace
 
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,
@@ -265,6 +290,8 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
     if (!soak.load.point.holds) return soak;
+    if (soak.doubt.empty() && factor == 1)
+      soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(design, load);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
     return soak;

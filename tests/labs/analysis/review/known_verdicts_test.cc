@@ -286,6 +286,8 @@ const KnownDesign kKnownDesigns[] = {
     {"spare-for-the-peak", "", ""},
     {"zone-is-cut-off", "survive", "us-east-1c"},
     {"lag-has-a-tail", "", "varies so much"},
+    {"absent-keys-pass-the-cache", "", "initial data"},
+    {"cold-start-never-ends", "", "cold start"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
