@@ -243,7 +243,10 @@ Judgment judge_consistency(Examination& examination) {
         (search.is_doubtful ? "Read it from a linearizable store."
                             : "Review fewer endpoints at a time, or write a business rule.");
   else if (search.reads > 0)
-    return {.verdict = verdict_of(Status::met, "no anomaly", found + ".", search.run)};
+    return {.verdict = verdict_of(
+                Status::met, "no anomaly",
+                found + " and clocks within " + wording::time(design.assumptions.clock_error) + ".",
+                search.run)};
   else if (!reads_written_store(design.system))
     return {.verdict = verdict_of(Status::met, "no anomaly",
                                   "Nothing reads a store that is written, so no read can be stale.",

@@ -282,7 +282,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
                      .judge = judge,
                      .runs = runs,
                      .shrinks = shrinks,
-                     .longest_wait = design.assumptions.longest_run});
+                     .assumed = design.assumptions});
 } catch (const guide::BadLab& bad) {
   if (design.requirements.consistency != Consistency::serializable ||
       has_named_endpoints(design.system))

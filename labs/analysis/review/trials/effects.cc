@@ -39,7 +39,7 @@ Finding search_hazard(Runner& runner, const Design& design, core::Weakness hazar
                      .prefers_stores = false,
                      .runs = design.assumptions.search_runs,
                      .shrinks = shrinks,
-                     .longest_wait = design.assumptions.longest_run});
+                     .assumed = design.assumptions});
 }
 
 Finding search_broken_rule(Runner& runner, const Design& design, const world::Rule& rule,
@@ -73,7 +73,7 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
                              .has_long_outages = rule.needs_final_values(),
                              .runs = 2 * design.assumptions.search_runs,
                              .shrinks = shrinks,
-                             .longest_wait = design.assumptions.longest_run});
+                             .assumed = design.assumptions});
 }
 
 }  // namespace review

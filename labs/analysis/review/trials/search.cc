@@ -45,15 +45,25 @@ void add_lull(Episodes& episodes, core::Duration length) {
                   {at, at + length, {"load off", kResumeUsers, wording::time(length) + " passed"}});
 }
 
+// Neighbors are off in opposite directions.
+void skew_clocks(Experiment& experiment, core::Duration error, std::uint64_t seed) {
+  for (const core::NodeId node : servers_of(experiment.system()))
+    experiment.give("skew " + selector_of(experiment.world(), {node}) +
+                    ((node + seed) % 2 == 0 ? " +" : " -") + core::text(error));
+}
+
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   Experiment start(runner, search.system(seed), seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
+  const core::Duration skew = seed % 7 == 0 ? search.assumed.clock_error : 0s;
+  if (skew > 0s) skew_clocks(start, skew, seed);
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = timers_of(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {
     const core::Duration period = timers[seed % timers.size()].length;
     const core::Time middle = start.now() + search_length(start.system()) / 2;
-    if (period <= search.longest_wait) start.run_for(period - (middle - core::kStart) % period);
+    if (period <= search.assumed.longest_run)
+      start.run_for(period - (middle - core::kStart) % period);
   }
   const auto judge = [&](const Episodes& episodes) {
     Experiment experiment = start;
@@ -75,6 +85,7 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     return smaller.is_broken;
   });
   std::vector<std::string> story;
+  if (skew > 0s) story.push_back("clocks were off by " + wording::time(skew));
   for (const check::Episode& episode : needed) story.push_back(episode.fault.words);
   result.sentence +=
       story.empty() ? " It took no fault." : " Before that, " + strings::join_list(story) + ".";

@@ -25,7 +25,7 @@ struct Search {
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
-  core::Duration longest_wait{};  // For a timer.
+  Assumptions assumed{};
 };
 
 // Its users wait for each answer, and send each kind of request equally often.

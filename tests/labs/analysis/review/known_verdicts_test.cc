@@ -288,6 +288,7 @@ const KnownDesign kKnownDesigns[] = {
     {"lag-has-a-tail", "", "varies so much"},
     {"absent-keys-pass-the-cache", "", "initial data"},
     {"cold-start-never-ends", "", "cold start"},
+    {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
