@@ -375,6 +375,22 @@ std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   return spots;
 }
 
+// `k1*` and `k1` are the same for the first few keys, and differ for later ones.
+std::optional<BlindSpot> nested_conditions(const world::System& system) {
+  std::map<std::string, std::string> groups;  // By condition.
+  for (const auto& [id, action] : varying_actions(system))
+    if (!action.is_work()) groups[action.when] = groups[action.unless] = id.group;
+  for (const auto& [wide, group] : groups)
+    for (const auto& [narrow, other] : groups)
+      if (wide != narrow && wide.ends_with('*') &&
+          narrow.starts_with(wide.substr(0, wide.size() - 1)))
+        return BlindSpot{group,
+                         "those runs may have no request that matches " + wording::group(wide) +
+                             " and not " + wording::group(narrow),
+                         "Use conditions that are equal, or that exclude each other."};
+  return std::nullopt;
+}
+
 std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
   std::ranges::stable_sort(spots, std::greater(), &BlindSpot::is_certain);
   return spots;
@@ -424,6 +440,7 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
 }
 
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts) {
+  if (const auto spot = nested_conditions(system)) return spot;
   for (const auto& [id, action] : varying_actions(system)) {
     const ActionCount count = counts.of(id);
     if (!action.is_conditional() || action.is_work() || count.reached == 0) continue;

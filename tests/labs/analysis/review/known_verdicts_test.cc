@@ -289,6 +289,7 @@ const KnownDesign kKnownDesigns[] = {
     {"absent-keys-pass-the-cache", "", "initial data"},
     {"cold-start-never-ends", "", "cold start"},
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
+    {"two-conditions-meet", "", "exclude each other"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
