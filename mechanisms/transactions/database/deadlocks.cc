@@ -16,16 +16,20 @@ void Database::start_deadlock_probe(Step& step, TransactionId id) {
   probe_blockers(step, {{id}, it->second.age, step.now, false});
 }
 
+// It follows its own edges at once. A message for each would swamp a database that has one hot row.
 void Database::probe_blockers(Step& step, const Probe& probe) {
-  for (const TransactionId blocker : locks_.waits_for(probe.path.back())) {
-    const Branch& branch = branches_.at(blocker);
+  const auto came_from = locks_.trace_waits(probe.path.back(), probe.age);
+  for (const auto& [blocker, waiter] : came_from) {
     const bool visited =
         std::find(probe.path.begin() + 1, probe.path.end(), blocker) != probe.path.end();
-    if (visited || branch.age > probe.age) continue;
+    if (visited || (locks_.is_waiting(blocker) && blocker != probe.path.front())) continue;
+    std::vector<TransactionId> backward{blocker};
+    for (TransactionId at = waiter; at != probe.path.back(); at = came_from.at(at))
+      backward.push_back(at);
     Probe next = probe;
-    next.path.push_back(blocker);
+    next.path.insert(next.path.end(), backward.rbegin(), backward.rend());
     next.to_coordinator = true;
-    send_to(step, branch.coordinator, next);
+    send_to(step, branches_.at(blocker).coordinator, next);
   }
 }
 

@@ -116,8 +116,9 @@ void Database::try_access(Step& step, TransactionId id) {
 }
 
 void Database::on_lock_wait(Step& step, TransactionId id) {
+  constexpr std::size_t kMaxNamed = 16;
   std::string whom;
-  for (const TransactionId other : locks_.waits_for(id))
+  for (const TransactionId other : locks_.waits_for(id, kMaxNamed))
     whom += (whom.empty() ? "" : ", ") + name_of(other);
   step.log(name_of(id) + " waits for " + whom + " at " + branches_.at(id).waiting->key);
   if (settings_.deadlocks == DeadlockPolicy::detect && !locks_.find_cycle(id).empty())

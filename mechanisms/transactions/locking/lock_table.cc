@@ -73,7 +73,7 @@ std::vector<LockTable::Id> LockTable::release(Id id) {
   return served;
 }
 
-std::vector<LockTable::Id> LockTable::waits_for(Id id) const {
+std::vector<LockTable::Id> LockTable::waits_for(Id id, std::size_t most) const {
   const auto at = waits_at_.find(id);
   if (at == waits_at_.end()) return {};
   const Queue& queue = queues_.at(at->second);
@@ -83,24 +83,45 @@ std::vector<LockTable::Id> LockTable::waits_for(Id id) const {
   for (const Request& holder : queue.held)
     if (!is_compatible({holder}, *place)) blockers.insert(holder.id);
   if (fair_)
-    for (auto before = queue.waiting.begin(); before != place; ++before)
+    for (auto before = queue.waiting.begin(); before != place && blockers.size() < most; ++before)
       blockers.insert(before->id);
   return {blockers.begin(), blockers.end()};
 }
 
-std::vector<LockTable::Id> LockTable::find_cycle(Id id) const {
+std::map<LockTable::Id, LockTable::Id> LockTable::trace_waits(Id id, std::uint64_t youngest) const {
   std::map<Id, Id> came_from;
   std::vector<Id> next{id};
-  for (std::size_t i = 0; i < next.size(); ++i)
-    for (const Id other : waits_for(next[i])) {
-      if (other == id) {
-        std::vector<Id> path{id};
-        for (Id at = next[i]; at != id; at = came_from.at(at)) path.push_back(at);
-        return path;
-      }
-      if (came_from.emplace(other, next[i]).second) next.push_back(other);
+  for (std::size_t i = 0; i < next.size(); ++i) {
+    const Id waiter = next[i];
+    if (!is_waiting(waiter)) continue;
+    // A queue of n waiters has n * n / 2 edges, and all lead to its holders. So those ahead matter only up to the
+    // first that conflicts with every holder.
+    const Queue& queue = queues_.at(waits_at_.at(waiter));
+    const auto meets_all_holders = [&](const Request& wanted) {
+      return std::ranges::none_of(
+          queue.held, [&](const Request& holder) { return is_compatible({holder}, wanted); });
+    };
+    const auto place = std::ranges::find(queue.waiting, waiter, &Request::id);
+    std::set<Id> blockers;
+    for (const Request& holder : queue.held)
+      if (!is_compatible({holder}, *place)) blockers.insert(holder.id);
+    bool is_complete = !fair_ || meets_all_holders(*place);
+    for (auto ahead = queue.waiting.begin(); ahead != place && !is_complete; ++ahead) {
+      blockers.insert(ahead->id);
+      is_complete = age(ahead->id) <= youngest && meets_all_holders(*ahead);
     }
-  return {};
+    for (const Id other : blockers)
+      if (age(other) <= youngest && came_from.emplace(other, waiter).second) next.push_back(other);
+  }
+  return came_from;
+}
+
+std::vector<LockTable::Id> LockTable::find_cycle(Id id) const {
+  const std::map<Id, Id> came_from = trace_waits(id);
+  if (!came_from.contains(id)) return {};
+  std::vector<Id> path{id};
+  for (Id at = came_from.at(id); at != id; at = came_from.at(at)) path.push_back(at);
+  return path;
 }
 
 std::uint64_t LockTable::age(Id id) const {
@@ -142,7 +163,8 @@ void LockTable::add_to_picture(std::vector<core::LockRow>& locks,
   }
   for (const auto& [waiter, key] : waits_at_) {
     if (waits.size() >= kShown) break;
-    for (const Id blocker : waits_for(waiter)) waits.push_back({name_of(waiter), name_of(blocker)});
+    for (const Id blocker : waits_for(waiter, kShown))
+      waits.push_back({name_of(waiter), name_of(blocker)});
   }
 }
 

@@ -58,8 +58,12 @@ class LockTable {
   // granted.
   std::vector<Id> release(Id id);
 
-  // The transactions it waits for: the holders, and those ahead of it in the queue.
-  std::vector<Id> waits_for(Id id) const;
+  // The transactions it waits for: the holders, and those ahead of it in the queue, up to `most`.
+  std::vector<Id> waits_for(Id id, std::size_t most = SIZE_MAX) const;
+  // The transactions that it waits for, directly or not, each with the one before it on a shortest path. No path leads to
+  // an age above `youngest`. Waiters that are only a detour to a holder are left out.
+  std::map<Id, Id> trace_waits(Id id, std::uint64_t youngest = UINT64_MAX) const;
+  bool is_waiting(Id id) const { return waits_at_.contains(id); }
   // A wait cycle that includes this transaction; empty if there is none.
   std::vector<Id> find_cycle(Id id) const;
   // The transactions that must abort now that this one waits.

@@ -81,6 +81,36 @@ TEST(LockTable, TwoReadersThatBothWantToWriteWaitForEachOther) {
   EXPECT_EQ(table.release(2), Ids{1});
 }
 
+TEST(LockTable, TracingMissesNoDeadlockAndNoRunningBlocker) {
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    core::Rng rng(seed);
+    LockTable table(/*fair=*/seed % 4 != 0);
+    for (int i = 0; i < 25; ++i) {
+      const LockTable::Id id = rng.below(10);
+      const std::string key = std::to_string(rng.below(4));
+      if (!table.is_waiting(id))
+        table.lock(id, key, rng.chance(0.5) ? LockMode::read : LockMode::write);
+    }
+    bool has_cycle = false, has_found_cycle = false;
+    for (LockTable::Id first = 0; first < 10; ++first) {
+      std::set<LockTable::Id> expected, traced;
+      Ids open{first};
+      for (std::size_t i = 0; i < open.size(); ++i)
+        for (const LockTable::Id other : table.waits_for(open[i]))
+          if (other <= first && expected.insert(other).second) open.push_back(other);
+      for (const auto& [blocker, waiter] : table.trace_waits(first, first)) {
+        traced.insert(blocker);
+        EXPECT_EQ(std::ranges::count(table.waits_for(waiter), blocker), 1);
+      }
+      for (const LockTable::Id other : expected)
+        EXPECT_TRUE(table.is_waiting(other) || traced.contains(other)) << seed;
+      has_cycle |= expected.contains(first);
+      has_found_cycle |= traced.contains(first);
+    }
+    EXPECT_EQ(has_found_cycle, has_cycle) << seed;
+  }
+}
+
 // 1 holds x and wants y; 2 holds y and wants x.
 Ids victims_of_two(DeadlockPolicy way, std::uint64_t age_of_first) {
   LockTable table;

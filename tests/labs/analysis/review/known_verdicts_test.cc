@@ -290,6 +290,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cold-start-never-ends", "", "cold start"},
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"two-conditions-meet", "", "exclude each other"},
+    {"hot-row", "load latency", "`db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
