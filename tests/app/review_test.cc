@@ -30,9 +30,10 @@ TEST_F(ReviewCommand, TheExitCodeTellsMetFromMissedFromNotMeasured) {
   EXPECT_EQ(review_with({"--quick", "--survive", ""}).code, 0);
   std::string stateless = program::text_of(design_);
   stateless.insert(stateless.find("settings ="),
-                   "on.ping = [\"work 1ms\"]\non.every-24h = [\"work 1ms\"]\n");
-  const Ran unknown = faultline({"review", folder_.file("stateless.md", stateless), "--quick",
-                                 "--survive", "", "--consistency", "causal"});
+                   "on.ping = [\"work 1ms\"]\non.every-1h = [\"work 1ms\"]\n");
+  const Ran unknown =
+      faultline({"review", folder_.file("stateless.md", stateless), "--quick", "--survive", "",
+                 "--consistency", "causal", "--assume", "longest_run=10m"});
   EXPECT_EQ(unknown.code, 2) << unknown.out;
   EXPECT_TRUE(has(unknown.out, "3 not measured")) << unknown.out;
 }

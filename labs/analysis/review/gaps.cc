@@ -33,7 +33,7 @@ std::string gap_in_reach(const LoadResult& load) {
 
 // What is not run is not billed.
 std::string gap_in_cost(const Design& design, const LoadResult& usual) {
-  const std::vector<Period> timers = timers_of(usual.system);
+  const std::vector<Period> timers = awaited_timers(usual.system);
   std::string gap = timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   if (gap.empty()) gap = gap_in_reach(usual);
   if (gap.empty() && diagnose_growth(design, usual).empty()) gap = gap_in_growth(design, usual);
@@ -147,7 +147,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
       (topic == Topic::rules &&
        std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                           &world::Rule::type) == 0)) {
-    const std::vector<Period> timers = timers_of(design.system);
+    const std::vector<Period> timers = awaited_timers(design.system);
     return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   }
   if (topic == Topic::survival && design.requirements.must_survive_at_peak() &&

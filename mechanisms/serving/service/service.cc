@@ -135,7 +135,6 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
 
 // A handler that is still running skips its turn.
 void Service::start_periodic_handlers(Step& step, core::Duration period) {
-  schedule_period(step, period);
   for (const auto& [name, plan] : plans_) {
     if (plan->trigger.period != period || !is_serving() || timer_runs_.contains(name)) continue;
     Request request;
@@ -147,6 +146,17 @@ void Service::start_periodic_handlers(Step& step, core::Duration period) {
     timer_runs_[name] = request.id;
     queue_.on_request(step, core::kNobody, request);
   }
+}
+
+std::string Service::on_admin_command(Step& step, std::string_view line) {
+  const std::vector<std::string> words = core::split_words(line);
+  if (words.size() != 2 || words[0] != "run") return upstreams_.on_admin_command(step, line);
+  const auto plan = plans_.find(words[1]);
+  if (plan == plans_.end() || plan->second->trigger.type != handlers::Trigger::Type::timer)
+    return "this service has no timer `" + words[1] + "`";
+  start_periodic_handlers(step, plan->second->trigger.period);
+  drain_results(step);
+  return "";
 }
 
 // The guard itself answers the requests that it refuses. They count against a canary too.
@@ -243,7 +253,9 @@ void Service::on_timer(Step& step, core::Timer<QueueTimer> timer) {
 
 void Service::on_timer(Step& step, core::Timer<TimerKind> timer) {
   if (timer.kind == TimerKind::period) {
-    start_periodic_handlers(step, core::Duration(static_cast<core::Duration::rep>(timer.key)));
+    const core::Duration period(static_cast<core::Duration::rep>(timer.key));
+    schedule_period(step, period);
+    start_periodic_handlers(step, period);
   } else {
     const Ticket ticket = timer.key / HandlerRun::kMaxItems;
     finish_task(step, ticket, timer.key % HandlerRun::kMaxItems, {});

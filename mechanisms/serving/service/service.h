@@ -114,7 +114,12 @@ class Service {
   using Settings = ServiceSettings;
   using ConnectionSettings = serving::ConnectionSettings;
   using Step = core::Step;
-  static constexpr auto& kAdminCommands = UpstreamClient::kAdminCommands;
+  static constexpr auto kAdminCommands = [] {
+    std::array<core::AdminCommand, UpstreamClient::kAdminCommands.size() + 1> all{};
+    std::ranges::copy(UpstreamClient::kAdminCommands, all.begin());
+    all.back() = {"run TIMER", "Start the handler of a timer now, such as `run every-24h`."};
+    return all;
+  }();
   static constexpr auto kMetrics = core::concat_metrics(
       kQueueMetrics,
       std::array{&kCacheHits, &kCacheMisses, &kInvalidationsLost, &kMessagesProcessed, &kTimerRuns,
@@ -165,9 +170,7 @@ class Service {
   void on_settings(Step& step, const Settings& settings);
   void on_connection_setting(Step& step, std::size_t connection, std::string_view setting,
                              std::string_view value);
-  std::string on_admin_command(Step& step, std::string_view line) {
-    return upstreams_.on_admin_command(step, line);
-  }
+  std::string on_admin_command(Step& step, std::string_view line);
   const Insides& insides() const { return shown_; }
   core::RoleInfo role_info() const;
 

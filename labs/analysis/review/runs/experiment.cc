@@ -112,6 +112,14 @@ void Experiment::start_users() {
          "=true");
 }
 
+void Experiment::start_rare_jobs() {
+  for (const Period& timer : timers_of(system()))
+    if (is_started_early(timer))
+      for (const core::NodeId node : nodes_of(system(), timer.group))
+        give("send " + selector_of(world_, {node}) + " run " +
+             timer.setting.substr(handlers::kSettingPrefix.size()));
+}
+
 void Experiment::set_pace(const Pace& pace) {
   for (const std::string& name : users_) {
     const world::Group& users = *system().find(name);

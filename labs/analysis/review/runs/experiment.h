@@ -59,6 +59,7 @@ class Experiment final : public check::TrialRun {
   Experiment(const Experiment& other);
 
   void start_users();
+  void start_rare_jobs();  // Of all timers that are started early.
   void set_pace(const Pace& pace);
   bool give(const std::string& command) override;
   void run_for(core::Duration time) override;  // Throws Cancelled.

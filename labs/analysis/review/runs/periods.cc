@@ -56,6 +56,12 @@ std::vector<Period> timers_of(const world::System& system) {
   return timers;
 }
 
+std::vector<Period> awaited_timers(const world::System& system) {
+  std::vector<Period> timers = timers_of(system);
+  std::erase_if(timers, is_started_early);
+  return timers;
+}
+
 core::Duration common_period(const std::vector<Period>& timers, core::Duration limit) {
   core::Duration common = timers.back().length;
   for (const Period& timer : timers)
@@ -67,7 +73,7 @@ core::Duration common_period(const std::vector<Period>& timers, core::Duration l
 
 // Within a group, one time may begin when another ends, as that for serving a stale value does.
 Period horizon_of(const world::System& system) {
-  std::vector<Period> horizons = timers_of(system);
+  std::vector<Period> horizons = awaited_timers(system);
   for (const world::Group& group : system.groups) {
     const std::vector<Period> lifetimes = lifetimes_in(group);
     if (lifetimes.empty()) continue;

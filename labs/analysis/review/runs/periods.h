@@ -13,9 +13,12 @@ struct Period {
 
 // The handlers that run at multiples of their period, the shortest first.
 std::vector<Period> timers_of(const world::System& system);
+// No run waits for a nightly job. It is started by a command instead.
+inline bool is_started_early(const Period& timer) { return timer.length > std::chrono::hours(1); }
+std::vector<Period> awaited_timers(const world::System& system);  // The others.
 // After which the longest of them is due with as many others as that limit allows.
 core::Duration common_period(const std::vector<Period>& timers, core::Duration limit);
-// By then every timer has run, and every TTL, lease and credential has expired once. It is named after
+// By then every awaited timer has run, and every TTL, lease and credential has expired once. It is named after
 // the setting that adds most to it.
 Period horizon_of(const world::System& system);
 // The TTLs of caches, of routes and of the users' own copies, the shortest first.

@@ -53,7 +53,8 @@ void keep_shared_keys(Accesses& accesses) {
 // earlier one lets a store repair what it reads.
 std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
   // A timer may be what brings a copy up to date.
-  const std::vector<Period> timers = timers_of(experiment.system());
+  experiment.start_rare_jobs();
+  const std::vector<Period> timers = awaited_timers(experiment.system());
   experiment.run_for(8s +
                      (timers.empty() ? 0s : std::min<core::Duration>(timers.back().length, 10min)));
   std::map<std::pair<std::string, core::NodeId>, Access> writes;

@@ -181,9 +181,13 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   const core::Duration work = longest_work(experiment.system());
   for (const Period& job : baseline.jobs) {
     const auto has_run = [&] { return experiment.has_run_job(job, began + work + 1s); };
-    const core::Time due = began + 3 * baseline.patience + job.length + 4 * work;
+    const core::Time due =
+        began + 3 * baseline.patience + (is_started_early(job) ? 0s : job.length) + 4 * work;
     if (!has_run()) slow_down_for(experiment, due - began);
-    while (!has_run() && experiment.now() < due) experiment.run_for(1s);
+    while (!has_run() && experiment.now() < due) {
+      if (is_started_early(job)) experiment.start_rare_jobs();
+      experiment.run_for(1s);
+    }
     if (!has_run() || fails_often(experiment, job, began)) impact.stopped_job = job.group;
   }
 }
@@ -292,8 +296,9 @@ void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const N
     const world::Group& group = group_of(experiment.system(), victim);
     if (!takes_locks(group)) continue;
     if (const auto job = std::ranges::find(baseline.jobs, group.name, &Period::group);
-        job != baseline.jobs.end())
+        job != baseline.jobs.end() && !is_started_early(*job))
       run_lightly_for(experiment, job->length - (experiment.now() - core::kStart) % job->length);
+    experiment.start_rare_jobs();
     const auto await_next_role = [&](Experiment& run) {
       const auto role = [&] {
         const world::AnyNode* const node = run.world().node(victim);

@@ -245,7 +245,8 @@ std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Pe
 std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
   std::vector<Period> timers = timers_of(experiment.system());
   std::erase_if(timers, [&](const Period& timer) {
-    const core::Duration wait = timer.length + 5 * longest_work(experiment.system()) + 1s;
+    const core::Duration wait =
+        (is_started_early(timer) ? 0s : timer.length) + 5 * longest_work(experiment.system()) + 1s;
     if (!experiment.has_run_job(timer, core::kStart) && wait <= design.assumptions.longest_run) {
       slow_down_for(experiment, wait);
       experiment.run_for(wait);
@@ -411,7 +412,7 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
 
 void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
                 LoadResult& all) {
-  const std::vector<Period> timers = timers_of(experiment.system());
+  const std::vector<Period> timers = awaited_timers(experiment.system());
   for (const Period& timer : timers) {
     // The last one is met when all the others are due too.
     const core::Duration period = &timer == &timers.back()
@@ -428,17 +429,22 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
     experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
     add_job(experiment, design, timer, all);
   }
+  const core::Time midnight = experiment.now();
+  experiment.start_rare_jobs();
+  for (const Period& timer : timers_of(experiment.system()))
+    if (is_started_early(timer) && !experiment.has_run_job(timer, midnight))
+      add_job(experiment, design, timer, all);
 }
 
 void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all) {
   for (const DataUse& use : trace_data(warm.system())) {
     if (!all.point.holds || use.function != core::Function::send ||
-        use.timing != DataUse::Timing::timer || use.period > design.assumptions.longest_run ||
-        use.step.position == 0)
+        use.timing != DataUse::Timing::timer || use.step.position == 0)
       continue;
     Experiment experiment = warm;
+    const core::Duration period = std::min(use.period, design.assumptions.longest_run);
     const core::Duration brief = outcome::kLongWait + 2 * longest_work(warm.system()),
-                         length = use.period + brief;
+                         length = period + brief;
     if (length > 5 * affordable_time(warm)) slow_down_for(experiment, length);
     LoadResult later = measure_window(experiment, design, length);
     const auto is_drained = [&](const outcome::Backlog& backlog) {
@@ -449,7 +455,7 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
     for (const outcome::Subscription& messages : later.outcome.subscriptions) {
       if (std::ranges::any_of(
               experiment.account().backlog_series(messages, later.outcome.from + brief,
-                                                  length / 1000, use.period / (length / 1000) + 1),
+                                                  length / 1000, period / (length / 1000) + 1),
               is_drained))
         continue;
       later.queue = {QueueTrend::Direction::growing, messages};

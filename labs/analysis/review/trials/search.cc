@@ -32,7 +32,7 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                    rng);
 }
 
-constexpr char kResumeUsers[] = "load on";
+constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
 
 // The faults that are in force early in the first one last that much longer. The users sit out that
 // time, which keeps the history short.
@@ -58,7 +58,7 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   const core::Duration skew = seed % 7 == 0 ? search.assumed.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
   // The first runs each meet a timer.
-  if (const std::vector<Period> timers = timers_of(start.system());
+  if (const std::vector<Period> timers = awaited_timers(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {
     const core::Duration period = timers[seed % timers.size()].length;
     const core::Time middle = start.now() + search_length(start.system()) / 2;
@@ -105,13 +105,15 @@ void play(Experiment& experiment, const Episodes& episodes) {
   core::Duration length = search_length(experiment.system());
   for (const auto& [begins, ends, fault] : episodes)
     if (fault.undo == kResumeUsers) length += ends - begins;
-  check::Timetable script{{length, "load off"}};
+  check::Timetable script{{search_length(experiment.system()) / 2, kStartRareJobs},
+                          {length, "load off"}};
   check::add_episodes(script, episodes);
   const core::Time start = experiment.now();
   experiment.start_users();
   for (const auto& [at, command] : script) {
     experiment.run_for(start + at - experiment.now());
     if (command == kResumeUsers) experiment.start_users();
+    else if (command == kStartRareJobs) experiment.start_rare_jobs();
     else experiment.give(command);
   }
 }

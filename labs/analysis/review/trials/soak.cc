@@ -157,6 +157,7 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
 // Subscribers and timers get their turn to delete what the last requests have written.
 void await_cleanup(Experiment& experiment, core::Duration period, core::Duration affordable) {
   const core::Duration wait = period + 3 * (outcome::kLongWait + longest_work(experiment.system()));
+  experiment.start_rare_jobs();
   if (wait > affordable) slow_down_for(experiment, wait);
   experiment.run_for(wait);
 }
@@ -219,7 +220,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   soak.load = keep_running(experiment, design, window, soak.doubt);
   if (!design.requirements.rules.empty())
     soak.rare_lags = project_lags(experiment, soak.load, from_seconds(is_peak ? 3600 : kWeek));
-  const std::vector<Period> timers = timers_of(system);
+  const std::vector<Period> timers = awaited_timers(system);
   const core::Duration period = timers.empty() ? 0s : timers.back().length;
   // With a longer timer, no verdict is "met" anyway.
   if (!is_peak && soak.load.point.holds && period <= design.assumptions.longest_run) {
@@ -230,7 +231,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
       if (ttl.length > length)
         add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
     if (is_billed) correct_rare_traffic(experiment, soak.load.outcome, soak.load.usage);
-    if (could_fill_a_node(system, inflows) || (is_billed && !timers.empty()))
+    if (could_fill_a_node(system, inflows) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
     for (const auto gap : {gap_in_keys, gap_in_quotas})

@@ -291,6 +291,9 @@ const KnownDesign kKnownDesigns[] = {
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"two-conditions-meet", "", "exclude each other"},
     {"hot-row", "load latency", "`db`"},
+    {"nightly-report", "", ""},
+    {"nightly-report-has-no-spare", "survive", "`cron`"},
+    {"nightly-job-takes-the-workers", "load latency", "every-24h"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
