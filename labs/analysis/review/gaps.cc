@@ -140,9 +140,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (!can_trace_all_data(design.system))
     return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
            "time.";
-  // A cached value may be stale until it expires.
+  // Copies may agree only once something has expired or recurred.
   if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
-    return gap_in_time(horizon_of(design.system), design.assumptions);
+    return gap_in_time(horizon_of(examination.usual().system), design.assumptions);
   if (topic == Topic::consistency ||
       (topic == Topic::rules &&
        std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,

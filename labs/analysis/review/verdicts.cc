@@ -216,6 +216,15 @@ bool needs_long_search(const Design& design) {
          });
 }
 
+std::string scope_of_consistency(const Design& design) {
+  std::string scope = " and clocks within " + wording::time(design.assumptions.clock_error) + ".";
+  if (const std::vector<Period> ttls = cache_lifetimes(design.system);
+      design.requirements.consistency == Consistency::eventual && !ttls.empty())
+    scope += " A value in " + wording::group(ttls.back().group) + " may be stale for " +
+             wording::time(ttls.back().length) + ".";
+  return scope;
+}
+
 Judgment judge_consistency(Examination& examination) {
   const Design& design = examination.design();
   // To its user, a request is one operation, which takes effect at one moment.
@@ -243,10 +252,8 @@ Judgment judge_consistency(Examination& examination) {
         (search.is_doubtful ? "Read it from a linearizable store."
                             : "Review fewer endpoints at a time, or write a business rule.");
   else if (search.reads > 0)
-    return {.verdict = verdict_of(
-                Status::met, "no anomaly",
-                found + " and clocks within " + wording::time(design.assumptions.clock_error) + ".",
-                search.run)};
+    return {.verdict = verdict_of(Status::met, "no anomaly", found + scope_of_consistency(design),
+                                  search.run)};
   else if (!reads_written_store(design.system))
     return {.verdict = verdict_of(Status::met, "no anomaly",
                                   "Nothing reads a store that is written, so no read can be stale.",

@@ -73,14 +73,14 @@ void drain_token_buckets(world::Group& group) {
   }
 }
 
-// No run could outlast such a TTL, and a shorter one only makes for more misses.
-void shorten_long_ttls(world::Group& cache, core::Duration longest_run) {
-  constexpr core::Duration kTtl = std::chrono::minutes(30);
-  for (const core::SettingInfo& setting : cache.kind->settings)
+// No run could outlast such a period. A shorter one only makes for more misses, renewals or backups.
+void shorten_long_periods(world::Group& group, core::Duration longest_run) {
+  constexpr core::Duration kShort = std::chrono::minutes(30);
+  for (const core::SettingInfo& setting : group.kind->settings)
     if (core::Duration own{}; setting.late_effect == core::LateEffect::period &&
-                              core::parse(setting_of(cache, setting.name), own) &&
-                              own > std::max(longest_run, kTtl))
-      change_settings(cache, {{setting.name, core::text(kTtl)}});
+                              core::parse(setting_of(group, setting.name), own) &&
+                              own > std::max(longest_run, kShort))
+      change_settings(group, {{setting.name, core::text(kShort)}});
 }
 
 }  // namespace
@@ -92,7 +92,9 @@ world::System aged_system(const Design& design, double rate) {
   world::System system = system_under_load(design, rate);
   for (world::Group& group : system.groups) {
     drain_token_buckets(group);
-    if (is_cache(group)) shorten_long_ttls(group, design.assumptions.longest_run);
+    if (is_cache(group) || group.kind->descriptor.archives_store ||
+        group.kind->descriptor.purpose == core::NodeCategory::security)
+      shorten_long_periods(group, design.assumptions.longest_run);
     if (!group.kind->has_local_store) continue;
     add_large_values(uses, system, group);
     add_week_of_rows(inflows, system, group);

@@ -294,6 +294,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-report", "", ""},
     {"nightly-report-has-no-spare", "survive", "`cron`"},
     {"nightly-job-takes-the-workers", "load latency", "every-24h"},
+    {"stale-for-a-day", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
@@ -329,8 +330,10 @@ TEST(LongTrial, OutlastsCertificatesAndCachedValues) {
   EXPECT_TRUE(ends_as(Status::met, "", with_authority("count = 2", survive)));
   EXPECT_TRUE(ends_as(Status::missed, "",
                       with_authority("settings = { rotate = false, lifetime = '10m' }", {})));
-  EXPECT_TRUE(ends_as(Status::not_measured, "`ca.lifetime`",
-                      with_authority("settings.lifetime = '24h'", {})));
+  EXPECT_TRUE(ends_as(Status::missed, "",
+                      with_authority("settings = { rotate = false, lifetime = '24h' }", {})));
+  EXPECT_TRUE(ends_as(Status::missed, "`ca` dies",
+                      with_authority("count = 1, settings.lifetime = '24h'", survive)));
   EXPECT_TRUE(ends_as(
       Status::missed, "`raft` dies, and after",
       small_design("keys.count = 5, mix.reads = 1",
