@@ -432,7 +432,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const std::string gap =
       !rule.needs_final_values()
           ? "No value of " + keys + " came near " + std::to_string(rule.amount) +
-                ". Check the keys, or use a bound that a hundred requests can reach, in the "
+                ". Check the keys, or use a bound that ten thousand requests can reach, in the "
                 "handler too."
           : "No numbers could be read from " + keys +
                 ". Name keys that an endpoint changes, in a store without cells that its service "

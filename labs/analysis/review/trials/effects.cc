@@ -21,6 +21,27 @@ world::System checked_system(const Design& design, std::uint64_t seed) {
   return system;
 }
 
+bool could_have_broken_rule(const Experiment& experiment) {
+  return experiment.world().effect_checks().front()->is_exercised();
+}
+
+// The moment just before the last of many seats is sold, or an account is empty. Nullopt if it takes too long to get there.
+std::optional<Experiment> approach_bound(Runner& runner, const Design& design,
+                                         const world::System& system) {
+  using namespace std::chrono_literals;
+  const double max_events = 1e6 * (1 + 3 * design.assumptions.soak_events);
+  Experiment experiment(runner, system);
+  experiment.start_users();
+  Experiment scout = experiment;
+  for (; !could_have_broken_rule(scout); scout.run_for(100ms))
+    if (static_cast<double>(scout.world().event_count()) > max_events ||
+        scout.now() > core::kStart + design.assumptions.longest_run)
+      return std::nullopt;
+  experiment.run_for(std::max<core::Duration>(scout.now() - experiment.now() - 1200ms, 0s));
+  experiment.give("load off");
+  return experiment;
+}
+
 }  // namespace
 
 Finding search_hazard(Runner& runner, const Design& design, core::Weakness hazard, bool shrinks) {
@@ -64,16 +85,24 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
     if (report() == nullptr && check::wait_for_quiet(experiment))
       check::read_final_values(experiment);
     Finding found = finding_of(experiment, report(), "A run that breaks a rule");
-    found.runs = experiment.world().effect_checks().front()->is_exercised() ? 1 : 0;
+    found.runs = could_have_broken_rule(experiment) ? 1 : 0;
     return found;
   };
-  return run_search(runner, {.system = system_for,
-                             .judge = judge,
-                             .prefers_stores = false,
-                             .has_long_outages = rule.needs_final_values(),
-                             .runs = 2 * design.assumptions.search_runs,
-                             .shrinks = shrinks,
-                             .assumed = design.assumptions});
+  Search search{.system = system_for,
+                .judge = judge,
+                .prefers_stores = false,
+                .has_long_outages = rule.needs_final_values(),
+                .runs = 2 * design.assumptions.search_runs,
+                .shrinks = shrinks,
+                .assumed = design.assumptions};
+  const Finding young = run_search(runner, search);
+  if (young.is_broken || rule.needs_final_values() ||
+      2 * young.runs > design.assumptions.search_runs)
+    return young;
+  const std::optional<Experiment> near_bound = approach_bound(runner, design, system_for(1));
+  if (!near_bound) return young;
+  search.past = &*near_bound;
+  return run_search(runner, search);
 }
 
 }  // namespace review

@@ -53,7 +53,8 @@ void skew_clocks(Experiment& experiment, core::Duration error, std::uint64_t see
 }
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
-  Experiment start(runner, search.system(seed), seed);
+  Experiment start =
+      search.past != nullptr ? *search.past : Experiment(runner, search.system(seed), seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
   const core::Duration skew = seed % 7 == 0 ? search.assumed.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
@@ -124,10 +125,11 @@ Finding run_search(Runner& runner, const Search& search) {
   for (std::uint64_t first = 1; first <= search.runs; first = 2 * first + 1) {
     std::vector<std::uint64_t> seeds(std::min(first + 1, search.runs - first + 1));
     std::iota(seeds.begin(), seeds.end(), first);
-    for (const Finding& result : runner.map(
-             seeds, [&](std::uint64_t seed) { return try_seed(runner, search, seed, false); })) {
-      if (result.is_broken)
-        return search.shrinks ? try_seed(runner, search, result.run.seed, true) : result;
+    const std::vector<Finding> results = runner.map(
+        seeds, [&](std::uint64_t seed) { return try_seed(runner, search, seed, false); });
+    for (const std::uint64_t seed : seeds) {
+      const Finding& result = results[seed - first];
+      if (result.is_broken) return search.shrinks ? try_seed(runner, search, seed, true) : result;
       total.is_doubtful |= result.is_doubtful;
       total.runs += result.runs;
       total.reads += result.reads;

@@ -26,6 +26,8 @@ struct Search {
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
   Assumptions assumed{};
+  const Experiment* past =
+      nullptr;  // If given, all runs go on from this one, and `system` is not used.
 };
 
 // Its users wait for each answer, and send each kind of request equally often.

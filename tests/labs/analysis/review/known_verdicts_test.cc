@@ -295,6 +295,8 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-report-has-no-spare", "survive", "`cron`"},
     {"nightly-job-takes-the-workers", "load latency", "every-24h"},
     {"stale-for-a-day", "", ""},
+    {"oversells-five-hundred-seats", "rules", "reaches 501"},
+    {"bank-with-large-balances", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
