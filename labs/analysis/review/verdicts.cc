@@ -254,6 +254,12 @@ Judgment judge_consistency(Examination& examination) {
   else if (search.reads > 0)
     return {.verdict = verdict_of(Status::met, "no anomaly", found + scope_of_consistency(design),
                                   search.run)};
+  else if (design.requirements.consistency <= Consistency::read_your_writes &&
+           reads_only_by_fresh_scans(design.system))
+    return {.verdict = verdict_of(Status::met, "by guarantee",
+                                  "All reads are scans of a linearizable store. That is taken from "
+                                  "the store's guarantee, since no run checks a scan.",
+                                  search.run)};
   else if (!reads_written_store(design.system))
     return {.verdict = verdict_of(Status::met, "no anomaly",
                                   "Nothing reads a store that is written, so no read can be stale.",

@@ -146,6 +146,18 @@ bool is_untraceable(const DataUses& uses, const DataUse& write) {
          });
 }
 
+// If its request only adds a row, such as a post, there is no original that it could disagree with.
+bool follows_an_update(const DataUses& uses, const DataUse& write) {
+  bool adds_row = false;
+  for (const DataUse& other : uses) {
+    if (other.request != write.request || other.timing != Timing::awaited || !other.writes())
+      continue;
+    if (!other.has_new_keys()) return true;
+    adds_row = true;
+  }
+  return !adds_row;
+}
+
 // Both are in one list. A lock does not make them atomic, since its holder may pause.
 bool writes_back(const DataUse& read, const DataUse& write) {
   return &read < &write && write.request == read.request && write.step != read.step &&
@@ -190,7 +202,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       !write.is_guarded())
     return spot("counts twice if a message comes again",
                 "Note each message's `{id}` in the same transaction.");
-  if (is_untraceable(uses, write))
+  if (follows_an_update(uses, write) && is_untraceable(uses, write))
     return spot("ends up wrong if messages come out of order",
                 "To have this checked, pass the user's `{value}` on unchanged.");
   return std::nullopt;
@@ -488,6 +500,19 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
                      "Make that check stricter.");
   }
   return std::nullopt;
+}
+
+bool reads_only_by_fresh_scans(const world::System& system) {
+  const DataUses uses = handlers_uses(system);
+  const auto is_fresh_scan = [&](const DataUse& read) {
+    return read.function == Function::scan && !read.is_volatile() &&
+           guarantees(*read.store, core::Property::linearizable) &&
+           std::ranges::any_of(
+               uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
+  };
+  const auto scans = std::ranges::count_if(uses, is_fresh_scan);
+  return has_named_endpoints(system) && scans > 0 &&
+         scans == std::ranges::count_if(uses, &DataUse::reads);
 }
 
 bool reads_written_store(const world::System& system) {

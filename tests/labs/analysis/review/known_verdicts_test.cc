@@ -297,6 +297,8 @@ const KnownDesign kKnownDesigns[] = {
     {"stale-for-a-day", "", ""},
     {"oversells-five-hundred-seats", "rules", "reaches 501"},
     {"bank-with-large-balances", "", ""},
+    {"feed-of-post-ids", "", ""},
+    {"comments-by-scan", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
