@@ -171,6 +171,26 @@ std::string lengthen_jobs(world::System& system) {
   return gap;
 }
 
+// The few keys that users have by default fit in any cache, whatever the size of the data.
+std::string spread_over_data(const Design& design, world::System& system) {
+  constexpr double kMuchData = 1e9;
+  if (design.requirements.data_bytes < kMuchData || cache_lifetimes(system).empty()) return "";
+  std::string gap;
+  for (world::Group& users : system.groups) {
+    const std::string setting(controls_of(users).key_count);
+    if (!is_active(users) || std::ranges::any_of(users.settings, [&](const auto& entry) {
+          return entry.first == setting;
+        }))
+      continue;
+    const std::string keys = setting_of(users, setting);
+    if (change_settings(users, {{setting, "1000000"}}))
+      gap = "But the users ask for only " + keys +
+            " keys, which all fit in a cache. With a million, this is no longer met. Set " +
+            wording::group(users.name + "." + setting) + " to the number of keys in use.";
+  }
+  return gap;
+}
+
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -205,7 +225,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   world::System busier = design.system;
   std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
                    hasten_deferred_work(busier), spend_reserves(design, busier),
-                   lengthen_jobs(busier)};
+                   lengthen_jobs(busier), spread_over_data(design, busier)};
   std::erase(gaps, "");
   if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});
 

@@ -299,6 +299,7 @@ const KnownDesign kKnownDesigns[] = {
     {"bank-with-large-balances", "", ""},
     {"feed-of-post-ids", "", ""},
     {"comments-by-scan", "", ""},
+    {"cache-holds-the-default-keys", "", "keys in use"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
