@@ -32,9 +32,12 @@ std::vector<std::string> all_groups(const world::System& system) {
 }
 
 // Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
+// But once one call has taken much of a request's time, the next may fail only because none is left.
 const world::Group& slowest_hop(const LoadResult& load, const world::Group& start) {
-  const auto badness = [](const outcome::Connection& calls) {
-    return std::pair(calls.failed_share() >= kMaxFailedShare ? calls.failed : 0,
+  const double long_ms = core::to_ms(longest_deadline(load.system)) / 4;
+  const auto badness = [&](const outcome::Connection& calls) {
+    const std::uint64_t failed = calls.failed_share() >= kMaxFailedShare ? calls.failed : 0;
+    return std::pair(long_ms > 0 && calls.mean_answer_ms() > long_ms ? calls.calls : failed,
                      calls.mean_answer_ms().value_or(1e9));
   };
   std::set<std::string> visited{start.name};
@@ -71,6 +74,18 @@ std::string full_resource(const Busiest& busiest, const std::string& where) {
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
 }
 
+// Empty unless the request has spent most of its time between regions.
+std::string describe_distance(const LoadResult& load, const SlowRequest& slow) {
+  double in_nodes = 0;
+  for (const auto& [group, share] : slow.shares) in_nodes += share;
+  if (!spans_regions(load.system) || load.outcome.localities.empty() || in_nodes > 0.3) return "";
+  const auto farthest = std::ranges::max_element(
+      load.outcome.localities, {},
+      [](const outcome::Locality& users) { return latency_ms(users.requests, 0.95); });
+  return "The slowest requests come from " + std::string(core::title_of(farthest->region)) +
+         ", and spend their time between regions.";
+}
+
 Cause diagnose_backlog(const LoadResult& load) {
   const outcome::Subscription& behind = *load.queue.subscription;
   const world::Group& subscriber = *load.system.find(behind.subscriber);
@@ -85,7 +100,11 @@ Cause diagnose_backlog(const LoadResult& load) {
   if (const Busiest& full = callee.utilization >= kNearlyFull ? callee : own;
       full.utilization >= kNearlyFull) {
     group = full.group;
-    sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
+    if (group == subscriber.name && own.group_utilization < kComfortable)
+      sentence +=
+          " Only some nodes of " + wording::group(group) +
+          " get messages, so more nodes will not help. Look for too few partitions, or a hot key.";
+    else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
   } else if (behind.always_fails()) {
     sentence += " Every attempt fails.";
   } else if (&hop != &subscriber && own.utilization < 0.05) {
@@ -217,7 +236,9 @@ Cause diagnose_overload(const LoadResult& load) {
     const world::Group& hop = slowest_hop(load, slowest_users(load));
     std::string sentence = at + "requests pile up, although no node is saturated.";
     if (fails)
-      sentence = at + load.failures.clause() + wording::because(load.failures.requests.reason);
+      sentence =
+          at + load.failures.clause() +
+          wording::because(hop.contract.offer.is_lock() ? "" : load.failures.requests.reason);
     if (!fails || hop.contract.offer.is_lock()) sentence += " They wait for " + awaited(hop) + ".";
     return {.weakness = {Type::errors, "", sentence, run}, .suspects = all_groups(load.system)};
   }
@@ -254,13 +275,12 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
-  return {.weakness =
-              {Type::slow_path, hop.name,
-               is_users(hop)
-                   ? "The slowest requests spend their time between the users and the servers." +
-                         example
-                   : "The slowest requests wait for " + awaited(hop) + "." + example,
-               point.run},
+  std::string where = slow ? describe_distance(load, *slow) : "";
+  if (where.empty())
+    where = is_users(hop)
+                ? "The slowest requests spend their time between the users and the servers."
+                : "The slowest requests wait for " + awaited(hop) + ".";
+  return {.weakness = {Type::slow_path, hop.name, where + example, point.run},
           .suspects = {stores.begin(), stores.end()}};
 }
 

@@ -300,6 +300,9 @@ const KnownDesign kKnownDesigns[] = {
     {"feed-of-post-ids", "", ""},
     {"comments-by-scan", "", ""},
     {"cache-holds-the-default-keys", "", "keys in use"},
+    {"more-consumers-than-partitions", "load rules", "too few partitions"},
+    {"lock-uses-up-the-deadline", "load latency", "a lock at `zk`"},
+    {"users-are-far-away", "latency", "come from Tokyo"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
