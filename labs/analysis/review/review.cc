@@ -68,6 +68,7 @@ class Reviewer {
       judge_all();
       if (options_.tries_fixes) try_fixes();
       if (options_.is_thorough) explore();
+      add_weaknesses(diagnose_dual_writes(examination_.design().system));
       report_.is_complete = true;
       report_.progress = 1;
     } catch (const Cancelled&) {
@@ -168,7 +169,6 @@ class Reviewer {
     begin("Searching for doubled and lost updates", 0.81);
     for (const core::Weakness hazard : hazards_of(examination_.design().system))
       add_weaknesses(examination_.wrong_effects(hazard));
-    add_weaknesses(diagnose_dual_writes(examination_.design().system));
     if (!examination_.usual().point.holds) return;
     begin("Trying ten times the load", 0.82);
     const Spike spike = try_spike(examination_.baseline());
