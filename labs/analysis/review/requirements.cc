@@ -16,82 +16,162 @@ constexpr std::string_view kAbout = "about|around|roughly|~";
 constexpr std::string_view kAtMost =
     "under|below|within|in|less than|no more than|at most|up to|max|<=|<|\u2264";
 
+constexpr std::string_view kReadWords = "reads|read|gets",
+                           kWriteWords = "writes|write|puts|updates";
+
+// What follows the number of a peak. With no unit, it has that of the usual load.
+double peak_unit(Phrase& phrase, double load, double usual_unit) {
+  if (phrase.take("x|times|\u00d7")) return load;
+  return phrase.at_end() ? usual_unit : phrase.per_second();
+}
+
+// `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.
+std::optional<double> parse_write_share(Phrase& phrase, double number) {
+  double share = number / 100;
+  if (phrase.has_number_next()) share = number / (number + phrase.number());
+  else if (!phrase.take("%|percent")) return std::nullopt;
+  if (!(share <= 1)) phrase.refuse("a share cannot be above 100 %");
+  const bool is_of_writes = phrase.take(kWriteWords);
+  if (!is_of_writes && !phrase.take(kReadWords)) phrase.expected("reads or writes");
+  phrase.skip_words("/|-|to|ratio|" + std::string(is_of_writes ? kReadWords : kWriteWords));
+  return is_of_writes ? share : 1 - share;
+}
+
+// One rate, or `1,000 reads/s and 100 writes/s`. Returns its unit.
+double parse_usual_load(Phrase& phrase, Requirements& into) {
+  const double count = phrase.number();
+  if (phrase.take(kWriteWords)) into.write_share = 1;
+  else if (phrase.take(kReadWords)) into.write_share = 0;
+  const double unit = phrase.per_second();
+  into.load = count * unit;
+  phrase.take("and|plus|+");
+  const std::string_view others = into.write_share == 1.0 ? kReadWords : kWriteWords;
+  if (Phrase ahead = phrase;
+      !into.write_share || !ahead.has_number_next() || ahead.number() == 0 || !ahead.take(others))
+    return unit;
+  double more = phrase.number();
+  phrase.take(others);
+  more *= phrase.per_second();
+  into.write_share = (into.write_share == 1.0 ? into.load : more) / (into.load + more);
+  into.load += more;
+  return unit;
+}
+
 void parse_load(Phrase& phrase, Requirements& into) {
-  phrase.take(kAbout);
-  into.load = phrase.number();
-  into.load *= phrase.per_second();
+  phrase.skip_words(std::string(kAbout) + "|average|avg|usually");
+  const double unit = parse_usual_load(phrase, into);
   into.peak = into.load;
-  while (!phrase.at_end()) {
-    phrase.skip_words("with|and|on average|average");
+  for (;;) {
+    phrase.skip_words("with|and|a|on average|average|avg|sustained|steady|normally");
     if (phrase.at_end()) break;
-    if (phrase.take("peaks of|peaks to|peak of|peaks at|peaking at|peaks|peak|up to|bursts "
-                    "of|bursts to|spikes of|spikes to")) {
-      into.peak = phrase.number();
-      into.peak *= phrase.take("x|times") ? into.load : phrase.per_second();
+    const bool is_peak = phrase.take("peaking|peaks|peak|up to|bursts|burst|spikes|spike");
+    if (is_peak) phrase.skip_words("of|up|to|at");
+    const double number = phrase.number();
+    if (const auto share = is_peak ? std::nullopt : parse_write_share(phrase, number)) {
+      into.write_share = share;
       continue;
     }
-    const double number = phrase.number(), share = number / 100;
-    if (!phrase.take("%|percent")) {
-      into.peak = number * (phrase.take("x|times") ? into.load : phrase.per_second());
-      if (!phrase.take("peak|peaks|at peak|at the peak|max")) phrase.expected("\"at peak\"");
-      continue;
-    }
-    if (share > 1) phrase.refuse("a share cannot be above 100 %");
-    if (phrase.take("writes")) into.write_share = share;
-    else if (phrase.take("reads")) into.write_share = 1 - share;
-    else phrase.expected("reads or writes");
+    into.peak = number * peak_unit(phrase, into.load, unit);
+    if (!is_peak && !phrase.take("peak|peaks|at peak|at the peak|max|spikes|bursts"))
+      phrase.expected("\"at peak\"");
   }
   if (into.peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");
 }
 
-void parse_latency(Phrase& phrase, Requirements& into) {
+std::optional<double> take_percentile(Phrase& phrase) {
+  if (phrase.take("median")) return 0.5;
+  if (phrase.take("p999")) return 0.999;
+  if (phrase.take("average|mean|avg"))
+    phrase.refuse("an average hides the slow requests, so name the median or a percentile");
+  if (phrase.take("p")) return phrase.number() / 100;
+  if (phrase.has_number_next() && !phrase.has_duration_next()) return phrase.percentage();
+  return std::nullopt;
+}
+
+// Its percentile, its requests and its limit may come in any order.
+Requirements::Latency parse_latency_target(Phrase& phrase) {
   using Of = Requirements::Latency::Of;
-  Requirements::Latency& latency = into.latency.emplace(Requirements::Latency{});
-  if (phrase.take("median")) latency.share = 0.5;
-  else if (phrase.take("p999")) latency.share = 0.999;
-  else if (!phrase.take(kAtMost))
-    latency.share = phrase.take("p") ? phrase.number() / 100 : phrase.percentage();
+  Requirements::Latency latency;
+  std::optional<double> share;
+  std::optional<core::Duration> limit;
+  while (!limit || !phrase.begins_clause()) {
+    if (phrase.take(kAtMost) || phrase.take("latency|response time|of|for|at|all|the|requests|="))
+      continue;
+    if (phrase.take("and")) break;
+    const bool has_subject = latency.of != Of::requests || !latency.endpoint.empty();
+    if (!limit && phrase.has_duration_next()) limit = phrase.duration();
+    else if (const auto taken = share ? std::nullopt : take_percentile(phrase)) share = taken;
+    else if (has_subject || phrase.at_end()) break;
+    else if (phrase.take(kReadWords)) latency.of = Of::reads;
+    else if (phrase.take(kWriteWords)) latency.of = Of::writes;
+    else if (latency.endpoint = phrase.name(); latency.endpoint.empty()) break;
+  }
+  latency.share = share.value_or(latency.share);
+  latency.limit = limit ? *limit : phrase.duration();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
-  phrase.take("latency");
-  const bool names_requests = phrase.take("of|for");
-  phrase.skip_words("all|the");
-  if (phrase.take("reads")) latency.of = Of::reads;
-  else if (phrase.take("writes")) latency.of = Of::writes;
-  else if (names_requests && !phrase.take("requests") && !phrase.take(kAtMost))
-    latency.endpoint = phrase.name();
-  phrase.take("requests");
-  phrase.skip_words(kAtMost);
-  latency.limit = phrase.duration();
   if (latency.limit <= core::Duration{}) phrase.refuse("every request takes some time");
-  if (latency.of != Of::requests && into.write_share == (latency.of == Of::reads ? 1.0 : 0.0))
-    phrase.refuse("the load has no such requests");
+  return latency;
+}
+
+void parse_latency(Phrase& phrase, Requirements& into) {
+  using Of = Requirements::Latency::Of;
+  while (!phrase.at_end()) {
+    phrase.take("and");
+    const Requirements::Latency target = parse_latency_target(phrase);
+    if (target.of != Of::requests && into.write_share == (target.of == Of::reads ? 1.0 : 0.0))
+      phrase.refuse("the load has no such requests");
+    if (into.latency) into.further_latencies.push_back(target);
+    else into.latency = target;
+  }
 }
 
 void parse_availability(Phrase& phrase, Requirements& into) {
   phrase.take("at least|>=|>");
-  for (const auto& [words, percent] : {std::pair{"two nines|2 nines", 99.0},
-                                       {"three nines|3 nines", 99.9},
-                                       {"four nines|4 nines", 99.99},
-                                       {"five nines|5 nines", 99.999}})
+  for (const auto& [words, percent] : {std::pair{"two nines|2 nines|two 9s", 99.0},
+                                       {"three nines|3 nines|three 9s", 99.9},
+                                       {"four nines|4 nines|four 9s", 99.99},
+                                       {"five nines|5 nines|five 9s", 99.999}})
     if (phrase.take(words)) into.availability = percent / 100;
-  if (!into.availability) into.availability = phrase.percentage();
-  phrase.take("uptime|availability|available");
+  if (!into.availability) into.availability = phrase.number() / 100;
+  phrase.skip_words("%|percent|uptime|availability|available|sla|slo");
   if (into.availability >= 1.0) phrase.refuse("no system of parts that fail reaches 100 %");
   if (into.availability < 0.5) phrase.refuse("it is the share of requests that succeed, from 50 %");
 }
 
 void parse_consistency(Phrase& phrase, Requirements& into) {
+  phrase.take("strictly|strict");
   into.consistency = phrase.choice<Consistency>(
       {"eventual|eventually", "monotonic reads|monotonic",
        "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
        "write|read-after-write",
-       "causal|causally", "linearizable|linearisable|linearizability|strong|strongly",
+       "causal|causally",
+       "linearizable|linearisable|linearizability|strong|strongly|no stale reads",
        "serializable|serialisable|serializability|acid|transactional"},
       "a consistency model");
   phrase.take("consistency|consistent|transactions");
+}
+
+bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival) {
+  phrase.skip_words("with|and|recover|recovery");
+  if (phrase.take("within|in|rto")) {
+    phrase.skip_words(std::string(kAtMost) + "|of|=");
+    survival.within = phrase.duration();
+  } else if (phrase.take("without errors|no errors|without downtime|no downtime|zero downtime")) {
+    survival.within = {};
+  } else if (phrase.take("may lose writes|may lose data")) {
+    survival.may_lose_writes = true;
+  } else if (phrase.take("at the usual load|off peak|off-peak")) {
+    survival.includes_peak = false;
+  } else {
+    // These are the defaults.
+    return phrase.take(
+        "at the peak|at peak|without data loss|no data loss|zero data loss|without losing data|rpo "
+        "0|rpo = 0|rpo=0");
+  }
+  return true;
 }
 
 void parse_survival(Phrase& phrase, Requirements& into) {
@@ -99,12 +179,13 @@ void parse_survival(Phrase& phrase, Requirements& into) {
       "loss|losing|failure|failures|failing|outage|crash|crashes|going|down";
   Requirements::Survival& survival = into.survival.emplace(Requirements::Survival{});
   phrase.skip_words(std::string(kFailure) +
-                    "|the|of|any|every|a|an|one|1|single|whole|entire|full");
+                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|multi|-|survive");
   survival.is_of_two_nodes = phrase.take("two|2");
   survival.disaster = phrase.choice<Disaster>(
       {"restart|restarts|reboot|reboots",
-       "node|nodes|server|servers|machine|machines|host|hosts|instance|instances",
-       "zone|availability zone|az|data center|datacenter", "region|regional",
+       "node|nodes|server|servers|machine|machines|host|hosts|instance|instances|no single point "
+       "of failure|no spof",
+       "zone|availability zone|az|data center|data centre|datacenter", "region|regional",
        "partition|partitions|network partition|network partitions"},
       "a restart, one or two nodes, one zone or region, or any partition");
   if (survival.disaster == Disaster::node && phrase.take("restart|restarts|reboot|reboots"))
@@ -112,19 +193,7 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
   phrase.skip_words(std::string(kFailure) + "|at once");
-  const auto take_load = [&] {
-    if (phrase.take("at the usual load|off peak|off-peak")) survival.includes_peak = false;
-    else phrase.take("at the peak|at peak");
-  };
-  take_load();
-  if (phrase.take("within")) survival.within = phrase.duration();
-  else if (phrase.take("without errors|with no errors|without downtime")) survival.within = {};
-  survival.may_lose_writes = phrase.take("may lose writes|may lose data");
-  if (!survival.may_lose_writes)
-    phrase.take(
-        "without data loss|with no data loss|no data loss|with zero data loss|zero data "
-        "loss|without losing data");
-  take_load();
+  while (take_term_of_survival(phrase, survival)) {}
 }
 
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }
@@ -134,7 +203,8 @@ void parse_budget(Phrase& phrase, Requirements& into) {
   phrase.take(kAtMost);
   const bool has_sign = phrase.take("$|usd");
   into.budget = phrase.number();
-  if (!has_sign && !phrase.take("$|dollars|usd")) phrase.expected("an amount in dollars");
+  if (!has_sign && !phrase.take("$|dollars|usd") && !Phrase(phrase).take("/|per|a"))
+    phrase.expected("an amount in dollars");
   // Cloud bills are monthly.
   if (phrase.take("/|per|an|a") || !phrase.at_end())
     *into.budget *= phrase.unit({{"month|mo|monthly", 1},
@@ -148,6 +218,7 @@ void parse_budget(Phrase& phrase, Requirements& into) {
 // A larger or a nearby place stands for the region that usually serves it.
 core::Region parse_region(Phrase& phrase) {
   using enum core::Region;
+  if (phrase.take("asia pacific|asia")) return singapore;
   const auto regions = names(none);
   for (std::size_t i = 1; i < regions.size(); ++i)
     if (const auto region = static_cast<core::Region>(i);
@@ -170,8 +241,10 @@ core::Region parse_region(Phrase& phrase) {
 }
 
 void parse_users(Phrase& phrase, Requirements& into) {
+  if (phrase.take("worldwide|globally|global|everywhere"))
+    into.users = {core::Region::virginia, core::Region::ireland, core::Region::singapore};
   while (!phrase.at_end()) {
-    phrase.skip_words("in|and|the");
+    phrase.skip_words("in|and|the|&|+|/");
     if (const core::Region region = parse_region(phrase);
         std::ranges::count(into.users, region) == 0)
       into.users.push_back(region);
@@ -182,8 +255,8 @@ void parse_data(Phrase& phrase, Requirements& into) {
   phrase.take(kAbout);
   into.data_bytes = phrase.number();
   into.data_bytes *= phrase.unit({{"mb", 1e6},
-                                  {"gb|gigabytes", 1e9},
-                                  {"tb|terabytes", 1e12},
+                                  {"gb|g|gigabytes", 1e9},
+                                  {"tb|t|terabytes", 1e12},
                                   {"pb|petabytes", 1e15},
                                   {"gib", 0x1p30},
                                   {"tib", 0x1p40}},

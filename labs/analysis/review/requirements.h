@@ -69,8 +69,9 @@ struct Requirements {
   std::optional<double> write_share{};  // Empty: as the system's users have it.
   std::vector<core::Region> users{};    // Likewise.
   double data_bytes = 0;
-  std::optional<Latency> latency{};      // At the peak.
-  std::optional<double> availability{};  // The share of requests that are served.
+  std::optional<Latency> latency{};          // At the peak.
+  std::vector<Latency> further_latencies{};  // Each is judged in runs of its own.
+  std::optional<double> availability{};      // The share of requests that are served.
   std::optional<Consistency> consistency{};
   std::optional<Survival> survival{};
   std::vector<world::Rule> rules{};

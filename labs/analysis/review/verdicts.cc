@@ -124,6 +124,21 @@ Judgment judge_latency(Examination& examination) {
   return at_peak;
 }
 
+Judgment judge_latencies(Examination& examination) {
+  const Judgment first = judge_latency(examination);
+  Design rest = examination.written_design();
+  std::vector<Requirements::Latency>& further = rest.requirements.further_latencies;
+  if (first.verdict.status == Status::missed || further.empty()) return first;
+  rest.requirements.latency = further.front();
+  further.erase(further.begin());
+  Examination others(examination.runner(), rest);
+  Judgment next = judge(others, Topic::latency);
+  const std::string both = first.verdict.sentence + " " + next.verdict.sentence;
+  if (next.verdict.status == Status::met) next = first;
+  next.verdict.sentence = both;
+  return next;
+}
+
 // No fault is tried, and no remedy: that for the load comes first.
 Judgment judge_without_baseline(Examination& examination) {
   return {
@@ -509,7 +524,7 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
     case Topic::load:
       return judge_load(examination);
     case Topic::latency:
-      return judge_latency(examination);
+      return judge_latencies(examination);
     case Topic::availability:
       return judge_availability(examination);
     case Topic::consistency:

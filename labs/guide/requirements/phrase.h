@@ -46,6 +46,8 @@ class Phrase {
     refuse("expected " + what + (at_end() ? "" : ", not \"" + strings::truncate(rest_, 40) + "\""));
   }
   bool at_end() const { return rest_.empty(); }
+  bool begins_clause() const { return at_end() || follows_comma_; }
+  bool has_number_next() const { return rest_[0] >= '0' && rest_[0] <= '9'; }
 
   // The first of these, separated by `|`, that comes next as whole words.
   bool take(std::string_view spellings) {
@@ -107,7 +109,7 @@ class Phrase {
   double per_second() {
     take(
         "requests|request|reqs|req|ops|operations|queries|transactions|calls|orders|messages|"
-        "events");
+        "events|jobs|payments|views|page views|hits|posts|uploads|emails|lookups|msgs|msg");
     if (take("rps|qps|tps")) return 1;
     if (take("rpm")) return 1 / 60.0;
     if (take("daily")) return 1 / 86400.0;
@@ -143,10 +145,15 @@ class Phrase {
   }
 
  private:
-  void skip(std::size_t bytes) { rest_.erase(0, rest_.find_first_not_of(" \t,;:()`", bytes)); }
+  void skip(std::size_t bytes) {
+    const std::size_t next = rest_.find_first_not_of(" \t,;:()`", bytes);
+    follows_comma_ = rest_.find_first_of(",;", bytes) < next;
+    rest_.erase(0, next);
+  }
 
   const RequirementField& field_;
   std::string rest_;
+  bool follows_comma_ = false;  // Or a semicolon.
 };
 
 }  // namespace guide

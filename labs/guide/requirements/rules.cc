@@ -45,7 +45,10 @@ void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
   }
   if (const auto type = take_bound()) {
     const std::int64_t amount = parse_amount(phrase);
-    return add(phrase.name(), {.type = *type, .amount = amount});
+    add(phrase.name(), {.type = *type, .amount = amount});
+    if (!phrase.begins_clause() && !phrase.take("and"))
+      phrase.refuse("name the key in one word, as it is in the handler");
+    return;
   }
   const std::string subject = phrase.name();
   phrase.take("is|stays|request");

@@ -303,6 +303,7 @@ const KnownDesign kKnownDesigns[] = {
     {"more-consumers-than-partitions", "load rules", "too few partitions"},
     {"lock-uses-up-the-deadline", "load latency", "a lock at `zk`"},
     {"users-are-far-away", "latency", "come from Tokyo"},
+    {"second-latency-target", "latency", "p99 is"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

@@ -69,6 +69,44 @@ TEST(Requirements, MayBeInEverydayWords) {
     EXPECT_EQ(read("rules", rule.text()).rules.at(0).text(), rule.text());
 }
 
+Requirements read_one(const std::string& key, const std::string& text) {
+  return parse_requirements({{key, text}, {"load", "1/s"}});
+}
+
+TEST(Requirements, TheMixMayBeTwoRatesAShareOrARatio) {
+  for (const char* text : {"900 reads/s, 100 writes/s", "100 writes a second and 900 reads/s",
+                           "1k rps, 90% read", "1,000/s, 9:1 read/write ratio"}) {
+    EXPECT_DOUBLE_EQ(read_one("load", text).load, 1000) << text;
+    EXPECT_NEAR(read_one("load", text).write_share.value(), 0.1, 1e-9) << text;
+  }
+  EXPECT_DOUBLE_EQ(read_one("load", "60 a minute, peak 300").peak, 5);
+}
+
+TEST(Requirements, TheirPartsMayComeInAnyOrder) {
+  for (const char* text :
+       {"p95 read latency < 200ms", "reads under 200 ms at p95", "200ms (p95) for reads"}) {
+    const Requirements::Latency read = read_one("latency", text).latency.value();
+    EXPECT_EQ(std::tuple(read.share, read.limit, read.of),
+              std::tuple(0.95, 200ms, Requirements::Latency::Of::reads))
+        << text;
+  }
+  for (const char* text : {"one zone, no data loss, within 30 s", "multi-AZ, RTO 30 s, RPO 0"}) {
+    const Requirements::Survival read = read_one("survive", text).survival.value();
+    EXPECT_EQ(std::tuple(read.disaster, read.within, read.may_lose_writes),
+              std::tuple(Disaster::zone, 30s, false))
+        << text;
+  }
+}
+
+TEST(Requirements, ALatencyMayHaveSeveralTargets) {
+  for (const char* text :
+       {"p50 < 50ms, p90 < 1s", "50 ms, p90 under 1 s", "view < 50 ms and 1 s p90"}) {
+    const Requirements read = read_one("latency", text);
+    EXPECT_EQ(read.latency->limit, 50ms) << text;
+    EXPECT_EQ(read.further_latencies.at(0).share, 0.9) << text;
+  }
+}
+
 TEST(Requirements, EveryExampleIsValid) {
   for (const RequirementField& field : requirement_fields())
     for (const std::string_view example : field.examples)
@@ -86,7 +124,11 @@ TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
                                                        {"load", "500/s, peaks of 100/s"},
                                                        {"load", "1e400/s"},
                                                        {"load", "5/s, 140 % writes"},
-                                                       {"latency", "250 ms"},
+                                                       {"latency", "p99"},
+                                                       {"latency", "average under 1 s"},
+                                                       {"latency", "1 s, p99"},
+                                                       {"load", "5/s, 0:0 reads"},
+                                                       {"rules", "at most 10 tickets sold"},
                                                        {"latency", "99 % under 250"},
                                                        {"latency", "100 % under 1 s"},
                                                        {"latency", "99 % of writes under 1 s"},
