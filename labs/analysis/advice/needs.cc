@@ -83,6 +83,7 @@ Needs::Needs(const review::Requirements& given, const review::Assumptions& assum
   need_if(Need::busy, given.peak > kBusyRate);
   need_if(Need::large, given.peak > kLargeRate);
   need_if(Need::mostly_reads, write_share < 0.25);
+  need_if(Need::mostly_writes, write_share > 0.75);
   need_if(Need::global, users.size() > 1);
   need_if(Need::much_data, given.data_bytes > kMuchData);
   // Under a light load, a replica in each region does as well, and costs less.

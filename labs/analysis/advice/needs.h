@@ -24,6 +24,7 @@ enum class Need : std::uint8_t {
   large,      // More than 10,000 requests a second.
   much_data,  // More than one machine should be trusted with.
   mostly_reads,
+  mostly_writes,
   cache,         // So many of them, or from so far away, that it is usual to have one.
   global,        // Users are in several regions.
   nearby_reads,  // There is no time to ask a leader in the home region.
@@ -32,11 +33,11 @@ enum class Need : std::uint8_t {
   standby,   // A write must wait for a second copy, or loses little time by doing so.
 };
 constexpr auto names(Need) {
-  return std::array<std::string_view, 23>{
-      "sessions",   "causal",       "strong",        "transactions", "copies",        "zones",
-      "regions",    "partitions",   "durability",    "safe-writes",  "remote-writes", "no-errors",
-      "four-nines", "busy",         "large",         "much-data",    "mostly-reads",  "cache",
-      "global",     "nearby-reads", "nearby-writes", "one-zone",     "standby"};
+  return std::array<std::string_view, 24>{
+      "sessions",   "causal",     "strong",       "transactions",  "copies",        "zones",
+      "regions",    "partitions", "durability",   "safe-writes",   "remote-writes", "no-errors",
+      "four-nines", "busy",       "large",        "much-data",     "mostly-reads",  "mostly-writes",
+      "cache",      "global",     "nearby-reads", "nearby-writes", "one-zone",      "standby"};
 }
 
 // Where a store has its nodes.

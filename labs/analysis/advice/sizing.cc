@@ -101,10 +101,15 @@ std::size_t groups_for(const Blueprint& blueprint, const Needs& needs) {
 // More memory and a larger disk are cheaper and simpler than more shards.
 void fit_machines_to_data(world::System& system, const Needs& needs) {
   const world::MachineSpec usual, largest = world::MachineSpec::of_size(world::MachineSize::huge);
+  const world::MachineSpec small = world::MachineSpec::of_size(world::MachineSize::small);
+  constexpr double kLightLoad = 200;  // Requests a second.
   for (world::Group& store : system.groups) {
     if (!store.kind->has_local_store) continue;
     const double share = store.copies() / static_cast<double>(store.count);
     const double bytes = share * needs.requirements.data_bytes;
+    if (needs.requirements.peak <= kLightLoad &&
+        bytes / kTargetUtilization <= static_cast<double>(small.disk))
+      store.change_machine("size", "small");
     const auto enlarge = [&](const std::string& setting, auto member, double needed) {
       std::uint64_t size = usual.*member;
       while (static_cast<double>(size) < needed && size < largest.*member) size *= 2;

@@ -45,7 +45,7 @@ Entries draw_requirements(std::uint64_t seed) {
   if (!drawn["survive"].empty())
     drawn["survive"] += any_of({"", ", within 5 s", ", without errors", ", may lose writes"});
   drawn["budget"] = any_of(
-      {"", "", "", "$30,000 a month", "$50,000 a month", "$1,000,000 a year", "$100 a month"});
+      {"", "", "", "$30,000 a month", "$50,000 a month", "$1,000,000 a year", "$50 a month"});
   drawn["users"] =
       any_of({"", "", "Frankfurt", "Sydney", "Virginia and Ireland", "Oregon, Virginia and Tokyo"});
   drawn["data"] = any_of({"", "50 GB", "2 TB"});
@@ -105,6 +105,17 @@ TEST_P(DrawnRequirements, GetAPassingDesignOrAConflict) {
 }
 INSTANTIATE_TEST_SUITE_P(Fifty, DrawnRequirements, testing::Range(0, kDraws));
 
+TEST(Advise, AHobbyAppFitsASmallBudget) {
+  const Advice given = advice::advise(
+      {{"load", "10,000 a day"}, {"budget", "$100"}, {"data", "5 GB"}}, kShortReviews, {});
+  EXPECT_TRUE(has_design(given) && given.conflicts.empty()) << summary_of(given);
+}
+
+TEST(Advise, ManyWritesGoToALeaderlessStoreFirst) {
+  const Advice given = unreviewed_advice({{"load", "2,000/s, 95 % writes"}, {"data", "20 TB"}});
+  EXPECT_TRUE(given.candidates.at(0).title.starts_with("Leaderless"));
+}
+
 TEST(Advise, MostOfTheDrawnRequirementsCanBeMet) {
   int possible = 0;
   for (int seed = 0; seed < kDraws; ++seed)
@@ -157,7 +168,7 @@ TEST(Advise, CandidatesGrowWithTheLoadUpToTheLargestSystem) {
 TEST(Advise, ReviewsEveryCandidateAndPutsTheConventionalOneFirst) {
   std::vector<double> progress;
   const Advice given = advice::advise(
-      {{"load", "100/s"}, {"budget", "$600 a month"}}, {},
+      {{"load", "100/s"}, {"budget", "$200 a month"}}, {},
       {.on_progress = [&](const Advice& so_far) { progress.push_back(so_far.progress); }});
   EXPECT_TRUE(given.is_complete && given.conflicts.empty());
   EXPECT_EQ(progress.at(0), 0) << "the candidates are shown before any run";
