@@ -239,7 +239,11 @@ Cause diagnose_overload(const LoadResult& load) {
       sentence =
           at + load.failures.clause() +
           wording::because(hop.contract.offer.is_lock() ? "" : load.failures.requests.reason);
-    if (!fails || hop.contract.offer.is_lock()) sentence += " They wait for " + awaited(hop) + ".";
+    if (hop.name == load.contended_store)
+      sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
+                  ". Look for a key that they all change.";
+    else if (!fails || hop.contract.offer.is_lock())
+      sentence += " They wait for " + awaited(hop) + ".";
     return {.weakness = {Type::errors, "", sentence, run}, .suspects = all_groups(load.system)};
   }
   // A leader is meant to be busier than its followers.

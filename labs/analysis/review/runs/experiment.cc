@@ -35,6 +35,9 @@ bool counts_unpublished(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::unpublished;
 }
 
+bool times_lock_waits(const core::Metric& metric) {
+  return metric.meaning == core::Metric::Meaning::lock_wait;
+}
 bool is_report(const record::Event& event) {
   return event.kind == record::EventKind::violation ||
          (event.kind == record::EventKind::note && event.value == 1);
@@ -65,6 +68,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       detections_(system, shows_detection),
       jobs_(system, counts_jobs),
       unpublished_(system, counts_unpublished, /*resolution=*/std::chrono::milliseconds(20)),
+      lock_waits_(system, times_lock_waits, /*resolution=*/std::chrono::milliseconds(100)),
       reports_(is_report),
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
@@ -90,6 +94,7 @@ Experiment::Experiment(const Experiment& other)
       detections_(other.detections_),
       jobs_(other.jobs_),
       unpublished_(other.unpublished_),
+      lock_waits_(other.lock_waits_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
       has_users_(other.has_users_) {
@@ -99,7 +104,7 @@ Experiment::Experiment(const Experiment& other)
 void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
-  for (MetricEvents* events : {&jobs_, &unpublished_})
+  for (MetricEvents* events : {&jobs_, &unpublished_, &lock_waits_})
     if (events->has_metrics()) world_.add_listener(events);
   if (system().judge) world_.add_listener(&reports_);
   if (!has_users_) world_.add_listener(&early_calls_);
@@ -184,6 +189,16 @@ double Experiment::finished_share(const Period& timer, core::Time since) const {
                 begin + timer.length;
   }
   return periods > 0 ? finished / periods : 1;
+}
+
+std::string Experiment::contended_store(core::Time since) const {
+  constexpr double kLongMs = 100;
+  std::map<core::NodeId, double> before = lock_waits_.values_at(since);
+  for (const auto& [node, ms] : lock_waits_.values_at(now()))
+    if (const world::Group& group = group_of(system(), node);
+        ms > kLongMs && ms != before[node] && group.kind->has_local_store)
+      return group.name;
+  return "";
 }
 
 ActionCounts Experiment::action_counts() const {

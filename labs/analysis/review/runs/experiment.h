@@ -87,6 +87,8 @@ class Experiment final : public check::TrialRun {
   // Of its whole periods since then, the share in which some node has finished it.
   double finished_share(const Period& timer, core::Time since) const;
   const MetricEvents& unpublished() const { return unpublished_; }
+  // A store in which a transaction has just waited long for a row. Empty if there is none.
+  std::string contended_store(core::Time since) const;
   ActionCounts action_counts() const;
   Usage usage() const { return account_.usage(); }
   outcome::Requests requests(core::Time from, core::Time until) const {
@@ -104,7 +106,7 @@ class Experiment final : public check::TrialRun {
   Evidence evidence_;
   world::SimulatedWorld world_;
   outcome::Account account_;
-  MetricEvents detections_, jobs_, unpublished_;
+  MetricEvents detections_, jobs_, unpublished_, lock_waits_;
   KeptEvents reports_, early_calls_;
   bool has_users_ = false;
   bool is_counted_ = false;  // Among the runs: once it is evidence for anything.

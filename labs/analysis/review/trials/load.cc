@@ -348,6 +348,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
                 .busiest = load.busiest.group,
                 .utilization = load.busiest.utilization,
                 .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
+  if (!load.point.holds) load.contended_store = experiment.contended_store(from);
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())
     load.point.behind = load.queue.subscription->subscriber;

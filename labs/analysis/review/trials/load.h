@@ -19,6 +19,7 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
+  std::string contended_store{};  // If the load does not hold.
   std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};
   std::vector<Period> jobs{};        // The timers that have done their work,

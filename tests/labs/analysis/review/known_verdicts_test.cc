@@ -290,7 +290,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cold-start-never-ends", "", "cold start"},
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"two-conditions-meet", "", "exclude each other"},
-    {"hot-row", "load latency", "`db`"},
+    {"hot-row", "load latency", "row lock"},
     {"nightly-report", "", ""},
     {"nightly-report-has-no-spare", "survive", "`cron`"},
     {"nightly-job-takes-the-workers", "load latency", "every-24h"},
