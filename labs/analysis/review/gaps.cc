@@ -5,6 +5,7 @@
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
 
 namespace review {
 namespace {
@@ -158,6 +159,18 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   std::string gap = gap_under_load(examination, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   return gap.empty() ? gap_in_soaks(examination, topic) : gap;
+}
+
+std::string premises_of_load(const Design& design) {
+  if (cache_lifetimes(design.system).empty()) return "";
+  std::string premises;
+  const world::System filled = system_with_data(design);
+  for (const world::Group& store : filled.groups)
+    if (store.preload > design.system.find(store.name)->preload)
+      premises += " The runs gave " + wording::group(store.name) + " the users' " +
+                  strings::format_integer(store.preload, "key") +
+                  ", since a cache keeps only keys that exist.";
+  return premises;
 }
 
 }  // namespace review

@@ -5,6 +5,7 @@
 
 #include "labs/analysis/review/fault_table.h"
 #include "labs/analysis/review/fixes.h"
+#include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"
@@ -128,6 +129,7 @@ class Reviewer {
       verdict.sentence = holds + (test.saturates.empty()
                                       ? ""
                                       : " " + wording::group(test.saturates) + " gives way first.");
+      verdict.sentence += premises_of_load(examination_.design());
       verdict.run = knee->load_run;
     }
   }

@@ -64,7 +64,8 @@ Judgment judge_load(Examination& examination) {
   return {.verdict = verdict_of(Status::met, "holds " + wording::rate(point.rate),
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
-                                    wording::percent(point.utilization) + " busy.",
+                                    wording::percent(point.utilization) + " busy." +
+                                    premises_of_load(examination.design()),
                                 point.load_run)};
 }
 

@@ -241,15 +241,11 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   return soak;
 }
 
-// Every other run has warm caches and the users' keys in its stores. A person who presses Run has neither.
-std::string gap_in_cold_start(Runner& runner, const Design& design, world::System system,
+// Every other run warms its caches by a ramp. A person who presses Run gets none.
+std::string gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
                               core::Duration patience) {
   if (cache_lifetimes(system).empty() && std::ranges::none_of(system.groups, world::is_cache))
     return "";
-  std::vector<std::string> empty;
-  for (world::Group& store : system.groups)
-    if (design.system.find(store.name)->preload == 0 && std::exchange(store.preload, 0) > 0)
-      empty.push_back(wording::group(store.name));
   Experiment experiment(runner, system);
   experiment.start_users();
   LoadResult load;
@@ -261,9 +257,7 @@ std::string gap_in_cold_start(Runner& runner, const Design& design, world::Syste
   return "But that is with warm caches. " + wording::time(load.outcome.from - core::kStart) +
          " after a cold start, " + load.failures.clause() +
          wording::because(load.failures.requests.reason) +
-         (empty.empty() ? " Let the group behind the cache shed load."
-                        : " A cache keeps only keys that exist, so give " +
-                              strings::join_list(empty) + " initial data.");
+         " Let the group behind the cache shed load.";
 }
 
 }  // namespace

@@ -286,7 +286,7 @@ const KnownDesign kKnownDesigns[] = {
     {"spare-for-the-peak", "", ""},
     {"zone-is-cut-off", "survive", "us-east-1c"},
     {"lag-has-a-tail", "", "varies so much"},
-    {"absent-keys-pass-the-cache", "", "initial data"},
+
     {"cold-start-never-ends", "", "cold start"},
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"two-conditions-meet", "", "exclude each other"},
