@@ -67,8 +67,10 @@ void fit_tiers_to_peak(world::System& system, const Needs& needs) {
                               ? 1
                               : static_cast<double>(places);
     const double per_node = std::min<double>(workers, world::MachineSpec{}.cores);
-    group.count =
-        std::clamp(places * units_for(cores / per_node / spread), group.count, kMaxTierNodes);
+    std::size_t in_each_place = units_for(cores / per_node / spread);
+    // The last node of a region keeps all its users, however full it is.
+    if (spread == 1 && needs.has(Need::copies) && in_each_place > 1) ++in_each_place;
+    group.count = std::clamp(places * in_each_place, group.count, kMaxTierNodes);
     if (cores < (is_cache(group) ? 0.1 : 1)) group.change_machine("size", "small");
   }
 }
