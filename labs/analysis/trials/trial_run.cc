@@ -82,7 +82,7 @@ Lags longest_lags(const outcome::Account& account, core::Time from, core::Time u
     core::Duration& longest = lags[strings::to_lower(messages.subscriber)];
     for (const outcome::Backlog& backlog :
          account.backlog_series(messages, from, outcome::kTick, (until - from) / outcome::kTick))
-      longest = std::max(longest, backlog.oldest_age);
+      longest = std::max({longest, backlog.oldest_age, backlog.overtaken_age});
   }
   return lags;
 }

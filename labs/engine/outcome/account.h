@@ -22,6 +22,7 @@ inline constexpr core::Duration kTick = std::chrono::milliseconds(250);
 struct Backlog {
   std::uint64_t waiting = 0;
   core::Duration oldest_age{};
+  core::Duration overtaken_age{};  // Of the oldest message that counts as lost, and may yet arrive.
 };
 
 // What the nodes have done since the start of the run or, with since(), in a period.

@@ -59,6 +59,7 @@ void SubscriptionLog::on_processed(const core::TopicFact& fact, core::Time now, 
   if (found != messages_.end() && found->second.state == State::lost) {
     --total(totals, kLost);
     found->second.state = State::processed;
+    if (overtaken_.erase(found->second.place) > 0) finish(fact.message, State::processed);
     last_old_attempt_ = now;
     return;
   }
@@ -79,7 +80,7 @@ void SubscriptionLog::on_attempt(core::Time published, core::Time now) {
 }
 
 void SubscriptionLog::finish(std::uint64_t identity, State state) {
-  messages_[identity] = {.state = state};
+  messages_[identity].state = state;
   finished_.push_back(identity);
   while (finished_.size() > capacity_ / 4) {
     messages_.erase(finished_.front());
@@ -88,9 +89,14 @@ void SubscriptionLog::finish(std::uint64_t identity, State state) {
 }
 
 void SubscriptionLog::give_up_on_old_messages(core::Time now, Totals& totals) {
+  constexpr std::size_t kMaxOvertaken = 100;
   double lost = 0;
-  for (; !waiting_.empty() && now - waiting_.begin()->second.since > kLostAfter; ++lost)
-    finish(waiting_.extract(waiting_.begin()).mapped().identity, State::lost);
+  for (; !waiting_.empty() && now - waiting_.begin()->second.since > kLostAfter; ++lost) {
+    const auto oldest = waiting_.extract(waiting_.begin());
+    messages_.at(oldest.mapped().identity).state = State::lost;
+    if (overtaken_.size() < kMaxOvertaken) overtaken_[oldest.key()] = oldest.mapped().since;
+    else finish(oldest.mapped().identity, State::lost);
+  }
   for (; !anonymous_.empty() && now - anonymous_.front().since > kLostAfter; anonymous_.pop_front())
     lost += static_cast<double>(anonymous_.front().count);
   total(totals, kLost) += lost;
@@ -107,6 +113,8 @@ core::Duration SubscriptionLog::oldest_age(core::Time now) const {
 
 void SubscriptionLog::on_tick(core::Time tick, Totals& totals) const {
   total(totals, kOldestMs) = core::to_ms(oldest_age(tick));
+  total(totals, kOvertakenMs) =
+      overtaken_.empty() ? 0 : core::to_ms(tick - overtaken_.begin()->second);
 }
 
 Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals& totals) const {
@@ -114,7 +122,8 @@ Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals&
   const core::Duration saved_age(std::llround(reading[first_column_ + kOldestMs] * 1e6));
   return {
       .waiting = reading.count(first_column_ + kWaiting),
-      .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick)) : saved_age};
+      .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick)) : saved_age,
+      .overtaken_age = core::Duration(std::llround(reading[first_column_ + kOvertakenMs] * 1e6))};
 }
 
 Subscription SubscriptionLog::between(core::Time from, core::Time until, core::Time now,
@@ -134,8 +143,9 @@ Subscription SubscriptionLog::between(core::Time from, core::Time until, core::T
 
 std::size_t SubscriptionLog::memory_usage() const {
   constexpr std::size_t kMessageBytes = 56, kWaitingBytes = 64;
-  return sizeof(*this) + messages_.size() * kMessageBytes + waiting_.size() * kWaitingBytes +
-         anonymous_.size() * sizeof(Batch) + finished_.size() * sizeof(std::uint64_t);
+  return sizeof(*this) + messages_.size() * kMessageBytes +
+         (waiting_.size() + overtaken_.size()) * kWaitingBytes + anonymous_.size() * sizeof(Batch) +
+         finished_.size() * sizeof(std::uint64_t);
 }
 
 }  // namespace outcome

@@ -44,13 +44,14 @@ class SubscriptionLog {
     kDoubled,
     kLost,
     kWaiting,
-    kOldestMs,  // Only as of the last tick.
+    kOldestMs,     // Only as of the last tick.
+    kOvertakenMs,  // Likewise.
     kColumns
   };
   enum class State : std::uint8_t { waiting, processed, lost };
   struct Message {
     State state{};
-    std::uint64_t place = 0;  // In `waiting_`, while it waits.
+    std::uint64_t place = 0;  // In `waiting_` or in `overtaken_`.
   };
   struct WaitingMessage {
     std::uint64_t identity = 0;
@@ -74,6 +75,8 @@ class SubscriptionLog {
   std::size_t capacity_ = 0;
   std::unordered_map<std::uint64_t, Message> messages_;  // By identity.
   std::map<std::uint64_t, WaitingMessage> waiting_;      // In the order of publication.
+  std::map<std::uint64_t, core::Time>
+      overtaken_;  // By the same places: the oldest of the lost messages.
   std::uint64_t next_place_ = 0;
   std::deque<Batch> anonymous_;         // The waiting messages beyond the capacity.
   std::deque<std::uint64_t> finished_;  // They are forgotten in this order.

@@ -89,13 +89,17 @@ bool is_stable(const LoadResult& load, const Effort& effort) {
 
 // --- What the steady state may have missed.
 
+void keep_longer_lags(const LoadResult& stretch, LoadResult& all) {
+  for (const auto& [subscriber, lag] : stretch.lags)
+    all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+}
+
 // Keeps the figures of the steady state, unless this stretch is worse.
 void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   stretch.point.rate = all.point.rate;
   stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
   stretch.usage = all.usage;
-  for (const auto& [subscriber, lag] : stretch.lags)
-    all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+  keep_longer_lags(stretch, all);
   stretch.lags = all.lags;
   all.actions.add(stretch.actions);
   stretch.actions = all.actions;
@@ -222,6 +226,7 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
     later.depends_on_rate = false;
     return add_stretch(all, std::move(later), design);
   }
+  keep_longer_lags(later, all);
   add_periodic_failures(later, horizon, all);
   const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
   if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
@@ -451,8 +456,7 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
     const auto is_drained = [&](const outcome::Backlog& backlog) {
       return backlog.oldest_age < brief;
     };
-    for (const auto& [subscriber, lag] : later.lags)
-      all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+    keep_longer_lags(later, all);
     for (const outcome::Subscription& messages : later.outcome.subscriptions) {
       if (std::ranges::any_of(
               experiment.account().backlog_series(messages, later.outcome.from + brief,

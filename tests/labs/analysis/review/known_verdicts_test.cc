@@ -304,6 +304,8 @@ const KnownDesign kKnownDesigns[] = {
     {"lock-uses-up-the-deadline", "load latency", "a lock at `zk`"},
     {"users-are-far-away", "latency", "come from Tokyo"},
     {"second-latency-target", "latency", "p99 is"},
+    {"retry-after-five-minutes", "rules", "behind"},
+    {"one-partition-is-stuck", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
