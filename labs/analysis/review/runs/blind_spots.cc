@@ -353,6 +353,20 @@ bool has_own_guard(const DataUse& use) {
   });
 }
 
+// A message comes again after a crash, but nothing resumes a request.
+bool is_half_of_transfer(const DataUses& uses, const DataUse& half) {
+  double balance = 0;
+  bool has_other_half = false;
+  for (const DataUse& use : uses) {
+    if (use.request != half.request || use.function != Function::add ||
+        use.timing == Timing::message || use.step.position == 0)
+      continue;
+    if (use.step == half.step) balance += use.amount();
+    else has_other_half |= use.amount() * half.amount() < 0 && !use.is_volatile();
+  }
+  return balance != 0 && has_other_half;
+}
+
 // A search may never get that key near its bound.
 bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
@@ -487,6 +501,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     if (rule.type == world::Rule::Type::constant_sum && !use.is_in_transaction() &&
         use.timing == Timing::timer)
       return spot_at(use, "has a timer that can crash between its changes",
+                     "Make them in one transaction.");
+    if (rule.type == world::Rule::Type::constant_sum && is_half_of_transfer(uses, use))
+      return spot_at(use, "can crash between the two halves of a transfer",
                      "Make them in one transaction.");
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&

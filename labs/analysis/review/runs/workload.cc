@@ -175,6 +175,17 @@ world::System system_under_load(const Design& design, double rate) {
   return system;
 }
 
+void shorten_long_work(world::System& system) {
+  constexpr core::Duration kLong = std::chrono::milliseconds(30);
+  for (world::Group& group : system.groups) {
+    if (!holds_data(group) && service_time(group) > kLong)
+      change_settings(group, {{std::string(group.kind->descriptor.workers.time), "1ms"}});
+    change_actions(group, [&](handlers::Action& action) {
+      if (action.is_work() && action.work_time().mean() > kLong) action.arguments = {"1ms"};
+    });
+  }
+}
+
 double offered_rate(const world::Group& users) {
   return number_of(users, users.kind->descriptor.load.rate) * static_cast<double>(users.count);
 }

@@ -18,6 +18,8 @@ struct Pace {
 
 // Its users are where the requirements say, and keep their shares of the rate. Throws guide::BadLab.
 world::System system_under_load(const Design& design, double rate);
+// A fault does harm while a call is under way. If requests spend most of their time working, it seldom meets one.
+void shorten_long_work(world::System& system);
 // The stores that have no `data` of their own share the rest of the required data. It may not fit.
 world::System system_with_data(const Design& design);
 

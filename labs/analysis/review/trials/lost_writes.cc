@@ -108,7 +108,8 @@ Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::more_writes);
-  experiment.run_for(100ms);
+  // They may have an ocean to cross.
+  experiment.run_for(spans_regions(experiment.system()) ? 600ms : 100ms);
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
   if (const core::Duration patience = longest_patience(experiment.system());
@@ -138,7 +139,9 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
                             const Fault& fault, const Impact& impact) {
   constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
   const double rate = std::min(design.requirements.load, design.assumptions.simulated_rate);
-  Experiment experiment(runner, with_telling_writes(with_visible_accesses(design, rate)));
+  world::System system = with_telling_writes(with_visible_accesses(design, rate));
+  shorten_long_work(system);
+  Experiment experiment(runner, system);
   experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
   Ledger ledger(experiment);
   experiment.start_users();

@@ -99,6 +99,7 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
   world::System system = with_visible_accesses(design, 1);
   system.judge = design.system.judge;
   check::add_contention(system, seed);
+  if (seed % 5 == 3) shorten_long_work(system);
   return system;
 }
 

@@ -306,6 +306,9 @@ const KnownDesign kKnownDesigns[] = {
     {"second-latency-target", "latency", "p99 is"},
     {"retry-after-five-minutes", "rules", "behind"},
     {"one-partition-is-stuck", "rules", "behind"},
+    {"slow-upload-to-async-replicas", "survive", "lost"},
+    {"slow-upload-to-one-broker", "survive", "lost"},
+    {"slow-transfer-in-two-steps", "rules", "has changed"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
