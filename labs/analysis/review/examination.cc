@@ -23,6 +23,19 @@ std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
   return faults;
 }
 
+// For each group, the fault that has left one of its nodes busiest.
+std::vector<Fault> hardest_faults(const world::System& system, const std::vector<Trial>& trials) {
+  std::set<const Trial*> hardest;
+  for (const world::Group& group : system.groups)
+    if (!is_users(group) && !trials.empty())
+      hardest.insert(&*std::ranges::max_element(trials, {}, [&](const Trial& trial) {
+        return busiest_in(trial.impact.outcome, group.name).utilization;
+      }));
+  std::vector<Fault> faults;
+  for (const Trial* const trial : hardest) faults.push_back(trial->fault);
+  return faults;
+}
+
 }  // namespace
 
 const std::vector<LoadResult>& Examination::required_loads() {
@@ -59,7 +72,11 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
   if (peak_trials_.contains(type)) return peak_trials_[type];
   if (!peak_baseline_) peak_baseline_.emplace(runner_, design_, peak());
-  return peak_trials_[type] = runner_.map(faults_to_try(*peak_baseline_, type), [&](Fault fault) {
+  constexpr double kCostlyPeak = 4000;
+  const std::vector<Fault> faults = design_.requirements.peak > kCostlyPeak
+                                        ? hardest_faults(design_.system, trials(type))
+                                        : faults_to_try(*peak_baseline_, type);
+  return peak_trials_[type] = runner_.map(faults, [&](Fault fault) {
     fault.title += " at the peak";
     Trial trial{.fault = fault, .impact = try_fault(*peak_baseline_, fault)};
     add_lost_messages(trial);
