@@ -71,11 +71,12 @@ void parse_load(Phrase& phrase, Requirements& into) {
       into.write_share = share;
       continue;
     }
-    into.peak = number * peak_unit(phrase, into.load, unit);
+    const double peak = number * peak_unit(phrase, into.load, unit);
+    if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
+    into.peak = std::max(into.peak, peak);
     if (!is_peak && !phrase.take("peak|peaks|at peak|at the peak|max|spikes|bursts"))
       phrase.expected("\"at peak\"");
   }
-  if (into.peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");
 }
@@ -158,7 +159,8 @@ bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival) {
   phrase.skip_words("with|and|recover|recovery");
   if (phrase.take("within|in|rto")) {
     phrase.skip_words(std::string(kAtMost) + "|of|=");
-    survival.within = phrase.duration();
+    const core::Duration within = phrase.duration();
+    if (survival.within > core::Duration{}) survival.within = within;
   } else if (phrase.take("without errors|no errors|without downtime|no downtime|zero downtime")) {
     survival.within = {};
   } else if (phrase.take("may lose writes|may lose data")) {

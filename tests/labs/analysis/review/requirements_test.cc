@@ -98,6 +98,11 @@ TEST(Requirements, TheirPartsMayComeInAnyOrder) {
   }
 }
 
+TEST(Requirements, OfTwoTermsTheStricterCounts) {
+  EXPECT_DOUBLE_EQ(read_one("load", "20/s, spikes of 10x, peaks of 2x").peak, 200);
+  EXPECT_EQ(read_one("survive", "one node, no downtime, RTO 30 s").survival->within, 0s);
+}
+
 TEST(Requirements, ALatencyMayHaveSeveralTargets) {
   for (const char* text :
        {"p50 < 50ms, p90 < 1s", "50 ms, p90 under 1 s", "view < 50 ms and 1 s p90"}) {
