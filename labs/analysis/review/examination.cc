@@ -72,7 +72,6 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
   if (peak_trials_.contains(type)) return peak_trials_[type];
   if (!peak_baseline_) peak_baseline_.emplace(runner_, design_, peak());
-  constexpr double kCostlyPeak = 4000;
   const std::vector<Fault> faults = design_.requirements.peak > kCostlyPeak
                                         ? hardest_faults(design_.system, trials(type))
                                         : faults_to_try(*peak_baseline_, type);

@@ -188,6 +188,8 @@ Judgment judge_availability(Examination& examination) {
         " That leaves out errors without any fault, if they are rarer than one in " +
         strings::format_integer(static_cast<std::uint64_t>(std::ceil(calm_requests / 300) * 100)) +
         ".";
+  if (status == Status::met && &examination.peak() != &examination.usual())
+    result.verdict.sentence += " That is at the usual load.";
   if (status == Status::met) return result;
   result.shortfall = 1 - figures.estimate;
   // The fewest causes without which there would be room to spare.
@@ -335,6 +337,8 @@ std::string scope_of_survival(const Requirements& required) {
   std::string scope;
   if (required.peak > required.load && !required.survival->includes_peak)
     scope += " That is at the usual load, and not at the peak.";
+  else if (required.peak > std::max(required.load, kCostlyPeak))
+    scope += " The full peak was tried after the hardest failovers, and not during them.";
   if (required.survival->disaster == Disaster::partition)
     scope += " That is for cuts around a region, a zone or a node, and not for single links.";
   return scope;

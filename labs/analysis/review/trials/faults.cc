@@ -379,9 +379,7 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& load)
     : design(reviewed), jobs(load.jobs), lags(load.lags) {
-  constexpr double kAffordableRate = 1000;
-  const double rate =
-      std::max(design.requirements.load, std::min(load.point.rate, kAffordableRate));
+  const double rate = std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
   surge = std::max(1.0, load.point.rate / rate);
   core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
@@ -449,6 +447,9 @@ void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Ti
 
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection) {
   Experiment experiment = *baseline.warm;
+  // An empty cache would have filled again before the surge.
+  if (fault.type == FaultType::restart && is_cache(*experiment.system().find(fault.target)))
+    experiment.set_pace({.factor = baseline.surge, .floor = experiment.pace().floor});
   await_use_of_lock(experiment, baseline, fault.victims);
   const core::Time began = experiment.now();
   inject(experiment, fault);

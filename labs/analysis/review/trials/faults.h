@@ -5,6 +5,9 @@
 
 namespace review {
 
+// Above this peak, fewer faults are tried, and they strike under only this much of it.
+inline constexpr double kCostlyPeak = 4000;
+
 // The system under a required load, from which every fault starts. An outage could pass between two rare
 // requests, so those are more frequent here, as far as that does no harm by itself.
 struct Baseline {

@@ -309,6 +309,7 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-upload-to-async-replicas", "survive", "lost"},
     {"slow-upload-to-one-broker", "survive", "lost"},
     {"slow-transfer-in-two-steps", "rules", "has changed"},
+    {"cache-restarts-at-the-peak", "survive", "at the peak"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
