@@ -397,7 +397,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
     for (const Trial& trial : examination.trials(type))
       if (!trial.impact.unmissed.empty())
         return "one fault takes all of " + wording::group(trial.impact.unmissed) +
-               ", which others need. That may show only after the run. Give it a spare, or its "
+               " or a whole shard of it, which others need. That may show only after the run. Give "
+               "it a spare, or its "
                "callers a fallback.";
   const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
   return spot ? spot->clause + ". " + spot->advice : "";

@@ -108,6 +108,17 @@ std::optional<outcome::Subscription> starved_subscription(const LoadResult& load
   return std::nullopt;
 }
 
+// A load holds with a few failures, but users have not recovered while the fault goes on causing some.
+void check_trickle(Experiment experiment, const Baseline& baseline, core::Time began,
+                   Impact& impact) {
+  constexpr double kRequests = 6000;
+  experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));
+  const LoadResult later = measure_window(
+      experiment, baseline.design, from_seconds(std::min(kRequests / experiment.rate(), 300.0)));
+  if (later.outcome.all.failed >= 10 && is_worse(later.outcome, baseline.calm.outcome))
+    set_lasting(impact, baseline, later.outcome);
+}
+
 // Subscribers get as long as the users to find out what has happened.
 void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
                     Impact& impact) {
@@ -123,6 +134,11 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   add_timers(experiment, baseline.design, baseline.patience, load);
   add_job_backlogs(experiment, baseline.design, load);
   impact.fallback = failing_action(load.system, load.actions, 0.1);
+  const bool is_strained =
+      load.busiest.utilization > std::max(0.5, 1.2 * baseline.calm.busiest.utilization);
+  if (load.point.holds && baseline.surge == 1 &&
+      (is_strained || is_worse(load.outcome, baseline.calm.outcome)))
+    check_trickle(experiment, baseline, began, impact);
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;
@@ -335,6 +351,14 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
   const auto is_gone = [&](const world::Group& group) {
     return std::ranges::includes(victims, nodes_of(system, group.name));
   };
+  // The keys of one shard in many are asked for too seldom to be missed at once.
+  for (const world::Group& store : system.groups) {
+    const Nodes nodes = nodes_of(system, store.name);
+    if (store.shards < 2 || !store.kind->has_local_store) continue;
+    for (std::size_t first = 0; first < nodes.size(); first += store.shard_size())
+      if (std::ranges::includes(victims, std::span(nodes).subspan(first, store.shard_size())))
+        return store.name;
+  }
   for (const world::Group& callee : system.groups)
     for (const world::Group& caller : system.groups)
       if (is_gone(callee) && !is_gone(caller) && cannot_do_without(caller, callee))

@@ -310,6 +310,8 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-upload-to-one-broker", "survive", "lost"},
     {"slow-transfer-in-two-steps", "rules", "has changed"},
     {"cache-restarts-at-the-peak", "survive", "at the peak"},
+    {"survivor-keeps-rejecting", "survive", "dies"},
+    {"one-shard-of-two-hundred", "survive", "dies"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
