@@ -177,12 +177,32 @@ void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time b
   impact.onset = onset - began;
 }
 
+// A job that runs once for each `{tick}` finishes only the first time, so its failed calls are counted instead.
+bool fails_when_started(Experiment& experiment, const Period& job) {
+  const core::Duration pause = 3s + longest_work(experiment.system());
+  slow_down_for(experiment, 10 * pause);
+  experiment.run_for(kDetectionTime);
+  const core::Time from = experiment.now();
+  for (int round = 0; round < 9; ++round) {
+    experiment.start_rare_jobs();
+    experiment.run_for(pause);
+  }
+  return std::ranges::any_of(experiment.account().between(from, experiment.now()).connections,
+                             [&](const outcome::Connection& calls) {
+                               const core::Offer& offer =
+                                   experiment.system().find(calls.callee)->contract.offer;
+                               return calls.caller == job.group && !offer.is_side_cache &&
+                                      !offer.is_lock() && calls.failed_share() > 0.2;
+                             });
+}
+
 // It is watched for several more periods, but only if some call of its group has failed.
 bool fails_often(Experiment& experiment, const Period& job, core::Time since) {
   const core::Time from = experiment.now();
   const auto has_failed = [&](const outcome::Connection& calls) {
     return calls.caller == job.group && calls.failed > 0;
   };
+  if (is_started_early(job)) return fails_when_started(experiment, job);
   if (job.length > 10min ||
       std::ranges::none_of(experiment.account().between(since, from).connections, has_failed))
     return false;

@@ -312,6 +312,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cache-restarts-at-the-peak", "survive", "at the peak"},
     {"survivor-keeps-rejecting", "survive", "dies"},
     {"one-shard-of-two-hundred", "survive", "dies"},
+    {"nightly-job-often-fails", "survive", "`cron`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
