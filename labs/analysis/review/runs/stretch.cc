@@ -3,6 +3,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -19,6 +21,16 @@ constexpr int kSections = 10;
 
 std::string class_name(const std::string& endpoint) {
   return is_store_request(endpoint) ? endpoint : wording::group(endpoint) + " requests";
+}
+
+// Such as the counter of a rate limit. To its user, that request is still a read.
+bool writes_only_scratch_data(const world::System& system, const std::string& endpoint) {
+  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
+  return std::ranges::none_of(trace_data(system), [&](const DataUse& use) {
+    const bool is_scratch = use.action.limit || (use.is_volatile() && use.value == "{result}");
+    return graph.visits[use.request].request == endpoint &&
+           (use.writes() || use.function == core::Function::send) && !is_scratch;
+  });
 }
 
 // Without those that have no requests.
@@ -184,7 +196,8 @@ bool is_timed(const world::System& system, const std::string& endpoint, const La
                       std::ranges::any_of(system.groups, [&](const world::Group& group) {
                         return is_users(group) && is_writing_endpoint(group, endpoint);
                       });
-  return writes == (latency.of == Latency::Of::writes);
+  if (latency.of == Latency::Of::writes) return writes;
+  return !writes || (!is_store_request(endpoint) && writes_only_scratch_data(system, endpoint));
 }
 
 Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,

@@ -313,6 +313,7 @@ const KnownDesign kKnownDesigns[] = {
     {"survivor-keeps-rejecting", "survive", "dies"},
     {"one-shard-of-two-hundred", "survive", "dies"},
     {"nightly-job-often-fails", "survive", "`cron`"},
+    {"read-with-a-rate-limit", "latency", "`search`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
