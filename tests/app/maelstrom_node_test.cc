@@ -64,6 +64,8 @@ class Clients {
       completion.value = answer["value"].dump();
     } else if (error != -1 && !(asked.function == core::Function::get && error == 20)) {
       completion.outcome = error == 0 ? core::Outcome::unknown : core::Outcome::failed;
+      // Without a reason, a failed `cas` would claim that the key had another value.
+      if (error == 11) completion.value = "unavailable";
     }
     history_.end(completion);
     done_ += completion.outcome == core::Outcome::ok;
