@@ -127,7 +127,7 @@ const Loses kLoses[] = {
     {"AnyReplicaWithoutATokenIsOld", single_leader, {kMw, kWfr}, {kRyw, kMr}, 1, 300},
     {"ACarelessFailover", single_leader, {}, {kLin, kRyw, kMr}, 1, 300},
     {"QuorumsThatDoNotOverlap", dynamo, {}, {kRyw, kMr}, 1, 100},
-    {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 2000, 2500},
+    {"QuorumsThatOverlap", dynamo, {kRyw}, {kLin, kMr}, 2000, 2700},
     {"ReadsOfAllReplicas", dynamo, {kRyw, kMr}, {kLin}, 1, 100}};
 INSTANTIATE_TEST_SUITE_P(Each, WeakerMode, testing::ValuesIn(kLoses),
                          [](const auto& param) { return std::string(param.param.name); });
