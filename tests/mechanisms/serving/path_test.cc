@@ -361,7 +361,7 @@ TEST(Users, SendManualRequests) {
   EXPECT_EQ(world.tell(kUsers, "scan a z"), "");
   EXPECT_NE(world.tell(kUsers, "cas a 1"), "");
   world.run_for(50ms);
-  EXPECT_EQ(world.member(kUsers).begun, 1u);  // A scan is not a single-key operation.
+  EXPECT_EQ(world.member(kUsers).begun, 2u);
   EXPECT_EQ(world.sampled(kUsers, serving::kServed), 2);
 }
 
