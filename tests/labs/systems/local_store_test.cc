@@ -19,8 +19,9 @@ std::vector<std::string> store_kinds() {
   return names;
 }
 
+// A change feed puts a bar between siblings.
 Words words_of(const std::string& text) {
-  std::istringstream stream(text);
+  std::istringstream stream(strings::replace_all(text, core::kBetweenSiblings, " "));
   return {std::istream_iterator<std::string>(stream), {}};
 }
 
