@@ -234,8 +234,10 @@ bool needs_long_search(const Design& design) {
          });
 }
 
-std::string scope_of_consistency(const Design& design) {
-  std::string scope = " and clocks within " + wording::time(design.assumptions.clock_error) + ".";
+std::string scope_of_consistency(const Design& design, std::size_t runs) {
+  std::string scope = ".";
+  if (runs >= kRunsPerSkewedRun)
+    scope = " and clocks within " + wording::time(design.assumptions.clock_error) + ".";
   if (const std::vector<Period> ttls = cache_lifetimes(design.system);
       design.requirements.consistency == Consistency::eventual && !ttls.empty())
     scope += " A value in " + wording::group(ttls.back().group) + " may be stale for " +
@@ -270,14 +272,8 @@ Judgment judge_consistency(Examination& examination) {
         (search.is_doubtful ? "Read it from a linearizable store."
                             : "Review fewer endpoints at a time, or write a business rule.");
   else if (search.reads > 0)
-    return {.verdict = verdict_of(Status::met, "no anomaly", found + scope_of_consistency(design),
-                                  search.run)};
-  else if (design.requirements.consistency <= Consistency::read_your_writes &&
-           reads_only_by_fresh_scans(design.system))
-    return {.verdict = verdict_of(Status::met, "by guarantee",
-                                  "All reads are scans of a linearizable store. That is taken from "
-                                  "the store's guarantee, since no run checks a scan.",
-                                  search.run)};
+    return {.verdict = verdict_of(Status::met, "no anomaly",
+                                  found + scope_of_consistency(design, runs), search.run)};
   else if (!reads_written_store(design.system))
     return {.verdict = verdict_of(Status::met, "no anomaly",
                                   "Nothing reads a store that is written, so no read can be stale.",

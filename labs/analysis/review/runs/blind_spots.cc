@@ -519,19 +519,6 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
   return std::nullopt;
 }
 
-bool reads_only_by_fresh_scans(const world::System& system) {
-  const DataUses uses = handlers_uses(system);
-  const auto is_fresh_scan = [&](const DataUse& read) {
-    return read.function == Function::scan && !read.is_volatile() &&
-           guarantees(*read.store, core::Property::linearizable) &&
-           std::ranges::any_of(
-               uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
-  };
-  const auto scans = std::ranges::count_if(uses, is_fresh_scan);
-  return has_named_endpoints(system) && scans > 0 &&
-         scans == std::ranges::count_if(uses, &DataUse::reads);
-}
-
 bool reads_written_store(const world::System& system) {
   const DataUses uses = handlers_uses(system);
   for (const world::Group& users : system.groups)

@@ -21,8 +21,6 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
 std::optional<BlindSpot> abandoned_claim(const world::System& system);
 // A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
-// Whether all that is written is read only by scans, of stores that guarantee to be linearizable.
-bool reads_only_by_fresh_scans(const world::System& system);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 

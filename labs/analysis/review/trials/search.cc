@@ -56,7 +56,7 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   Experiment start =
       search.past != nullptr ? *search.past : Experiment(runner, search.system(seed), seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
-  const core::Duration skew = seed % 7 == 0 ? search.assumed.clock_error : 0s;
+  const core::Duration skew = seed % kRunsPerSkewedRun == 0 ? search.assumed.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = awaited_timers(start.system());

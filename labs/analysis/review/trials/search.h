@@ -7,6 +7,8 @@ namespace review {
 
 using check::Episodes;
 
+inline constexpr std::size_t kRunsPerSkewedRun = 7;
+
 struct Finding {
   bool is_broken = false;
   bool is_doubtful = false;         // A run was suspect, and no checker could decide it.

@@ -298,7 +298,7 @@ const KnownDesign kKnownDesigns[] = {
     {"oversells-five-hundred-seats", "rules", "reaches 501"},
     {"bank-with-large-balances", "", ""},
     {"feed-of-post-ids", "", ""},
-    {"comments-by-scan", "", ""},
+    {"comments-by-scan", "", "scans are not checked"},
     {"cache-holds-the-default-keys", "", "keys in use"},
     {"more-consumers-than-partitions", "load rules", "too few partitions"},
     {"lock-uses-up-the-deadline", "load latency", "a lock at `zk`"},
