@@ -59,7 +59,8 @@ class Experiment final : public check::TrialRun {
   Experiment(const Experiment& other);
 
   void start_users();
-  void start_rare_jobs();  // Of all timers that are started early.
+  // If any timer is started early, this starts all of them, as midnight would.
+  void start_rare_jobs();
   void set_pace(const Pace& pace);
   bool give(const std::string& command) override;
   void run_for(core::Duration time) override;  // Throws Cancelled.

@@ -314,6 +314,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-shard-of-two-hundred", "survive", "dies"},
     {"nightly-job-often-fails", "survive", "`cron`"},
     {"read-with-a-rate-limit", "latency", "`search`"},
+    {"two-jobs-meet-at-midnight", "load availability", "every-6h"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
