@@ -68,6 +68,8 @@ void parse_load(Phrase& phrase, Requirements& into) {
     if (is_peak) phrase.skip_words("of|up|to|at");
     const double number = phrase.number();
     if (const auto share = is_peak ? std::nullopt : parse_write_share(phrase, number)) {
+      if (std::abs(*share - into.write_share.value_or(*share)) > 1e-6)
+        phrase.refuse("it gives two different shares of writes");
       into.write_share = share;
       continue;
     }
@@ -155,14 +157,14 @@ void parse_consistency(Phrase& phrase, Requirements& into) {
   phrase.take("consistency|consistent|transactions");
 }
 
-bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival) {
+bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
+                           std::set<core::Duration>& times) {
   phrase.skip_words("with|and|recover|recovery");
   if (phrase.take("within|in|rto")) {
     phrase.skip_words(std::string(kAtMost) + "|of|=");
-    const core::Duration within = phrase.duration();
-    if (survival.within > core::Duration{}) survival.within = within;
+    times.insert(phrase.duration());
   } else if (phrase.take("without errors|no errors|without downtime|no downtime|zero downtime")) {
-    survival.within = {};
+    times.insert(core::Duration{});
   } else if (phrase.take("may lose writes|may lose data")) {
     survival.may_lose_writes = true;
   } else if (phrase.take("at the usual load|off peak|off-peak")) {
@@ -195,7 +197,9 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
   phrase.skip_words(std::string(kFailure) + "|at once");
-  while (take_term_of_survival(phrase, survival)) {}
+  std::set<core::Duration> times;
+  while (take_term_of_survival(phrase, survival, times)) {}
+  if (!times.empty()) survival.within = *times.begin();
 }
 
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }

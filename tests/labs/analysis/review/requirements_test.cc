@@ -100,6 +100,8 @@ TEST(Requirements, TheirPartsMayComeInAnyOrder) {
 
 TEST(Requirements, OfTwoTermsTheStricterCounts) {
   EXPECT_DOUBLE_EQ(read_one("load", "20/s, spikes of 10x, peaks of 2x").peak, 200);
+  EXPECT_EQ(read_one("survive", "one node, within 2 s, RTO 30 s").survival->within, 2s);
+  EXPECT_THROW(read_one("load", "900 reads/s, 50 % writes"), BadRequirement);
   EXPECT_EQ(read_one("survive", "one node, no downtime, RTO 30 s").survival->within, 0s);
 }
 
