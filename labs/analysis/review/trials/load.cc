@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -17,27 +17,12 @@ using namespace std::chrono_literals;
 // So many requests take about a second to simulate.
 constexpr double kAffordableRequests = 30'000;
 
-// To have that many beyond the percentile.
-double requests_for(const Design& design, double beyond) {
-  const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
-  return beyond / std::min(kMaxFailedShare, 1 - share);
-}
-
 Effort curve_effort(const Design& design) {
   return {.requests = requests_for(design, 20), .events = kBriefEffort.events};
 }
 
-bool is_good(const LoadPoint& point, const Design& design) {
-  const auto& latency = design.requirements.latency;
-  return point.holds && (!latency || point.tail_ms <= core::to_ms(latency->limit));
-}
-
 bool has_caches(const world::System& system) {
   return std::ranges::any_of(system.groups, world::is_cache) || !cache_lifetimes(system).empty();
-}
-
-core::Duration affordable_time(const Experiment& experiment) {
-  return from_seconds(kAffordableRequests / experiment.rate());
 }
 
 std::string group_over_its_limit(const world::System& system, const outcome::Outcome& outcome) {
@@ -88,85 +73,6 @@ bool is_stable(const LoadResult& load, const Effort& effort) {
 }
 
 // --- What the steady state may have missed.
-
-void keep_longer_lags(const LoadResult& stretch, LoadResult& all) {
-  for (const auto& [subscriber, lag] : stretch.lags)
-    all.lags[subscriber] = std::max(all.lags[subscriber], lag);
-}
-
-// Keeps the figures of the steady state, unless this stretch is worse.
-void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
-  stretch.point.rate = all.point.rate;
-  stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
-  stretch.usage = all.usage;
-  keep_longer_lags(stretch, all);
-  stretch.lags = all.lags;
-  all.actions.add(stretch.actions);
-  stretch.actions = all.actions;
-  stretch.periodic_failures = all.periodic_failures;
-  if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
-    all = std::move(stretch);
-}
-
-// They are made more frequent, under the full load. If that is what overloads the system, they keep their
-// rate, and the others become as rare.
-void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all) {
-  const double needed = requests_for(design, 3), rarest = warm.rarest_rate();
-  if (rarest * seconds(all.usage.length) >= needed) return;
-  const auto measure_at = [&](const Pace& pace, double requests) {
-    Experiment experiment = warm;
-    experiment.set_pace(pace);
-    const double length =
-        std::min(requests / experiment.rarest_rate(), seconds(design.assumptions.longest_run));
-    return measure_until_stable(experiment, design,
-                                {.requests = length * experiment.rate(),
-                                 .events = kBriefEffort.events,
-                                 .shortest = from_seconds(length)});
-  };
-  const double floor = needed / std::clamp(seconds(affordable_time(warm)) / 2, 2.0, 300.0);
-  LoadResult rare = measure_at({.floor = floor}, needed);
-  const bool is_own_doing =
-      !rare.point.holds || rare.busiest.utilization > all.busiest.utilization + 0.1;
-  if (floor > rarest && !is_good(rare.point, design) && is_own_doing) {
-    const double slow = std::max(rarest, 1 / 60.0);
-    rare = measure_at({.floor = slow, .ceiling = std::max(slow, 1.0)},
-                      std::clamp(600 * slow, 20.0, needed));
-    rare.depends_on_rate = false;
-  }
-  rare.occasion = all.occasion;
-  // The steady state has timed too few of them for its figure to count.
-  if (design.requirements.latency && rare.point.holds &&
-      (rare.tail.ms > all.tail.ms || !all.tail.is_certain))
-    all.set_tail(rare);
-  add_stretch(all, std::move(rare), design);
-}
-
-// More frequent requests would keep their own cache and connections warm, so these are also timed at their real rate.
-void add_cold_requests(const Experiment& warm, const Design& design, LoadResult& all) {
-  constexpr double kRare = 1, kRequests = 50;
-  const std::set<std::string> cached =
-      trace_calls(warm.system()).requests_with([](const CallGraph::Call& call) {
-        return call.is_cached;
-      });
-  for (const world::Group& users : warm.system().groups)
-    for (const auto& [endpoint, rate] : request_rates(users)) {
-      if (!is_users(users) || rate >= (cached.contains(endpoint) ? kRare : kRare / 5) ||
-          !is_timed(warm.system(), endpoint, *design.requirements.latency))
-        continue;
-      Design focused = design;
-      focused.requirements.latency->endpoint = strings::to_lower(endpoint);
-      Experiment experiment = warm;
-      experiment.set_pace({.ceiling = kRare});
-      const LoadResult cold = measure_window(
-          experiment, focused,
-          std::min(from_seconds(cached.contains(endpoint) ? kRequests / rate
-                                                          : std::min(10 / rate, 600.0)),
-                   design.assumptions.longest_run));
-      const bool is_telling =
-          cached.contains(endpoint) || (cold.tail.samples > 2 && cold.tail.median_ms > all.tail.ms);
-      if (is_telling && cold.tail.ms > all.tail.ms) all.set_tail(cold);
-    }
-}
 
 void add_periodic_failures(const LoadResult& during, core::Duration period, LoadResult& all) {
   const double extra =
@@ -298,6 +204,38 @@ std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
 
 }  // namespace
 
+double requests_for(const Design& design, double beyond) {
+  const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
+  return beyond / std::min(kMaxFailedShare, 1 - share);
+}
+
+bool is_good(const LoadPoint& point, const Design& design) {
+  const auto& latency = design.requirements.latency;
+  return point.holds && (!latency || point.tail_ms <= core::to_ms(latency->limit));
+}
+
+core::Duration affordable_time(const Experiment& experiment) {
+  return from_seconds(kAffordableRequests / experiment.rate());
+}
+
+void keep_longer_lags(const LoadResult& stretch, LoadResult& all) {
+  for (const auto& [subscriber, lag] : stretch.lags)
+    all.lags[subscriber] = std::max(all.lags[subscriber], lag);
+}
+
+void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
+  stretch.point.rate = all.point.rate;
+  stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
+  stretch.usage = all.usage;
+  keep_longer_lags(stretch, all);
+  stretch.lags = all.lags;
+  all.actions.add(stretch.actions);
+  stretch.actions = all.actions;
+  stretch.periodic_failures = all.periodic_failures;
+  if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
+    all = std::move(stretch);
+}
+
 void LoadResult::set_tail(const LoadResult& other) {
   tail = other.tail;
   point.median_ms = tail.median_ms;
@@ -320,6 +258,16 @@ core::Duration shortest_window_for(const Design& design, double rate) {
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {
   const StretchStart start(experiment);
   experiment.run_for(length);
+  return measure_since(experiment, design, start);
+}
+
+LoadResult measure_up_to(Experiment& experiment, const Design& design, core::Duration length,
+                         double events) {
+  const StretchStart start(experiment);
+  const core::Time end = start.at + std::min(length, design.assumptions.longest_run);
+  const auto last_event = experiment.world().event_count() + static_cast<std::uint64_t>(events);
+  do experiment.run_for(5s);
+  while (experiment.now() < end && experiment.world().event_count() < last_event);
   return measure_since(experiment, design, start);
 }
 
@@ -486,7 +434,6 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds && design.requirements.budget)
     correct_rare_traffic(experiment, all.outcome, all.usage);
   if (all.point.holds) add_rare_requests(experiment, design, all);
-  if (all.point.holds && design.requirements.latency) add_cold_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);

@@ -37,6 +37,17 @@ struct LoadResult {
   void set_tail(const LoadResult& other);
 };
 
+// Whether it holds the load, and is fast enough.
+bool is_good(const LoadPoint& point, const Design& design);
+// Keeps the figures of the steady state, unless this stretch is worse.
+void add_stretch(LoadResult& all, LoadResult stretch, const Design& design);
+void keep_longer_lags(const LoadResult& stretch, LoadResult& all);
+
+// How many requests it takes to have that many beyond the required percentile.
+double requests_for(const Design& design, double beyond);
+// How far about a second of computing gets at the experiment's pace.
+core::Duration affordable_time(const Experiment& experiment);
+
 // How long to go on while the figures are not stable.
 struct Effort {
   double requests = 0;        // In the first window.
@@ -65,6 +76,9 @@ struct StretchStart {
 LoadResult measure_since(Experiment& experiment, const Design& design, const StretchStart& start);
 // Runs for that long, and then waits for the answers.
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length);
+// Like measure_window(), but it ends early once it has taken that many events.
+LoadResult measure_up_to(Experiment& experiment, const Design& design, core::Duration length,
+                         double events);
 LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);
 // Starts the users, at the experiment's pace.
 void warm_up(Experiment& experiment, const Design& design);

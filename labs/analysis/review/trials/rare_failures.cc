@@ -24,20 +24,6 @@ std::string lasting_harm(const Design& design, const LoadResult& usual, const Lo
   return "";
 }
 
-// `share`: of the time that is like this stretch.
-bool hurts_too_often(const Design& design, const Experiment& experiment, const LoadResult& calm,
-                     const LoadResult& during, double share) {
-  Requirements diluted = design.requirements;
-  const double allowed = std::min(kMaxFailedShare, 1 - diluted.availability.value_or(0));
-  if (during.failures.requests.failed > 10 &&
-      share * during.failures.requests.failed_share() > allowed)
-    return true;
-  if (!diluted.latency || calm.tail.ms > core::to_ms(diluted.latency->limit)) return false;
-  diluted.latency->share = 1 - (1 - diluted.latency->share) / share;
-  return diluted.latency->share > 0 && share < 0.5 &&
-         slowest_tail(experiment, during.outcome, diluted).ms > core::to_ms(diluted.latency->limit);
-}
-
 // Whether a breaker or an ejection lasts longer than it does by default.
 bool has_long_penalty(const world::System& system) {
   return std::ranges::any_of(
@@ -78,28 +64,6 @@ std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) 
                              : "But a rare failure may do lasting harm. With a higher " +
                                    strings::join_list(raised) + ", ") +
              harm;
-  return "";
-}
-
-std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
-                                 core::Duration length) {
-  constexpr double kOften = 20;
-  for (const world::Group& users : load.system.groups)
-    for (const auto& [endpoint, rate] : request_rates(users)) {
-      if (!load.settled->sends_load(users) || rate * seconds(length) > kOften) continue;
-      Experiment experiment = *load.settled;
-      if (!experiment.give("send " + std::to_string(nodes_of(load.system, users.name).front()) +
-                           " call " + endpoint))
-        continue;
-      experiment.run_for(std::chrono::milliseconds(1));
-      const StretchStart start(experiment);
-      measure_window(experiment, design, std::chrono::milliseconds(250));
-      experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
-      const LoadResult during = measure_since(experiment, design, start);
-      if (hurts_too_often(design, experiment, load, during, rate * seconds(during.usage.length)))
-        return "But each " + wording::group(endpoint) +
-               " request holds up the others, and that is too often. Give it workers of its own.";
-    }
   return "";
 }
 

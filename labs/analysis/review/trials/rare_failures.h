@@ -10,9 +10,4 @@ std::vector<std::string> raise_small_chances(Experiment& experiment, double leas
 // What they can set off, and what to do. Empty if they stay harmless.
 std::string gap_in_rare_failures(const Design& design, const LoadResult& usual);
 
-// One request of a rare kind may hold a worker for long. Each kind that a run of that length would
-// hardly meet is sent once under the full load, and its harm to the others is weighted by its rate.
-std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
-                                 core::Duration length);
-
 }  // namespace review

@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"

@@ -315,6 +315,8 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-job-often-fails", "survive", "`cron`"},
     {"read-with-a-rate-limit", "latency", "`search`"},
     {"two-jobs-meet-at-midnight", "load availability", "every-6h"},
+    {"rare-report-times-out", "load", "`report` requests fail"},
+    {"rare-call-finds-connection-closed", "latency", "`pay` requests"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

@@ -1,0 +1,200 @@
+#include "labs/analysis/review/trials/rare_requests.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr double kEventsForRareRequests = 500'000;
+
+struct RareEndpoint {
+  std::string name;
+  double rate = 0;
+  core::NodeId user{};  // One who sends it.
+
+  std::string command() const { return "send " + std::to_string(user) + " call " + name; }
+};
+
+std::vector<RareEndpoint> endpoints_below(const Experiment& experiment, double limit) {
+  std::vector<RareEndpoint> rare;
+  for (const world::Group& users : experiment.system().groups)
+    for (const auto& [endpoint, rate] : request_rates(users))
+      if (experiment.sends_load(users) && rate < limit)
+        rare.push_back({endpoint, rate, nodes_of(experiment.system(), users.name).back()});
+  return rare;
+}
+
+// Leaves the other requests out of the stretch's failures and tail. Returns those of this endpoint.
+outcome::Requests narrow_to(const RareEndpoint& endpoint, const Experiment& experiment,
+                            const Design& design, LoadResult& load) {
+  outcome::Outcome narrow = load.outcome;
+  outcome::Requests own;
+  narrow.all = {};
+  narrow.user_groups.clear();
+  for (auto& [name, requests] : narrow.endpoints) {
+    if (name == endpoint.name) own = requests;
+    else requests = {};
+  }
+  load.failures = worst_failures(narrow);
+  load.tail = slowest_tail(experiment, narrow, design.requirements);
+  // The gets and puts of a store are timed together, so the rarer ones have no tail of their own.
+  const double share = endpoint.rate / design.requirements.load;
+  if (outcome::is_store_request(endpoint.name) && load.tail.name == kAllRequests && share < 0.5)
+    load.tail = {};
+  load.set_tail(load);
+  load.queue = {};
+  load.point.holds = true;
+  return own;
+}
+
+// The steady state has timed too few of them for its figure to count.
+void add_rare_stretch(LoadResult rare, const Design& design, LoadResult& all) {
+  rare.occasion = all.occasion;
+  if (design.requirements.latency && rare.point.holds && rare.tail.samples > 0 &&
+      (rare.tail.ms > all.tail.ms || !all.tail.is_certain))
+    all.set_tail(rare);
+  add_stretch(all, std::move(rare), design);
+}
+
+LoadResult measure_at_pace(Experiment experiment, const Design& design, const Pace& pace,
+                           double requests) {
+  experiment.set_pace(pace);
+  const double length =
+      std::min(requests / experiment.rarest_rate(), seconds(design.assumptions.longest_run));
+  return measure_until_stable(experiment, design,
+                              {.requests = length * experiment.rate(),
+                               .events = kBriefEffort.events,
+                               .shortest = from_seconds(length)});
+}
+
+// Each is sent in a branch of its own, at another moment of the full load, so that none meets another.
+void add_single_requests(Experiment trunk, const Design& design, const RareEndpoint& endpoint,
+                         LoadResult& all) {
+  constexpr std::size_t kFewest = 8, kMost = 200;
+  const core::Duration pause =
+      std::clamp<core::Duration>(from_seconds(100 / trunk.rate()), 10ms, 1s);
+  std::vector<LoadResult> branches;
+  outcome::Requests total;
+  for (std::uint64_t events = 0;
+       branches.size() < kFewest || (branches.size() < kMost && events < kBriefEffort.events);) {
+    const std::uint64_t first_event = trunk.world().event_count();
+    trunk.run_for(pause);
+    Experiment branch = trunk;
+    const StretchStart start(branch);
+    if (!branch.give(endpoint.command())) return;
+    branch.run_for(outcome::kTick);
+    const outcome::Requests own = narrow_to(
+        endpoint, branch, design, branches.emplace_back(measure_since(branch, design, start)));
+    total.served += own.answered();
+    total.failed += own.failed;
+    events += branch.world().event_count() - first_event;
+  }
+  std::ranges::stable_sort(branches, {}, [](const LoadResult& load) {
+    return std::pair(load.failures.requests.failed, load.tail.ms);
+  });
+  const bool fails = total.failed_share() >= kMaxFailedShare;
+  const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
+  LoadResult& telling = fails ? branches.back()
+                              : branches[static_cast<std::size_t>(
+                                    share * static_cast<double>(branches.size() - 1) + 0.5)];
+  total.reason = telling.failures.requests.reason;
+  telling.failures.requests = total;
+  telling.point.holds = !fails;
+  if (fails || telling.tail.ms > all.tail.ms) add_rare_stretch(std::move(telling), design, all);
+}
+
+// If their higher rate is what overloads the system, they are sent singly instead, and a run under a
+// light load shows how they queue behind each other.
+void add_under_full_load(const Experiment& warm, const Design& design, double needed,
+                         LoadResult& all) {
+  const double floor = needed / std::clamp(seconds(affordable_time(warm)) / 2, 2.0, 300.0);
+  LoadResult rare = measure_at_pace(warm, design, {.floor = floor}, needed);
+  const bool is_own_doing =
+      !rare.point.holds || rare.busiest.utilization > all.busiest.utilization + 0.1;
+  if (floor <= warm.rarest_rate() || (is_good(rare.point, design) && rare.tail.is_certain) ||
+      !is_own_doing)
+    return add_rare_stretch(std::move(rare), design, all);
+  const Pace light = pace_for_rare_requests(warm);
+  rare = measure_at_pace(warm, design, light, std::clamp(600 * light.floor, 20.0, needed));
+  rare.depends_on_rate = false;
+  add_rare_stretch(std::move(rare), design, all);
+  for (const RareEndpoint& endpoint : endpoints_below(warm, floor))
+    if (all.point.holds) add_single_requests(warm, design, endpoint, all);
+}
+
+// The others are colder here than under their full load, so only this endpoint is judged.
+void add_at_real_rate(Experiment experiment, const Design& design, const RareEndpoint& endpoint,
+                      double needed, LoadResult& all) {
+  experiment.set_pace({.floor = std::min(pace_for_rare_requests(experiment).floor, 1 / 300.0),
+                       .ceiling = std::max(1.0, endpoint.rate)});
+  const bool is_cached =
+      trace_calls(experiment.system())
+          .requests_with([](const CallGraph::Call& call) { return call.is_cached; })
+          .contains(endpoint.name);
+  LoadResult cold = measure_up_to(experiment, design, from_seconds(needed / endpoint.rate),
+                                  (is_cached ? 4 : 1) * kEventsForRareRequests);
+  const outcome::Requests own = narrow_to(endpoint, experiment, design, cold);
+  cold.point.holds =
+      !cold.failures.are_too_many() || (!cold.failures.is_certain && own.failed_share() < 0.1);
+  cold.depends_on_rate = false;
+  if (!cold.point.holds || (cold.tail.ms > all.tail.ms &&
+                            (cold.tail.median_ms > all.tail.ms || !is_good(cold.point, design))))
+    add_rare_stretch(std::move(cold), design, all);
+}
+
+// `share`: of the time that is like this stretch.
+bool hurts_too_often(const Design& design, const Experiment& experiment, const LoadResult& calm,
+                     const LoadResult& during, double share) {
+  Requirements diluted = design.requirements;
+  const double allowed = std::min(kMaxFailedShare, 1 - diluted.availability.value_or(0));
+  if (during.failures.requests.failed > 10 &&
+      share * during.failures.requests.failed_share() > allowed)
+    return true;
+  if (!diluted.latency || calm.tail.ms > core::to_ms(diluted.latency->limit)) return false;
+  diluted.latency->share = 1 - (1 - diluted.latency->share) / share;
+  return diluted.latency->share > 0 && share < 0.5 &&
+         slowest_tail(experiment, during.outcome, diluted).ms > core::to_ms(diluted.latency->limit);
+}
+
+}  // namespace
+
+void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all) {
+  constexpr double kKeepsWarm = 5;  // Requests per second.
+  const double needed = requests_for(design, 3), enough = needed / seconds(all.usage.length);
+  if (warm.rarest_rate() >= enough) return;
+  add_under_full_load(warm, design, needed, all);
+  for (const RareEndpoint& endpoint : endpoints_below(warm, std::min(enough, kKeepsWarm)))
+    if (all.point.holds) add_at_real_rate(warm, design, endpoint, needed, all);
+}
+
+Pace pace_for_rare_requests(const Experiment& experiment) {
+  const double gap = std::max(60.0, 5 * seconds(longest_work(experiment.system())));
+  const double rate = std::max(experiment.rarest_rate(), 1 / gap);
+  return {.floor = rate, .ceiling = std::max(rate, 1.0)};
+}
+
+std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
+                                 core::Duration length) {
+  constexpr double kOften = 20;
+  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
+    Experiment experiment = *load.settled;
+    if (!experiment.give(endpoint.command())) continue;
+    experiment.run_for(1ms);
+    const StretchStart start(experiment);
+    measure_window(experiment, design, 250ms);
+    experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
+    const LoadResult during = measure_since(experiment, design, start);
+    if (hurts_too_often(design, experiment, load, during,
+                        endpoint.rate * seconds(during.usage.length)))
+      return "But each " + wording::group(endpoint.name) +
+             " request holds up the others, and that is too often. Give it workers of its own.";
+  }
+  return "";
+}
+
+}  // namespace review
