@@ -211,6 +211,19 @@ check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
   return projected;
 }
 
+// The soak may have had too few messages of a rare request to see two of them meet.
+void add_lags_of_rare_requests(Experiment experiment, const Design& design, core::Duration horizon,
+                               Soak& soak) {
+  constexpr double kMessages = 300;
+  if (experiment.rarest_rate() * seconds(soak.load.usage.length) >= kMessages) return;
+  experiment.set_pace(pace_for_rare_requests(experiment));
+  const LoadResult light =
+      measure_up_to(experiment, design, from_seconds(kMessages / experiment.rarest_rate()),
+                    2 * kBriefEffort.events);
+  for (const auto& [subscriber, lag] : project_lags(experiment, light, horizon))
+    soak.rare_lags[subscriber] = std::max(soak.rare_lags[subscriber], lag);
+}
+
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -219,8 +232,12 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak.doubt);
-  if (!design.requirements.rules.empty())
-    soak.rare_lags = project_lags(experiment, soak.load, from_seconds(is_peak ? 3600 : kWeek));
+  if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
+                         &world::Rule::type) > 0) {
+    const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
+    soak.rare_lags = project_lags(experiment, soak.load, horizon);
+    add_lags_of_rare_requests(experiment, design, horizon, soak);
+  }
   const std::vector<Period> timers = awaited_timers(system);
   const core::Duration period = timers.empty() ? 0s : timers.back().length;
   // With a longer timer, no verdict is "met" anyway.

@@ -317,6 +317,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-jobs-meet-at-midnight", "load availability", "every-6h"},
     {"rare-report-times-out", "load", "`report` requests fail"},
     {"rare-call-finds-connection-closed", "latency", "`pay` requests"},
+    {"rare-uploads-meet", "", "may reach"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
