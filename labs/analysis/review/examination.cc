@@ -58,8 +58,10 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
   const Baseline& start = baseline();
   const auto run_trial = [&](const Fault& fault) {
     Trial trial{.fault = fault, .impact = try_fault(start, fault, is_thorough_)};
-    if (design_.requirements.survival && type != FaultType::slow && type != FaultType::cut_off)
-      try_other_moments(start, fault, trial.impact);
+    if (type != FaultType::slow && type != FaultType::cut_off) {
+      try_real_rate(start, fault, trial.impact);
+      if (design_.requirements.survival) try_other_moments(start, fault, trial.impact);
+    }
     if ((is_thorough_ || design_.requirements.survival) && start.write_rate > 0 &&
         endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner_, design_, start, fault, trial.impact);

@@ -19,10 +19,6 @@ using Latency = Requirements::Latency;
 
 constexpr int kSections = 10;
 
-std::string class_name(const std::string& endpoint) {
-  return is_store_request(endpoint) ? endpoint : wording::group(endpoint) + " requests";
-}
-
 // Such as the counter of a rate limit. To its user, that request is still a read.
 bool writes_only_scratch_data(const world::System& system, const std::string& endpoint) {
   const CallGraph graph = trace_calls(system, /*with_timers=*/true);
@@ -159,6 +155,10 @@ Direction relay_direction(const std::vector<double>& lengths, std::uint64_t publ
 }
 
 }  // namespace
+
+std::string class_name(const std::string& endpoint) {
+  return is_store_request(endpoint) ? endpoint : wording::group(endpoint) + " requests";
+}
 
 RequestClasses request_classes(const outcome::Outcome& outcome) {
   RequestClasses classes{{kAllRequests, outcome.all}};

@@ -14,6 +14,7 @@ inline constexpr double kMaxFailedShare = 0.01;
 // By their name in a sentence: "requests" for all, "`checkout` requests", "writes".
 using RequestClasses = std::map<std::string, outcome::Requests>;
 inline constexpr char kAllRequests[] = "requests";
+std::string class_name(const std::string& endpoint);
 RequestClasses request_classes(const outcome::Outcome& outcome);
 
 // The class with the largest share of failures.

@@ -39,6 +39,7 @@ struct Stratum {
   std::string title;
   std::vector<Hazard> hazards{};  // Each draw takes one, by its rate.
   std::vector<Incident> sample{};
+  std::map<std::string, double> learning_seconds{};  // As in Impact. Each draw adds them.
   bool is_settled = false;  // Some incident of it lasts until the repair, so chance hardly matters.
   bool may_fail_later = false;  // Than its trials have lasted, but before the repair.
 
@@ -84,6 +85,7 @@ std::vector<Stratum> single_strata(const Design& design,
     Stratum& stratum = strata.back();
     stratum.sample.push_back({.fault = fault, .impact = impact});
     stratum.sample.back().add(impact, seconds(assumed.repair_time));
+    stratum.learning_seconds.insert(impact.learning_seconds.begin(), impact.learning_seconds.end());
     if (!impact.recovery) stratum.is_settled = true;
     // A log drops old messages, but a queue that is full refuses new ones.
     stratum.may_fail_later |=
@@ -191,6 +193,8 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   // On average, half of the first fault's repair is left when a second one strikes.
   const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
   incident.add(incident.impact, repair);
+  for (const auto& [name, time] : stratum.learning_seconds)
+    incident.downtimes[name] += std::min(time, repair);
   // What goes on failing after the repair needs another.
   experiment.give(fault.repair);
   incident.add(wait_out(experiment, baseline, experiment.now(), {}), repair);

@@ -26,6 +26,42 @@ std::optional<Impact> long_outage_at(const Experiment& moment, const Baseline& b
   return impact.exceeds(within) ? std::optional(impact) : std::nullopt;
 }
 
+// Requests keep this pace for as long as the outage may last. After that they are frequent enough to
+// show whether every caller has learned of the fault.
+std::optional<Impact> late_failures_at(Experiment experiment, const Baseline& baseline,
+                                       const Fault& fault, Pace pace) {
+  constexpr double kProbeRate = 4;
+  const core::Duration within = time_to_resume(baseline.design);
+  experiment.set_pace(pace);
+  const core::Time began = experiment.now();
+  inject(experiment, fault);
+  experiment.run_for(std::max<core::Duration>(began + within - experiment.now(), 0s));
+  pace.floor = std::min(kProbeRate, baseline.warm->pace().floor);
+  experiment.set_pace(pace);
+  const double callers = static_cast<double>(
+      std::ranges::max(experiment.system().groups, {}, &world::Group::count).count);
+  const LoadResult later = measure_window(
+      experiment, baseline.design, from_seconds(std::min((20 + 3 * callers) / pace.floor, 120.0)));
+  if (!is_worse(later.outcome, baseline.calm.outcome)) return std::nullopt;
+  const core::Time last = *later.outcome.all.last_failure;
+  return Impact{.outcome = later.outcome,
+                .recovery = last - began,
+                .run = experiment.evidence(fault.title, last)};
+}
+
+// At their real rate, the same number of failures is a longer outage.
+std::map<std::string, double> time_to_fail_as_often(const Baseline& baseline,
+                                                    const outcome::Outcome& late) {
+  std::map<std::string, double> rates, times;
+  for (const world::Group& users : baseline.warm->system().groups)
+    if (baseline.warm->sends_load(users))
+      for (const auto& [endpoint, rate] : request_rates(users)) rates[endpoint] += rate;
+  for (const auto& [endpoint, requests] : late.endpoints)
+    if (rates.contains(endpoint))
+      times[class_name(endpoint)] = static_cast<double>(requests.failed) / rates[endpoint];
+  return times;
+}
+
 }  // namespace
 
 // A fault that strikes earlier is not over any later. So its outage is longer by at most the time between
@@ -53,6 +89,27 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
   worse->lost_messages = impact.lost_messages;
   worse->detection = impact.detection;
   impact = *worse;
+}
+
+void try_real_rate(const Baseline& baseline, const Fault& fault, Impact& impact) {
+  constexpr int kMoments = 6;
+  constexpr double kLightRate = 100;
+  if (baseline.is_real_mix || impact.recovery == 0s ||
+      impact.exceeds(time_to_resume(baseline.design)))
+    return;
+  // If a third of the requests are enough to teach the callers, luck does not matter.
+  if (!late_failures_at(*baseline.warm, baseline, fault,
+                        {.factor = 1 / 3.0, .ceiling = kLightRate}))
+    return;
+  Experiment moment = *baseline.warm;
+  for (int i = 0; i < kMoments; ++i, moment.run_for(170ms))
+    if (const std::optional<Impact> late =
+            late_failures_at(moment, baseline, fault, {.ceiling = 10 * kLightRate})) {
+      impact.recovery = late->recovery;
+      impact.run = late->run;
+      impact.learning_seconds = time_to_fail_as_often(baseline, late->outcome);
+      return;
+    }
 }
 
 }  // namespace review

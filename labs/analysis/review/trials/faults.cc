@@ -21,20 +21,6 @@ std::optional<core::Duration> detection_time(const Experiment& experiment, const
   return noticed ? std::optional(*noticed - began) : std::nullopt;
 }
 
-// More failures than the calm system has, beyond what chance explains.
-bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
-  if (outcome.all.failed == 0) return false;
-  RequestClasses usual = request_classes(calm);
-  for (const auto& [name, requests] : request_classes(outcome)) {
-    const double share = std::max(usual[name].failed_share(), calm.all.failed_share());
-    const double expected = share * static_cast<double>(requests.ended());
-    if (static_cast<double>(requests.failed) >
-        expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0))
-      return true;
-  }
-  return false;
-}
-
 std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
                                               const Baseline& baseline) {
   RequestClasses usual = request_classes(baseline.calm.outcome);
@@ -228,12 +214,6 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   }
 }
 
-// "Without errors" says nothing about subscribers, so they have the usual time.
-core::Duration time_to_resume(const Design& design) {
-  const Requirements::Survival usual{}, required = design.requirements.survival.value_or(usual);
-  return required.within > 0s ? required.within : usual.within;
-}
-
 // A few messages that were under way may come again much later. So a subscriber is late only if a fifth of the
 // new ones still wait, or ever more of them do.
 void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
@@ -402,6 +382,24 @@ void check_last_messages(Experiment experiment, core::Time began, Impact& impact
 
 }  // namespace
 
+bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
+  if (outcome.all.failed == 0) return false;
+  RequestClasses usual = request_classes(calm);
+  for (const auto& [name, requests] : request_classes(outcome)) {
+    const double share = std::max(usual[name].failed_share(), calm.all.failed_share());
+    const double expected = share * static_cast<double>(requests.ended());
+    if (static_cast<double>(requests.failed) >
+        expected + 4 * std::sqrt(expected) + (expected > 0 ? 1 : 0))
+      return true;
+  }
+  return false;
+}
+
+core::Duration time_to_resume(const Design& design) {
+  const Requirements::Survival usual{}, required = design.requirements.survival.value_or(usual);
+  return required.within > 0s ? required.within : usual.within;
+}
+
 std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
   const core::Duration patience = 70s + 3 * longest_work(experiment.system());
   const core::Time began = experiment.now();
@@ -428,7 +426,7 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
   core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
     warm.emplace(runner, design, rate);
-    const bool is_real_mix = floor <= warm->rarest_rate();
+    is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});
     users_began = warm->now();
     warm_up(*warm, design);

@@ -19,6 +19,7 @@ struct Baseline {
   LoadResult calm;
   std::vector<Period> jobs;  // As in LoadResult.
   check::Lags lags;          // Likewise.
+  bool is_real_mix = true;   // No request was made more frequent.
   double write_rate = 0;     // Per second, before any request was made more frequent.
   // A high peak is costly to keep up through a whole failover. So the fault strikes under a part of it,
   // and the survivors then get this many times as much.
@@ -37,6 +38,8 @@ struct Downtime {
 struct Impact {
   outcome::Outcome outcome{};                   // If there is no recovery, of the end of the run.
   std::map<std::string, Downtime> downtimes{};  // As in RequestClasses.
+  // Likewise: the further downtime of rare requests, until each of their callers has met the fault.
+  std::map<std::string, double> learning_seconds{};
   std::optional<core::Duration> detection{};
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
   core::Duration stall{};  // but the first of them have waited this much longer than usual.
@@ -61,6 +64,11 @@ struct Impact {
     return recovery ? std::optional(*recovery + stall) : std::nullopt;
   }
 };
+
+// More failures than the calm system has, beyond what chance explains.
+bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);
+// "Without errors" says nothing about subscribers, so they have the usual time.
+core::Duration time_to_resume(const Design& design);
 
 void inject(Experiment& experiment, const Fault& fault);  // A restart takes a second.
 // Goes on from a fault at `began` until the users have recovered, or it is clear that they will not.

@@ -318,6 +318,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-report-times-out", "load", "`report` requests fail"},
     {"rare-call-finds-connection-closed", "latency", "`pay` requests"},
     {"rare-uploads-meet", "", "may reach"},
+    {"quiet-callers-learn-late", "survive", "requests fail for"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
