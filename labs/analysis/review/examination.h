@@ -41,6 +41,7 @@ class Examination {
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
+  const std::map<FaultType, std::vector<Trial>>& known_peak_trials() const { return peak_trials_; }
   const std::optional<AvailabilityResult>& known_availability() const { return availability_; }
 
  private:

@@ -27,7 +27,7 @@ std::string lasting_errors(const Impact& impact) {
              : "no " + strings::join_list(down, "or");
 }
 
-std::pair<Harm, std::string> notice_of(const Baseline& baseline, const Trial& trial) {
+std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& trial) {
   const Impact& impact = trial.impact;
   if (!impact.recovery) return {Harm::severe, lasting_errors(impact)};
   if (trial.loss && trial.loss->lost > 0)
@@ -37,7 +37,7 @@ std::pair<Harm, std::string> notice_of(const Baseline& baseline, const Trial& tr
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
   const double p99 = latency_ms(impact.outcome.all, 0.99);
-  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(baseline.calm.outcome.all, 0.99) + 20)
+  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(calm.outcome.all, 0.99) + 20)
     return {Harm::some, "p99 " + wording::milliseconds(p99)};
   const auto is_behind = [](const outcome::Subscription& messages) {
     return 2 * messages.processed < messages.published;
@@ -68,8 +68,8 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   return text;
 }
 
-FaultResult result_of(const Baseline& baseline, const Trial& trial) {
-  const auto [harm, notice] = notice_of(baseline, trial);
+FaultResult result_of(const LoadResult& calm, const Trial& trial) {
+  const auto [harm, notice] = notice_of(calm, trial);
   FaultResult result{.type = trial.fault.type,
                      .target = trial.fault.target,
                      .harm = harm,
@@ -85,22 +85,35 @@ FaultResult result_of(const Baseline& baseline, const Trial& trial) {
   return result;
 }
 
+// The table has one cell for each target and type of fault.
+void keep_worse(FaultResult result, std::vector<FaultResult>& table) {
+  const auto badness = [](const FaultResult& cell) {
+    return std::tuple(cell.harm, cell.recovery.value_or(core::Duration::max()), cell.detection);
+  };
+  const auto same = std::ranges::find_if(table, [&](const FaultResult& other) {
+    return other.type == result.type && other.target == result.target;
+  });
+  if (same == table.end()) table.push_back(std::move(result));
+  else if (badness(result) > badness(*same)) *same = std::move(result);
+}
+
 }  // namespace
 
 std::vector<FaultResult> fault_table(Examination& examination) {
-  const auto badness = [](const FaultResult& result) {
-    return std::tuple(result.harm, result.recovery.value_or(core::Duration::max()),
-                      result.detection);
-  };
   std::vector<FaultResult> table;
   for (const auto& [type, trials] : examination.known_trials())
+    for (const Trial& trial : trials)
+      keep_worse(result_of(examination.baseline().calm, trial), table);
+  for (const auto& [type, trials] : examination.known_peak_trials())
     for (const Trial& trial : trials) {
-      FaultResult result = result_of(examination.baseline(), trial);
-      const auto same = std::ranges::find_if(table, [&](const FaultResult& other) {
-        return other.type == result.type && other.target == result.target;
-      });
-      if (same == table.end()) table.push_back(std::move(result));
-      else if (badness(result) > badness(*same)) *same = std::move(result);
+      FaultResult result = result_of(examination.peak(), trial);
+      result.notice = "peak: " + result.notice;
+      const auto is_as_bad = [&](const FaultResult& usual) {
+        return usual.type == result.type && usual.target == result.target &&
+               usual.harm == Harm::severe;
+      };
+      if (result.harm != Harm::none && std::ranges::none_of(table, is_as_bad))
+        keep_worse(std::move(result), table);
     }
   return table;
 }

@@ -438,6 +438,16 @@ TEST(OverlappingFaults, CountAgainstTwoNodesAndAgainstAvailability) {
                    {{"zone_failures", "0"}, {"region_failures", "0"}, {"node_failures", "0"}})));
 }
 
+TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
+  const Report report = quick_review(small_design(
+      "",
+      "{ name = 'api', kind = 'service', count = 2, settings.workers = 1, on.view = 'work 10ms' }",
+      {{"load", "20/s, peaks of 140/s"}, {"survive", "one node"}}));
+  ASSERT_EQ(report.verdicts.at(1).status, Status::missed) << summary_of(report);
+  EXPECT_EQ(report.faults.at(0).harm, FaultResult::Harm::severe);
+  EXPECT_TRUE(report.faults[0].notice.starts_with("peak: ")) << report.faults[0].notice;
+}
+
 TEST(ReviewedFix, SaysThatItBreaksTheBudget) {
   const Report report = quick_review(
       design_of(kOneServer, {{"load", "50/s"}, {"survive", "one node"}, {"budget", "$300"}}), true);
