@@ -63,6 +63,9 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But that may not last, since it does not hold the load. Fix that first.";
   if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
     return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
+  if (topic == Topic::load && !load.failures.is_certain && load.failures.requests.failed > 4)
+    return "But " + load.failures.clause() +
+           ", which is too close to 1 % to tell. Open the run to see why.";
   if (!diagnose_data(design).empty())
     return "But that was with disks of any size. Make the data fit first.";
   if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())

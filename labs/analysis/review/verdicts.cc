@@ -92,10 +92,10 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   if (tail_ms <= limit_ms && load.tail.is_certain && !waits_grow(load))
     return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
   if (tail_ms <= limit_ms && !waits_grow(load))
-    return {.verdict = verdict_of(
-                Status::not_measured, figure,
-                sentence + " That is too close to the limit to tell. Give it more headroom.",
-                load.point.run),
+    return {.verdict = verdict_of(Status::not_measured, figure,
+                                  sentence + " But so many are over the limit that a longer run "
+                                             "may miss it. Give it more headroom.",
+                                  load.point.run),
             .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
             .shortfall = tail_ms};
   Judgment missed = missed_for(
