@@ -3,6 +3,7 @@
 #include "labs/analysis/check/durability.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/runs/workload.h"
 
 namespace review {
@@ -107,14 +108,16 @@ Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
 // Returns when the users stopped.
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
+  const core::Duration patience =
+      is_cut ? std::max(longest_patience(experiment.system()),
+                        reaction_time(experiment, servers_of(experiment.system())) * 3 / 2)
+             : 0s;
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::more_writes);
   // They may have an ocean to cross.
   experiment.run_for(spans_regions(experiment.system()) ? 600ms : 100ms);
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
-  if (const core::Duration patience = longest_patience(experiment.system());
-      is_cut && patience > 1s)
-    run_lightly_for(experiment, patience);
+  if (patience > 1s) run_lightly_for(experiment, patience);
   experiment.run_for(is_cut ? 1500ms : 200ms);
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::no_more_writes);
   const core::Time stopped = experiment.now();

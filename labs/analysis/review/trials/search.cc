@@ -5,6 +5,7 @@
 #include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
@@ -34,15 +35,28 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
 
 constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
 
-// The faults that are in force early in the first one last that much longer. The users sit out that
-// time, which keeps the history short.
-void add_lull(Episodes& episodes, core::Duration length) {
-  const core::Duration at = (3 * episodes.front().begins + episodes.front().ends) / 4;
+// The faults that are in force at that moment last that much longer. The users sit out that time, which
+// keeps the history short.
+void add_lull(Episodes& episodes, core::Duration at, core::Duration length) {
   for (check::Episode& episode : episodes)
     for (core::Duration* const time : {&episode.begins, &episode.ends})
       if (*time > at) *time += length;
   episodes.insert(episodes.begin() + 1,
                   {at, at + length, {"load off", kResumeUsers, wording::time(length) + " passed"}});
+}
+
+core::Duration early_in(const check::Episode& episode) {
+  return (3 * episode.begins + episode.ends) / 4;
+}
+
+// The longest fault lasts until the system has acted on it. The users pause again after its repair, until
+// the node is trusted again.
+void await_reactions(Episodes& episodes, core::Duration reaction, core::Duration length) {
+  const check::Episode longest = std::ranges::max(
+      episodes, {}, [](const check::Episode& episode) { return episode.ends - episode.begins; });
+  if (const core::Duration repaired = longest.ends + length / 25; repaired < length)
+    add_lull(episodes, repaired, reaction);
+  add_lull(episodes, early_in(longest), reaction * 3 / 2);
 }
 
 // Neighbors are off in opposite directions.
@@ -73,9 +87,11 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     return found;
   };
   Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
-  if (const core::Duration patience = longest_patience(start.system());
-      patience > search_length(start.system()) / 5 && !episodes.empty() && seed % 3 != 0)
-    add_lull(episodes, patience * 3 / 2);
+  if (search.reaction > 0s && !episodes.empty())
+    await_reactions(episodes, search.reaction, search_length(start.system()));
+  else if (const core::Duration patience = longest_patience(start.system());
+           patience > search_length(start.system()) / 5 && !episodes.empty() && seed % 3 != 0)
+    add_lull(episodes, early_in(episodes.front()), patience * 3 / 2);
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
   Finding result = judge(episodes);
@@ -91,6 +107,27 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   result.sentence +=
       story.empty() ? " It took no fault." : " Before that, " + strings::join_list(story) + ".";
   return result;
+}
+
+Finding try_seeds(Runner& runner, const Search& search, Finding total) {
+  // Batches grow, since most anomalies show early.
+  for (std::uint64_t first = 1; first <= search.runs; first = 2 * first + 1) {
+    std::vector<std::uint64_t> seeds(std::min(first + 1, search.runs - first + 1));
+    std::iota(seeds.begin(), seeds.end(), first);
+    const std::vector<Finding> results = runner.map(
+        seeds, [&](std::uint64_t seed) { return try_seed(runner, search, seed, false); });
+    for (const std::uint64_t seed : seeds) {
+      const Finding& result = results[seed - first];
+      if (result.is_broken) return search.shrinks ? try_seed(runner, search, seed, true) : result;
+      total.is_doubtful |= result.is_doubtful;
+      total.runs += result.runs;
+      total.reads += result.reads;
+      total.run = result.run;
+      total.actions.add(result.actions);
+      if (!result.sentence.empty()) total.sentence = result.sentence;
+    }
+  }
+  return total;
 }
 
 }  // namespace
@@ -121,25 +158,16 @@ void play(Experiment& experiment, const Episodes& episodes) {
 }
 
 Finding run_search(Runner& runner, const Search& search) {
-  Finding total;
-  // Batches grow, since most anomalies show early.
-  for (std::uint64_t first = 1; first <= search.runs; first = 2 * first + 1) {
-    std::vector<std::uint64_t> seeds(std::min(first + 1, search.runs - first + 1));
-    std::iota(seeds.begin(), seeds.end(), first);
-    const std::vector<Finding> results = runner.map(
-        seeds, [&](std::uint64_t seed) { return try_seed(runner, search, seed, false); });
-    for (const std::uint64_t seed : seeds) {
-      const Finding& result = results[seed - first];
-      if (result.is_broken) return search.shrinks ? try_seed(runner, search, seed, true) : result;
-      total.is_doubtful |= result.is_doubtful;
-      total.runs += result.runs;
-      total.reads += result.reads;
-      total.run = result.run;
-      total.actions.add(result.actions);
-      if (!result.sentence.empty()) total.sentence = result.sentence;
-    }
-  }
-  return total;
+  const Finding brief = try_seeds(runner, search, {});
+  if (brief.is_broken) return brief;
+  const Experiment ready(runner, search.system(1));
+  Search patient = search;
+  patient.reaction = reaction_time(ready, servers_of(ready.system()));
+  patient.has_long_outages = false;
+  if (patient.reaction <= search_length(ready.system()) / 5) return brief;
+  Finding all = try_seeds(runner, patient, brief);
+  all.runs = brief.runs;  // Callers compare it with the number that they have asked for.
+  return all;
 }
 
 }  // namespace review

@@ -28,8 +28,10 @@ struct Search {
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
   Assumptions assumed{};
+  // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.
+  core::Duration reaction{};
   const Experiment* past =
-      nullptr;  // If given, all runs go on from this one, and `system` is not used.
+      nullptr;  // If given, all runs go on from this one, instead of a new `system`.
 };
 
 // Its users wait for each answer, and send each kind of request equally often.

@@ -157,7 +157,7 @@ const KnownDesign kKnownDesigns[] = {
     {"download-through-pointer", "budget", "for traffic"},
     {"growing-thread-egress", "budget", "for traffic"},
     {"backup-of-new-data", "load budget", "for storage"},
-    {"idempotent-but-unchecked", "", "without any check"},
+    {"idempotent-but-unchecked", "rules", "reaches -1"},
     {"sweep", "", ""},
     {"slots", "", ""},
     {"async-replica-falls-behind", "load", "Replication lag"},
@@ -319,6 +319,9 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-call-finds-connection-closed", "latency", "`pay` requests"},
     {"rare-uploads-meet", "", "may reach"},
     {"quiet-callers-learn-late", "survive", "requests fail for"},
+    {"patient-monitor", "consistency", "read an old"},
+    {"cache-returns-with-old-values", "consistency", "read an old"},
+    {"slow-split-brain", "survive", "are lost"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
