@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMaxKeysRead = 100;
+constexpr std::size_t kKeysRead = 100;
 
 bool can_be_lost(const Access& access) { return access.is_ok() && !access.is_read(); }
 
@@ -24,12 +24,12 @@ struct WrittenKey {
 using WrittenKeys = std::map<std::string, WrittenKey>;  // By place.
 
 // Of each store, since a busy one must not crowd out the one that the fault has hit.
-WrittenKeys last_written_keys(const Accesses& accesses, core::Time until) {
+WrittenKeys last_written_keys(const Accesses& accesses, core::Time until, std::size_t most) {
   WrittenKeys keys;
   std::map<std::string, std::size_t> counts;
   for (auto access = accesses.rbegin(); access != accesses.rend(); ++access) {
     if (!can_be_lost(*access) || access->began > until) continue;
-    if (counts[access->store] < kMaxKeysRead)
+    if (counts[access->store] < most)
       counts[access->store] += keys.try_emplace(access->place(), WrittenKey{*access}).second;
     if (const auto key = keys.find(access->place()); key != keys.end()) ++key->second.writes;
   }
@@ -105,6 +105,16 @@ Fault same_fault_in(const Experiment& experiment, const Fault& fault) {
   return fault;
 }
 
+// Into how many parts, at most, the keys of a victim's group are divided.
+std::size_t parts_around(const world::System& system, const Nodes& victims) {
+  double most = 1;
+  for (const core::NodeId node : victims)
+    if (const world::Group& group = group_of(system, node); holds_data(group) || is_topic(group))
+      most = std::max(most, static_cast<double>(group.count) /
+                                (group.kind->leading_role.empty() ? 1 : group.copies()));
+  return static_cast<std::size_t>(most);
+}
+
 // Returns when the users stopped.
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
@@ -150,12 +160,16 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
   experiment.start_users();
   experiment.run_for(baseline.quiet / 2);
   const Fault strike = same_fault_in(experiment, fault);
+  // Each kind of write must reach the victim's part of the keys in its last moments.
+  const std::size_t parts = parts_around(system, strike.victims);
+  const double floor = 30 * static_cast<double>(parts);
+  experiment.set_pace({.floor = floor, .ceiling = std::max(floor, kMaxRate)});
   const core::Time struck = strike_during_writes(experiment, strike, baseline.write_rate < 100);
   if (!impact.recovery || fault.type == FaultType::restart) experiment.give(strike.repair);
   experiment.run_for(2s + impact.recovery.value_or(3s));
 
   ledger.empty_caches();
-  WrittenKeys keys = last_written_keys(ledger.accesses(), struck);
+  WrittenKeys keys = last_written_keys(ledger.accesses(), struck, std::max(kKeysRead, 10 * parts));
   for (int round = 0; round < 5 && read_keys(experiment, ledger, keys); ++round) {}
   WriteLoss loss;
   core::Time shown = experiment.now();

@@ -322,6 +322,8 @@ const KnownDesign kKnownDesigns[] = {
     {"patient-monitor", "consistency", "read an old"},
     {"cache-returns-with-old-values", "consistency", "read an old"},
     {"slow-split-brain", "survive", "are lost"},
+    {"few-writes-for-each-shard", "survive", " lost."},
+    {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
