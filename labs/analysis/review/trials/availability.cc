@@ -39,7 +39,7 @@ struct Stratum {
   std::string title;
   std::vector<Hazard> hazards{};  // Each draw takes one, by its rate.
   std::vector<Incident> sample{};
-  std::map<std::string, double> learning_seconds{};  // As in Impact. Each draw adds them.
+  std::map<std::string, double> late_seconds{};  // As in Impact. Each draw adds them.
   bool is_settled = false;  // Some incident of it lasts until the repair, so chance hardly matters.
   bool may_fail_later = false;  // Than its trials have lasted, but before the repair.
 
@@ -85,7 +85,7 @@ std::vector<Stratum> single_strata(const Design& design,
     Stratum& stratum = strata.back();
     stratum.sample.push_back({.fault = fault, .impact = impact});
     stratum.sample.back().add(impact, seconds(assumed.repair_time));
-    stratum.learning_seconds.insert(impact.learning_seconds.begin(), impact.learning_seconds.end());
+    stratum.late_seconds.insert(impact.late_seconds.begin(), impact.late_seconds.end());
     if (!impact.recovery) stratum.is_settled = true;
     // A log drops old messages, but a queue that is full refuses new ones.
     stratum.may_fail_later |=
@@ -193,13 +193,24 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   // On average, half of the first fault's repair is left when a second one strikes.
   const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
   incident.add(incident.impact, repair);
-  for (const auto& [name, time] : stratum.learning_seconds)
+  for (const auto& [name, time] : stratum.late_seconds)
     incident.downtimes[name] += std::min(time, repair);
+  if (number == 0) experiment.set_pace(baseline.warm->pace());
   // What goes on failing after the repair needs another.
   experiment.give(fault.repair);
   incident.add(wait_out(experiment, baseline, experiment.now(), {}), repair);
   incident.impact.run = experiment.evidence(fault.title, began + incident.impact.onset + 1500ms);
   return incident;
+}
+
+// Retries that have piled up, or a cache that has gone cold, may keep the system down after the repair.
+Impact aftermath_of(const Baseline& baseline, const Fault& fault) {
+  Experiment experiment = *baseline.warm;
+  experiment.give(fault.command);
+  experiment.run_for(
+      std::clamp<core::Duration>(2 * longest_deadline(experiment.system()), 3s, baseline.patience));
+  experiment.give(fault.repair);
+  return wait_out(experiment, baseline, experiment.now(), {});
 }
 
 // Enough requests to see three failures at the allowed rate, as far as that is affordable.
@@ -236,6 +247,7 @@ class AvailabilitySurvey {
     for (Stratum& stratum : strata_)
       if (!stratum.has_pairs() && !stratum.is_settled) first.push_back(&stratum);
     draw_two_of(first);
+    if (required && lowest().high >= required) add_aftermaths();
     // Pairs matter where single faults cost little.
     const double worth_drawing =
         std::min(negligible, (1 - lowest().estimate) * kSecondsInYear / 20);
@@ -261,6 +273,18 @@ class AvailabilitySurvey {
   double repair_seconds() const { return seconds(baseline_.design.assumptions.repair_time); }
   static double chance_variance(const Stratum& stratum, const std::string& name) {
     return stratum.is_settled ? 0 : stratum.variance(name);
+  }
+
+  // For the strata that are never drawn.
+  void add_aftermaths() {
+    std::vector<Incident*> lasting;
+    for (Stratum& stratum : strata_)
+      for (Incident& incident : stratum.sample)
+        if (stratum.is_settled && !incident.impact.recovery) lasting.push_back(&incident);
+    const std::vector<Impact> after = runner_.map(lasting, [&](const Incident* incident) {
+      return aftermath_of(baseline_, incident->fault);
+    });
+    for (std::size_t i = 0; i < lasting.size(); ++i) lasting[i]->add(after[i], repair_seconds());
   }
 
   void draw_two_of(const std::vector<Stratum*>& strata) {

@@ -107,7 +107,7 @@ void try_real_rate(const Baseline& baseline, const Fault& fault, Impact& impact)
             late_failures_at(moment, baseline, fault, {.ceiling = 10 * kLightRate})) {
       impact.recovery = late->recovery;
       impact.run = late->run;
-      impact.learning_seconds = time_to_fail_as_often(baseline, late->outcome);
+      impact.late_seconds = time_to_fail_as_often(baseline, late->outcome);
       return;
     }
 }

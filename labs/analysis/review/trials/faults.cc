@@ -297,6 +297,10 @@ void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact)
   const outcome::Outcome later =
       experiment.account().between(began + baseline.patience, experiment.now());
   if (later.all.failed < 2 || !is_worse(later, baseline.calm.outcome)) return;
+  const core::Duration watched = later.until - later.from;
+  const bool goes_on = *later.all.last_failure > later.from + watched / 2;
+  for (const auto& [name, share] : excess_failures(later, baseline))
+    impact.late_seconds[name] = share * seconds(goes_on ? assumed.repair_time : watched);
   impact.recovery = *later.all.last_failure - began;
   impact.run = experiment.evidence(fault.title, *later.all.last_failure);
 }

@@ -38,8 +38,8 @@ struct Downtime {
 struct Impact {
   outcome::Outcome outcome{};                   // If there is no recovery, of the end of the run.
   std::map<std::string, Downtime> downtimes{};  // As in RequestClasses.
-  // Likewise: the further downtime of rare requests, until each of their callers has met the fault.
-  std::map<std::string, double> learning_seconds{};
+  // Likewise: the further downtime while callers have yet to meet the fault, or try the dead node again.
+  std::map<std::string, double> late_seconds{};
   std::optional<core::Duration> detection{};
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
   core::Duration stall{};  // but the first of them have waited this much longer than usual.

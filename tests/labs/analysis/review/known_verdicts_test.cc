@@ -323,6 +323,8 @@ const KnownDesign kKnownDesigns[] = {
     {"cache-returns-with-old-values", "consistency", "read an old"},
     {"slow-split-brain", "survive", "are lost"},
     {"few-writes-for-each-shard", "survive", " lost."},
+    {"dead-node-is-tried-again", "availability", "99.995"},
+    {"storm-after-repair", "availability", "until the repair"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
