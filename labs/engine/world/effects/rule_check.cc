@@ -124,9 +124,11 @@ void RuleCheck::check_bound(const Value& value, std::int64_t change) {
     return is_upper ? number > rule_.amount : number < rule_.amount;
   };
   // A replica that replays its log seems to jump back, which says nothing about the bound.
-  if ((change > 0) == is_upper && std::abs(change) <= value.step &&
-      is_beyond(value.latest + change))
-    is_exercised_ = true;
+  if (change != 0 && (change > 0) == is_upper && std::abs(change) <= value.step) {
+    has_met_bound_[value.store] |= is_beyond(value.latest + change);
+    is_exercised_ =
+        std::ranges::all_of(has_met_bound_, [](const auto& store) { return store.second; });
+  }
   if (is_beyond(value.latest) && violation_.empty())
     violation_ = "`" + value.key + "` reaches " + std::to_string(value.latest) + ", but must be " +
                  (is_upper ? "at most " : "at least ") + std::to_string(rule_.amount) + ".";

@@ -325,6 +325,7 @@ const KnownDesign kKnownDesigns[] = {
     {"few-writes-for-each-shard", "survive", " lost."},
     {"dead-node-is-tried-again", "availability", "99.995"},
     {"storm-after-repair", "availability", "until the repair"},
+    {"second-stock", "rules", "reaches -1"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
