@@ -326,6 +326,9 @@ const KnownDesign kKnownDesigns[] = {
     {"dead-node-is-tried-again", "availability", "99.995"},
     {"storm-after-repair", "availability", "until the repair"},
     {"second-stock", "rules", "reaches -1"},
+    {"topic-overflows", "", "has given up on"},
+    {"outage-outlasts-retries", "", "has given up on"},
+    {"view-misses-dead-letters", "", "has given up on"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),

@@ -1,0 +1,78 @@
+#include "labs/analysis/review/trials/dropped_messages.h"
+
+#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+using GroupNames = std::set<std::string>;
+
+// Also the subscribers of the brokers among them.
+void add_downstream(const world::System& system, const std::string& group, GroupNames& found) {
+  if (!found.insert(group).second) return;
+  for (const std::string& callee : system.find(group)->to) add_downstream(system, callee, found);
+}
+
+std::optional<Weakness> drops_during(Experiment experiment, const Design& design,
+                                     const Fault& fault, const GroupNames& subscribers) {
+  constexpr double kEvents = 500'000;
+  const core::Time began = experiment.now(), repaired = began + design.assumptions.repair_time;
+  experiment.give(fault.command);
+  const auto is_held_up = [&](const outcome::Subscription& messages) {
+    return subscribers.contains(messages.subscriber) &&
+           (messages.lost > 0 || messages.oldest_age > outcome::kLongWait);
+  };
+  if (std::ranges::none_of(measure_up_to(experiment, design, 15s, kEvents).outcome.subscriptions,
+                           is_held_up))
+    return std::nullopt;
+  measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
+  experiment.give("load off");
+  measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
+  const core::Time ended = experiment.now();
+  experiment.give(fault.repair);
+  experiment.run_for(1s);
+  for (const outcome::Subscription& messages : drain_subscriptions(experiment))
+    if (subscribers.contains(messages.subscriber) && messages.lost > 0)
+      return Weakness{Weakness::Type::lost_writes, messages.broker,
+                      fault.title + " and is back after " + wording::time(ended - began) +
+                          ". By then " + wording::group(messages.broker) + " has given up on " +
+                          strings::format_integer(messages.lost, "message") + " for " +
+                          wording::group(messages.subscriber) + ".",
+                      experiment.evidence(fault.title, ended)};
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& design,
+                                              const std::function<bool(const DataUse&)>& matters) {
+  GroupNames writers, subscribers, needed;
+  for (const DataUse& use : trace_data(design.system))
+    if (use.timing == DataUse::Timing::message && use.writes() && matters(use))
+      writers.insert(use.service->name);
+  if (writers.empty()) return std::nullopt;
+  Experiment warm(runner, design, design.requirements.load);
+  warm.set_pace({.floor = 1});
+  warm_up(warm, design);
+  for (const outcome::Subscription& messages :
+       measure_window(warm, design, 2s).outcome.subscriptions) {
+    GroupNames downstream;
+    add_downstream(design.system, messages.subscriber, downstream);
+    if (std::ranges::find_first_of(downstream, writers) == downstream.end()) continue;
+    subscribers.insert(messages.subscriber);
+    needed.merge(downstream);
+  }
+  std::vector<Fault> faults = faults_of(warm.world(), FaultType::node_dies);
+  std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
+  for (const auto& found : runner.map(faults, [&](const Fault& fault) {
+         return drops_during(warm, design, fault, subscribers);
+       }))
+    if (found) return found;
+  return std::nullopt;
+}
+
+}  // namespace review
