@@ -262,6 +262,20 @@ Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool 
   return judge_accesses(experiment, ledger.whole_calls(), promise);
 }
 
+// A few users never make a group scale out, split a shard or copy a hot one. The peak does, and messages
+// then lag, so that copies differ for long enough to show.
+Finding try_crowd(Runner& runner, const Design& design, const Search& search) {
+  constexpr double kMaxRate = 3000, kRequestsPerMillionEvents = 8000;
+  const double rate = std::min(design.requirements.peak, kMaxRate);
+  const core::Duration length = from_seconds(
+      std::min(kRequestsPerMillionEvents * design.assumptions.soak_events / rate, 60.0));
+  Experiment experiment(runner, with_visible_accesses(design, rate));
+  return search.judge(
+      experiment,
+      {longer_load(length),
+       {length + 2s, length + 4s, {"jitter all 30ms", "jitter all off", "messages lagged"}}});
+}
+
 }  // namespace
 
 Finding search_consistency(Runner& runner, const Design& design, std::size_t runs,
@@ -278,12 +292,17 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       found.run = experiment.evidence("A search for stale reads", experiment.now());
     return found;
   };
-  return run_search(runner,
-                    {.system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
-                     .judge = judge,
-                     .runs = runs,
-                     .shrinks = shrinks,
-                     .assumed = design.assumptions});
+  const Search search{
+      .system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
+      .judge = judge,
+      .runs = runs,
+      .shrinks = shrinks,
+      .assumed = design.assumptions};
+  const Finding found = run_search(runner, search);
+  if (found.is_broken || design.assumptions.soak_events == 0 || promise == Promise::serializable)
+    return found;
+  const Finding crowded = try_crowd(runner, design, search);
+  return crowded.is_broken ? crowded : found;
 } catch (const guide::BadLab& bad) {
   if (design.requirements.consistency != Consistency::serializable ||
       has_named_endpoints(design.system))

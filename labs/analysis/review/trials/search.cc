@@ -140,6 +140,10 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
   return system;
 }
 
+check::Episode longer_load(core::Duration length) {
+  return {0s, length, {kResumeUsers, kResumeUsers}};
+}
+
 void play(Experiment& experiment, const Episodes& episodes) {
   core::Duration length = search_length(experiment.system());
   for (const auto& [begins, ends, fault] : episodes)

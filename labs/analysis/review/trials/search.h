@@ -36,6 +36,8 @@ struct Search {
 
 // Its users wait for each answer, and send each kind of request equally often.
 world::System contended_system(const Design& design, std::uint64_t seed);
+// No fault: the users only go on for that much longer.
+check::Episode longer_load(core::Duration length);
 // In the end, all is repaired and the users have stopped.
 void play(Experiment& experiment, const Episodes& episodes);
 // The first broken run, or else the sum of all. Throws guide::BadLab.

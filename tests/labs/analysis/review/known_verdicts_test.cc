@@ -329,6 +329,8 @@ const KnownDesign kKnownDesigns[] = {
     {"topic-overflows", "", "has given up on"},
     {"outage-outlasts-retries", "", "has given up on"},
     {"view-misses-dead-letters", "", "has given up on"},
+    {"copies-appear-under-load", "consistency", "read an old"},
+    {"autoscaled-memory", "consistency", "different values"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
