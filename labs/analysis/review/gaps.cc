@@ -130,6 +130,18 @@ std::string gap_in_soaks(Examination& examination, Topic topic) {
   return "";
 }
 
+// A kind that speaks a broker's own protocol has no subscription that could be counted.
+std::string gap_in_subscribers(const world::System& system) {
+  for (const world::Group& group : system.groups)
+    for (const std::string& name : group.to)
+      if (const world::Group& broker = *system.find(name);
+          broker.contract.offer.is_topic() && !group.kind->calls_interfaces() && !is_users(group) &&
+          !holds_data(group) && broker.kind->descriptor.companion.kind != group.kind->name)
+        return "But the messages of " + wording::group(group.name) +
+               " are not followed. Use a service with a handler in its place.";
+  return "";
+}
+
 // Whether a rule counts on that write, or else whether a user reads it.
 bool is_relied_on(const Design& design, Topic topic, const DataUse& write) {
   if (topic == Topic::rules)
@@ -187,6 +199,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     return "But no fault was tried at the peak. Meet the load first, or add \", at the usual "
            "load\".";
   std::string gap = gap_under_load(examination, topic);
+  if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   return gap.empty() ? gap_in_soaks(examination, topic) : gap;
 }

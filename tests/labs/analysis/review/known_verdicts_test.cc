@@ -331,6 +331,7 @@ const KnownDesign kKnownDesigns[] = {
     {"view-misses-dead-letters", "", "has given up on"},
     {"copies-appear-under-load", "consistency", "read an old"},
     {"autoscaled-memory", "consistency", "different values"},
+    {"consumer-commits-first", "", "are not followed"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
