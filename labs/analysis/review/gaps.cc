@@ -2,12 +2,10 @@
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/dropped_messages.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
-#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -142,30 +140,6 @@ std::string gap_in_subscribers(const world::System& system) {
   return "";
 }
 
-// Whether a rule counts on that write, or else whether a user reads it.
-bool is_relied_on(const Design& design, Topic topic, const DataUse& write) {
-  if (topic == Topic::rules)
-    return std::ranges::any_of(design.requirements.rules, [&](const world::Rule& rule) {
-      return rule.needs_final_values() &&
-             can_be_same_key(strings::to_lower(write.key), rule.prefix + "{item}");
-    });
-  return !write.is_volatile() &&
-         std::ranges::any_of(trace_data(design.system), [&](const DataUse& read) {
-           return read.reads() && read.timing == DataUse::Timing::awaited && read.meets(write);
-         });
-}
-
-std::string gap_in_delivery(Examination& examination, Topic topic) {
-  const Design& design = examination.design();
-  if (topic != Topic::rules && topic != Topic::consistency) return "";
-  const auto dropped = find_dropped_messages(
-      examination.runner(), design,
-      [&](const DataUse& write) { return is_relied_on(design, topic, write); });
-  return dropped ? "But those faults were short. " + dropped->sentence +
-                       " Let it keep them, or give that node a spare."
-                 : "";
-}
-
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
   for (const Examination::Variant& worst : examination.worst_cases())
     if (judge(*worst.examination, topic).verdict.status != Status::met) return worst.gap;
@@ -182,7 +156,6 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (!can_trace_all_data(design.system))
     return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
            "time.";
-  if (std::string gap = gap_in_delivery(examination, topic); !gap.empty()) return gap;
   // Copies may agree only once something has expired or recurred.
   if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
     return gap_in_time(horizon_of(examination.usual().system), design.assumptions);

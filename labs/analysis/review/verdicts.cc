@@ -5,6 +5,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/runs/blind_spots.h"
+#include "labs/analysis/review/trials/dropped_messages.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
@@ -575,6 +576,11 @@ std::vector<Verdict> pending_verdicts(const Design& design) {
 
 Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
   Judgment result = judge_runs(examination, topic, before);
+  if (result.verdict.status == Status::met &&
+      (topic == Topic::rules || topic == Topic::consistency))
+    if (const auto dropped =
+            find_dropped_messages(examination.runner(), examination.design(), topic))
+      result = missed_for({{.weakness = *dropped}}, "lost messages", 1);
   if (const std::string gap =
           result.verdict.status == Status::met ? gap_in_trials(examination, topic) : "";
       !gap.empty()) {

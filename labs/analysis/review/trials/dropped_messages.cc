@@ -1,8 +1,10 @@
 #include "labs/analysis/review/trials/dropped_messages.h"
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/faults.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -10,6 +12,19 @@ namespace {
 using namespace std::chrono_literals;
 
 using GroupNames = std::set<std::string>;
+
+// Whether a rule counts on that write, or else whether a user reads it.
+bool is_relied_on(const Design& design, Topic topic, const DataUse& write) {
+  if (topic == Topic::rules)
+    return std::ranges::any_of(design.requirements.rules, [&](const world::Rule& rule) {
+      return rule.needs_final_values() &&
+             can_be_same_key(strings::to_lower(write.key), rule.prefix + "{item}");
+    });
+  return !write.is_volatile() &&
+         std::ranges::any_of(trace_data(design.system), [&](const DataUse& read) {
+           return read.reads() && read.timing == DataUse::Timing::awaited && read.meets(write);
+         });
+}
 
 // Also the subscribers of the brokers among them.
 void add_downstream(const world::System& system, const std::string& group, GroupNames& found) {
@@ -20,7 +35,10 @@ void add_downstream(const world::System& system, const std::string& group, Group
 std::optional<Weakness> drops_during(Experiment experiment, const Design& design,
                                      const Fault& fault, const GroupNames& subscribers) {
   constexpr double kEvents = 500'000;
-  const core::Time began = experiment.now(), repaired = began + design.assumptions.repair_time;
+  const core::Time began = experiment.now(),
+                   repaired =
+                       began +
+                       (fault.type == FaultType::cut_off ? 1min : design.assumptions.repair_time);
   experiment.give(fault.command);
   const auto is_held_up = [&](const outcome::Subscription& messages) {
     return subscribers.contains(messages.subscriber) &&
@@ -41,18 +59,18 @@ std::optional<Weakness> drops_during(Experiment experiment, const Design& design
                       fault.title + " and is back after " + wording::time(ended - began) +
                           ". By then " + wording::group(messages.broker) + " has given up on " +
                           strings::format_integer(messages.lost, "message") + " for " +
-                          wording::group(messages.subscriber) + ".",
+                          wording::group(messages.subscriber) +
+                          ". Let it try more often, or keep more of them.",
                       experiment.evidence(fault.title, ended)};
   return std::nullopt;
 }
 
 }  // namespace
 
-std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& design,
-                                              const std::function<bool(const DataUse&)>& matters) {
+std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& design, Topic topic) {
   GroupNames writers, subscribers, needed;
   for (const DataUse& use : trace_data(design.system))
-    if (use.timing == DataUse::Timing::message && use.writes() && matters(use))
+    if (use.timing == DataUse::Timing::message && use.writes() && is_relied_on(design, topic, use))
       writers.insert(use.service->name);
   if (writers.empty()) return std::nullopt;
   Experiment warm(runner, design, design.requirements.load);
@@ -67,6 +85,8 @@ std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& desi
     needed.merge(downstream);
   }
   std::vector<Fault> faults = faults_of(warm.world(), FaultType::node_dies);
+  std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
+                       [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
          return drops_during(warm, design, fault, subscribers);
