@@ -1,0 +1,23 @@
+// A verdict, with what a search for a fix needs to know about it.
+#pragma once
+#include "labs/analysis/review/examination.h"
+#include "labs/analysis/review/runs/blind_spots.h"
+
+namespace review {
+
+struct Judgment {
+  Verdict verdict{};
+  Causes causes{};
+  double shortfall = 0;  // How far it is from being met. Only for comparing two of one topic.
+  std::size_t disasters_survived = 0;  // Of those that it must, from the smallest.
+};
+
+inline constexpr double kFarOff = 1e9;  // The shortfall of a system that fails without any fault.
+
+Verdict verdict_of(Status status, std::string figure, std::string sentence, Evidence run);
+Judgment missed_for(Causes causes, std::string figure, double shortfall);
+Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& run);
+// No fault is tried, and no remedy: that for the load comes first.
+Judgment judge_without_baseline(Examination& examination);
+
+}  // namespace review

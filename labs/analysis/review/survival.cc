@@ -1,0 +1,151 @@
+#include "labs/analysis/review/survival.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+
+namespace review {
+namespace {
+
+std::vector<FaultType> faults_to_survive(const Design& design) {
+  const Requirements::Survival& required = *design.requirements.survival;
+  const Disaster disaster = required.disaster;
+  if (disaster == Disaster::restart) return {FaultType::restart};
+  if (disaster == Disaster::partition) return {FaultType::node_dies, FaultType::partition};
+  std::vector<FaultType> types{FaultType::node_dies};
+  if (std::ranges::any_of(design.system.groups, world::is_cache))
+    types.push_back(FaultType::restart);
+  if (required.is_of_two_nodes) types.push_back(FaultType::two_nodes_die);
+  if (disaster >= Disaster::zone) types.push_back(FaultType::zone_lost);
+  if (disaster == Disaster::region) types.push_back(FaultType::region_lost);
+  return types;
+}
+
+// Each type of fault under the usual load, and then each at the peak.
+std::size_t count_stages(Examination& examination, const std::vector<FaultType>& types) {
+  const bool has_peak =
+      examination.design().requirements.must_survive_at_peak() && examination.peak().point.holds;
+  return types.size() * (has_peak ? 2 : 1);
+}
+
+const std::vector<Trial>& trials_of_stage(Examination& examination,
+                                          const std::vector<FaultType>& types, std::size_t stage) {
+  return stage < types.size() ? examination.trials(types[stage])
+                              : examination.trials_at_peak(types[stage - types.size()]);
+}
+
+Causes failures_to_survive(Examination& examination, const std::vector<Trial>& trials) {
+  const Requirements::Survival& required = *examination.design().requirements.survival;
+  Causes causes;
+  for (const Trial& trial : trials) {
+    if (trial.impact.exceeds(required.within))
+      causes.push_back(diagnose_outage(examination.baseline(), trial));
+    if (trial.loss && trial.loss->lost > 0 && !required.may_lose_writes)
+      causes.push_back(diagnose_loss(examination.design().system, trial));
+  }
+  std::ranges::stable_sort(causes, {}, [](const Cause& cause) { return cause.weakness.type; });
+  return causes;
+}
+
+// What a reader may take "met" to cover, although it was not tried.
+std::string scope_of_survival(const Requirements& required) {
+  std::string scope;
+  if (required.peak > required.load && !required.survival->includes_peak)
+    scope += " That is at the usual load, and not at the peak.";
+  else if (required.peak > std::max(required.load, kCostlyPeak))
+    scope += " The full peak was tried after the hardest failovers, and not during them.";
+  if (required.survival->disaster == Disaster::partition)
+    scope += " That is for cuts around a region, a zone or a node, and not for single links.";
+  return scope;
+}
+
+Judgment describe_survival(Examination& examination, const std::vector<FaultType>& types) {
+  const Requirements::Survival& required = *examination.design().requirements.survival;
+  Impact slowest{.recovery = core::Duration{}};
+  std::size_t read_back = 0, unread = 0;
+  std::uint64_t lost = 0;
+  bool is_seamless = true;
+  std::string degraded;
+  for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage) {
+    for (const Trial& trial : trials_of_stage(examination, types, stage)) {
+      if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
+      if (trial.impact.recovery > core::Duration{}) is_seamless = false;
+      if (!trial.impact.fallback.empty())
+        degraded = " " + trial.fault.title + ": " + trial.impact.fallback +
+                   " then uses its fallback until the repair.";
+      if (!trial.loss) continue;
+      ++(trial.loss->is_measured() ? read_back : unread);
+      lost = std::max(lost, trial.loss->lost);
+    }
+  }
+  const std::string time = wording::time(*slowest.outage());
+  const std::string figure = is_seamless ? "no errors" : "back in " + time;
+  const std::string recovery = !is_seamless ? "Service resumes within " + time + "."
+                               : slowest.stall > core::Duration{}
+                                   ? "No request fails, but some wait " + time + "."
+                                   : "No request fails.";
+  const std::vector<BlindSpot> unseen = durability_blind_spots(examination.design().system);
+  if (!unseen.empty() && unseen[0].is_certain && !required.may_lose_writes)
+    return missed_for(unseen[0], Weakness::Type::lost_writes, slowest.run);
+  const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
+  if ((examination.baseline().write_rate > 0 || !unseen.empty()) && !is_checked &&
+      !required.may_lose_writes)
+    return {
+        .verdict = verdict_of(Status::not_measured, figure,
+                              recovery + " But " +
+                                  (unseen.empty() ? "not all writes could be read back."
+                                                  : unseen[0].clause + ". " + unseen[0].advice) +
+                                  " If a loss is all right, add \", may lose writes\".",
+                              slowest.run),
+        .shortfall = 1};
+  const std::string writes = lost > 0
+                                 ? " It loses up to " + strings::format_integer(lost, "write") + "."
+                             : is_checked ? " No acknowledged write is lost."
+                                          : "";
+  const std::string scope = scope_of_survival(examination.design().requirements);
+  return {.verdict =
+              verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
+}
+
+std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
+  for (const FaultType type : types)
+    for (const Trial& trial : examination.trials(type))
+      if (!trial.impact.unmissed.empty())
+        return "one fault takes all of " + wording::group(trial.impact.unmissed) +
+               " or a whole shard of it, which others need. That may show only after the run. Give "
+               "it a spare, or its "
+               "callers a fallback.";
+  const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
+  return spot ? spot->clause + ". " + spot->advice : "";
+}
+
+}  // namespace
+
+Judgment judge_survival(Examination& examination, std::size_t first) {
+  if (!examination.usual().point.holds) return judge_without_baseline(examination);
+  const std::vector<FaultType> types = faults_to_survive(examination.design());
+  const std::size_t stages = count_stages(examination, types);
+  for (std::size_t tried = 0; tried < stages; ++tried) {
+    const std::size_t i = (first + tried) % stages;
+    const Causes causes = failures_to_survive(examination, trials_of_stage(examination, types, i));
+    if (causes.empty()) continue;
+    // Failing a smaller disaster is much further from the goal.
+    double shortfall = 0;
+    for (const Cause& cause : causes)
+      shortfall += std::ldexp(cause.severity,
+                              8 * (static_cast<int>(types.size()) - 1 - static_cast<int>(i)));
+    Judgment missed = missed_for(causes, core::text(causes.front().weakness.type), shortfall);
+    missed.disasters_survived = i;
+    return missed;
+  }
+  Judgment survived = describe_survival(examination, types);
+  if (const std::string doubt = doubt_about_survival(examination, types);
+      !doubt.empty() && survived.verdict.status == Status::met) {
+    survived.verdict.status = Status::not_measured;
+    survived.verdict.sentence += " But " + doubt;
+  }
+  return survived;
+}
+
+}  // namespace review
