@@ -93,8 +93,9 @@ std::optional<double> take_percentile(Phrase& phrase) {
   return std::nullopt;
 }
 
-// Its percentile, its requests and its limit may come in any order.
-Requirements::Latency parse_latency_target(Phrase& phrase) {
+// Its percentile, its requests and its limit may come in any order. Without a percentile, it has
+// that of the target before it.
+Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share) {
   using Of = Requirements::Latency::Of;
   Requirements::Latency latency;
   std::optional<double> share;
@@ -111,7 +112,7 @@ Requirements::Latency parse_latency_target(Phrase& phrase) {
     else if (phrase.take(kWriteWords)) latency.of = Of::writes;
     else if (latency.endpoint = phrase.name(); latency.endpoint.empty()) break;
   }
-  latency.share = share.value_or(latency.share);
+  latency.share = share.value_or(earlier_share);
   latency.limit = limit ? *limit : phrase.duration();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
@@ -121,9 +122,9 @@ Requirements::Latency parse_latency_target(Phrase& phrase) {
 
 void parse_latency(Phrase& phrase, Requirements& into) {
   using Of = Requirements::Latency::Of;
-  while (!phrase.at_end()) {
+  for (Requirements::Latency target; !phrase.at_end();) {
     phrase.take("and");
-    const Requirements::Latency target = parse_latency_target(phrase);
+    target = parse_latency_target(phrase, target.share);
     if (target.of != Of::requests && into.write_share == (target.of == Of::reads ? 1.0 : 0.0))
       phrase.refuse("the load has no such requests");
     if (into.latency) into.further_latencies.push_back(target);

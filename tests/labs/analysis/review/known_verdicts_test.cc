@@ -513,6 +513,12 @@ TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
                       billing("db.txn expect done:{id} \"\" put done:{id} 1 add charged:{key} 1")));
 }
 
+TEST(LatencyText, CarriesItsPercentileToTheNextTarget) {
+  const Requirements read = parse_requirements(
+      {{"load", "1/s"}, {"latency", "p99.9 under 50 ms for reads and 150 ms for writes"}});
+  EXPECT_DOUBLE_EQ(read.further_latencies.at(0).share, 0.999);
+}
+
 TEST(RuleText, IsRefusedIfPartOfItsKeysWouldBeIgnored) {
   for (const char* rule : {"the sum of acct:*:usd is constant", "at most 3 seat:{key}:sold"})
     EXPECT_THROW(parse_requirements({{"load", "1/s"}, {"rules", rule}}), BadRequirement) << rule;
