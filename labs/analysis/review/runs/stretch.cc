@@ -19,11 +19,22 @@ using Latency = Requirements::Latency;
 
 constexpr int kSections = 10;
 
-// Such as the counter of a rate limit. To its user, that request is still a read.
+// Such as the counter of a rate limit or of page views. To its user, that request is still a read.
 bool writes_only_scratch_data(const world::System& system, const std::string& endpoint) {
   const CallGraph graph = trace_calls(system, /*with_timers=*/true);
-  return std::ranges::none_of(trace_data(system), [&](const DataUse& use) {
-    const bool is_scratch = use.action.limit || (use.is_volatile() && use.value == "{result}");
+  const DataUses uses = trace_data(system);
+  const bool shows_data = std::ranges::any_of(uses, [&](const DataUse& use) {
+    return use.timing == DataUse::Timing::awaited && use.reads() && !use.is_in_transaction() &&
+           graph.visits[use.request].request == endpoint;
+  });
+  return std::ranges::none_of(uses, [&](const DataUse& use) {
+    // A tally goes up by one, and its request does not look at it.
+    const bool is_tally = shows_data && use.function == core::Function::add && use.amount() == 1 &&
+                          !use.is_guarded() && std::ranges::none_of(uses, [&](const DataUse& read) {
+                            return read.request == use.request && read.reads() && read.meets(use);
+                          });
+    const bool is_scratch =
+        is_tally || use.action.limit || (use.is_volatile() && use.value == "{result}");
     return graph.visits[use.request].request == endpoint &&
            (use.writes() || use.function == core::Function::send) && !is_scratch;
   });

@@ -333,6 +333,7 @@ const KnownDesign kKnownDesigns[] = {
     {"autoscaled-memory", "consistency", "different values"},
     {"consumer-commits-first", "", "are not followed"},
     {"feed-misses-dead-letters", "consistency", "has given up on"},
+    {"read-counts-its-views", "latency", "`view` requests"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
