@@ -115,13 +115,13 @@ std::string gap_in_calm_failures(Examination& examination, const LoadResult& soa
 std::string gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
-    if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
     for (const world::Rule& rule : examination.design().requirements.rules)
       if (const auto lag = soak.rare_lags.find(rule.subscriber);
           topic == Topic::rules && lag != soak.rare_lags.end() && lag->second > rule.lag)
         return "But the lag of " + wording::group(rule.subscriber) +
                " varies so much that it may reach " + wording::time(lag->second) +
                " in a longer run. Give it more headroom, or allow a longer lag.";
+    if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
     if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
     if (!includes_peak(topic)) break;
   }

@@ -24,6 +24,14 @@ std::string lasting_harm(const Design& design, const LoadResult& usual, const Lo
   return "";
 }
 
+// Its failures are tried again, so even many of them seldom make a dead letter.
+bool serves_messages(const world::System& system, const world::Group& group) {
+  return std::ranges::any_of(system.groups, [&](const world::Group& subscriber) {
+    return std::ranges::any_of(subscriber.connections, &core::Connection::subscribes) &&
+           (&subscriber == &group || std::ranges::count(subscriber.to, group.name) > 0);
+  });
+}
+
 // Whether a breaker or an ejection lasts longer than it does by default.
 bool has_long_penalty(const world::System& system) {
   return std::ranges::any_of(
@@ -34,11 +42,11 @@ bool has_long_penalty(const world::System& system) {
 }  // namespace
 
 std::vector<std::string> raise_small_chances(Experiment& experiment, double least) {
-  constexpr double kSmall = 0.05;
   std::vector<std::string> names;
   for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
     const double chance = number_of(*setting.group, setting.name);
-    if (chance <= 0 || chance >= kSmall) continue;
+    const double small = serves_messages(experiment.system(), *setting.group) ? 0.2 : 0.05;
+    if (chance <= 0 || chance >= small) continue;
     experiment.give("set " + setting.group->name + " " + setting.name + "=" +
                     core::text(std::max(3 * chance, least)));
     names.push_back(wording::group(setting.full_name()));

@@ -189,9 +189,6 @@ check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
                          core::Duration horizon) {
   constexpr int kBlocks = 12;
   const core::Duration block = run.usage.length / kBlocks;
-  // The batch of a slow timer is no chance event.
-  for (const DataUse& use : trace_data(run.system))
-    if (use.function == core::Function::send && use.period > block) return run.lags;
   std::map<std::string, std::vector<double>> maxima;
   for (int i = 0; i < kBlocks; ++i) {
     const core::Time from = run.outcome.from + i * block;
@@ -199,6 +196,12 @@ check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
          check::longest_lags(experiment.account(), from, from + block))
       maxima[subscriber].push_back(seconds(lag));
   }
+  // The batch of a slow timer is no chance event.
+  for (const DataUse& use : trace_data(run.system))
+    for (const outcome::Subscription& messages : run.outcome.subscriptions)
+      if (use.function == core::Function::send && use.period > block &&
+          std::ranges::count(use.action.arguments, messages.topic) > 0)
+        maxima.erase(strings::to_lower(messages.subscriber));
   check::Lags projected = run.lags;
   const double growth = std::log(std::max(1.0, seconds(horizon) / seconds(run.usage.length)));
   for (auto& [subscriber, lags] : maxima) {

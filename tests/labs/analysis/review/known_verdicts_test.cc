@@ -334,6 +334,7 @@ const KnownDesign kKnownDesigns[] = {
     {"consumer-commits-first", "", "are not followed"},
     {"feed-misses-dead-letters", "consistency", "has given up on"},
     {"read-counts-its-views", "latency", "`view` requests"},
+    {"flaky-mail-ends-as-dead-letter", "", "lasting harm"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
