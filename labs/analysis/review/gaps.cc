@@ -1,6 +1,7 @@
 #include "labs/analysis/review/gaps.h"
 
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
@@ -29,6 +30,31 @@ std::string gap_in_reach(const LoadResult& load) {
       return "But hardly any request gets as far as " + describe_action(use.step, use.action) +
              ". Give the store initial data or the users more keys, so that requests pass the "
              "check before it.";
+  return "";
+}
+
+// Each key that is in use misses once in each TTL.
+std::string gap_in_expiry(const Design& design, const LoadResult& load) {
+  if (!load.has_untried_expiry) return "";
+  std::map<std::string, double> keys;  // By pattern.
+  bool is_by_request =
+      false;  // A cache in front of a handler has an entry for each key of the users.
+  for (const DataUse& read : trace_data(load.system))
+    if (read.reads() && (read.is_cached || !read.action.via.empty())) {
+      keys[read.key] = variants_of(read.key, *read.origin);
+      is_by_request |= read.action.via.empty();
+    }
+  double misses = 0;
+  for (const auto& [pattern, count] : keys) misses += count;
+  for (const world::Group& users : load.system.groups)
+    if (is_users(users) && (keys.empty() || is_by_request))
+      misses = std::max(misses, variants_of("{key}", users));
+  for (const Period& ttl : cache_lifetimes(design.system))
+    if (const double share = misses / seconds(ttl.length) / load.point.rate;
+        ttl.length > load.usage.length && share > (1 - design.requirements.latency->share) / 2)
+      return "But a miss is slower than that, and up to " + wording::percent(std::min(share, 1.0)) +
+             " of the requests miss once cached values expire. Raise " +
+             wording::group(ttl.group + "." + ttl.setting) + ", or make a miss faster.";
   return "";
 }
 
@@ -88,6 +114,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
            " often needs its fallback, even without a fault. Remove the `or` to see why.";
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
+  if (topic == Topic::latency) return gap_in_expiry(design, examination.usual());
   if (!is_at_peak &&
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "

@@ -137,6 +137,7 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
   const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
   if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
     add_expiry_under_load(warm, design, horizon + 1s, all);
+  else all.has_untried_expiry = misses_matter;
 }
 
 // A timer skips its turn while its last run is still going on.

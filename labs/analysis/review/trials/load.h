@@ -24,6 +24,7 @@ struct LoadResult {
   check::Lags lags{};
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
+  bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
   ActionCounts actions{};
   double hottest_key_share = 0;  // Of the users' requests.
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.

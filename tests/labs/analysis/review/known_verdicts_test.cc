@@ -335,6 +335,7 @@ const KnownDesign kKnownDesigns[] = {
     {"feed-misses-dead-letters", "consistency", "has given up on"},
     {"read-counts-its-views", "latency", "`view` requests"},
     {"flaky-mail-ends-as-dead-letter", "", "lasting harm"},
+    {"hourly-misses-break-the-tail", "", "once cached values expire"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
