@@ -108,8 +108,8 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double hottest_s
   return found;
 }
 
-// The mean size of what a read finds after a week.
-double aged_value_bytes(const DataUse& read, const Inflows& inflows) {
+// The mean size of what a read finds after a week. The keys that are read most have also grown most.
+double aged_value_bytes(const DataUse& read, const Inflows& inflows, const KeySkew& skew) {
   // A search returns keys.
   if (read.searches())
     return aged_read(read, inflows, 0).entries * static_cast<double>(read.key.size() + 8);
@@ -117,8 +117,9 @@ double aged_value_bytes(const DataUse& read, const Inflows& inflows) {
   for (const Inflow& inflow : inflows)
     if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
       bytes =
-          std::max(bytes, inflow.write.has_new_keys() ? inflow.bytes
-                                                      : inflow.bytes_after(kWeek) / inflow.keys);
+          std::max(bytes, inflow.write.has_new_keys()
+                              ? inflow.bytes
+                              : hottest_key_of(inflow, skew.same_key_chance).bytes_after(kWeek));
   return bytes;
 }
 
@@ -129,13 +130,23 @@ bool is_far_from(const world::Group& service, const world::Group& store) {
          });
 }
 
+// The share of their requests that their own cache does not answer.
+double share_sent_by(const world::Group& users, const outcome::Outcome& outcome) {
+  if (!users.contract.has_cache) return 1;
+  std::uint64_t calls = 0;
+  for (const outcome::Connection& connection : outcome.connections)
+    if (connection.caller == users.name) calls += connection.calls;
+  return std::min(1.0, outcome.per_second(calls) / offered_rate(users));
+}
+
 // Per second.
-double aged_answer_bytes(const DataUses& uses) {
+double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
   const Inflows inflows = inflows_of(uses);
   double bytes = 0;
   for (const DataUse& read : uses)
-    if (read.is_answer && !read.origin->contract.has_cache)
-      bytes += read.rate * aged_value_bytes(read, inflows);
+    if (read.is_answer)
+      bytes += read.rate * share_sent_by(*read.origin, usual.outcome) *
+               aged_value_bytes(read, inflows, usual.key_skew);
   return bytes;
 }
 
@@ -174,16 +185,17 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
                          static_cast<double>(is_users(*use.origin) ? 1 : use.origin->count);
     if (use.action.each && use.source)
       if (const DataUse& list = uses[*use.source];
-          aged_read(list, inflows, usual.hottest_key_share).entries > 1.5 * width + 2)
+          aged_read(list, inflows, usual.key_skew.hottest_share).entries > 1.5 * width + 2)
         return "But a step fans out over " + wording::group(list.key) +
                ", which grows and was still short. Bound it, or give it initial data instead.";
-    const double bytes = use.reads() ? aged_read(use, inflows, usual.hottest_key_share).bytes : 0;
+    const double bytes =
+        use.reads() ? aged_read(use, inflows, usual.key_skew.hottest_share).bytes : 0;
     if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) > kNoticeable)
       return "But what " + describe_action(use.step, use.action) + " reads grows to " +
              strings::format_bytes(bytes) +
              " in a week, and was still small. Add a step that clears it, or read less of it.";
   }
-  const double answers = aged_answer_bytes(uses) / usual.point.load_run.scale;
+  const double answers = aged_answer_bytes(uses, usual) / usual.point.load_run.scale;
   if (answers > kNoticeable / 2 + 2 * usual.usage.user_bytes / seconds(usual.usage.length))
     return "But most reads found nothing, while in a week they return " +
            strings::format_bytes(answers) +
@@ -206,7 +218,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   Causes causes;
   for (const Inflow& all : inflows) {
-    Inflow hot = hottest_key_of(all, usual.hottest_key_share);
+    Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
     if (hot.bytes_after(kWeek) > hot.max_value)
       causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
@@ -241,7 +253,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 
 double answer_bytes(const Design& design, const LoadResult& usual) {
   return aged_answer_bytes(
-      trace_data(system_under_load(design, design.requirements.load), usual.actions));
+      trace_data(system_under_load(design, design.requirements.load), usual.actions), usual);
 }
 
 double distant_read_bytes(const Design& design, const LoadResult& usual) {
@@ -252,7 +264,7 @@ double distant_read_bytes(const Design& design, const LoadResult& usual) {
   for (const DataUse& read : uses)
     if (read.reads() && !read.is_answer && read.store != nullptr &&
         aged_read(read, inflows, 0).entries > 0 && is_far_from(*read.service, *read.store))
-      bytes += read.rate * aged_value_bytes(read, inflows);
+      bytes += read.rate * aged_value_bytes(read, inflows, usual.key_skew);
   return bytes;
 }
 

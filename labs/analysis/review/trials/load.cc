@@ -431,14 +431,14 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
                            .shortest = shortest_window_for(design, experiment.rate())});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const auto settled = all.point.holds ? std::make_shared<Experiment>(experiment) : nullptr;
-  const double hottest = hottest_key_share(experiment);
+  const KeySkew skew = measure_key_skew(experiment);
   if (all.point.holds && design.requirements.budget)
     correct_rare_traffic(experiment, all.outcome, all.usage);
   if (all.point.holds) add_rare_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
-  all.hottest_key_share = hottest;
+  all.key_skew = skew;
   all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;

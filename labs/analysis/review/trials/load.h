@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/gauges.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/stretch.h"
+#include "labs/analysis/review/trials/request_mix.h"
 
 namespace review {
 
@@ -26,7 +27,7 @@ struct LoadResult {
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
   ActionCounts actions{};
-  double hottest_key_share = 0;  // Of the users' requests.
+  KeySkew key_skew{};
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
   std::map<core::Duration, double> periodic_failures{};
   double write_rate = 0;  // Per second, as the users are set.

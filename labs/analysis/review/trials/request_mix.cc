@@ -46,18 +46,18 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
 
 }  // namespace
 
-double hottest_key_share(const Experiment& warm) {
+KeySkew measure_key_skew(const Experiment& warm) {
   constexpr double kRequests = 4000;
   const auto grows = [](const DataUse& use) {
     return use.writes() && mentions(use.key, "{key}") &&
            (use.function != core::Function::put || mentions(use.value, "{result}"));
   };
-  if (std::ranges::none_of(trace_data(warm.system()), grows)) return 0;
+  if (std::ranges::none_of(trace_data(warm.system()), grows)) return {};
   KeptEvents calls(
       [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
   Experiment experiment = warm;
   experiment.add_listener(calls);
-  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 100.0)));
+  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 600.0)));
   std::map<std::string, double> counts;
   double most = 0, all = 1;
   for (const auto& [event, body] : calls.all()) {
@@ -65,8 +65,11 @@ double hottest_key_share(const Experiment& warm) {
     most = std::max(most, ++counts[core::decode<core::Invocation>(body).key]);
     ++all;
   }
+  double pairs = 0;
+  for (const auto& [key, count] : counts) pairs += count * (count - 1);
   // Of many equal keys, one is ahead by chance.
-  return std::max(0.0, most - 3 * std::sqrt(most)) / all;
+  return {.hottest_share = std::max(0.0, most - 3 * std::sqrt(most)) / all,
+          .same_key_chance = std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (all * all)};
 }
 
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {

@@ -4,8 +4,12 @@
 
 namespace review {
 
-// Of the users' requests. It matters only if a value can grow, and is 0 otherwise.
-double hottest_key_share(const Experiment& warm);
+struct KeySkew {
+  double hottest_share = 0;    // Of the users' requests.
+  double same_key_chance = 0;  // For two of them.
+};
+// It matters only if a value can grow, and is not measured otherwise.
+KeySkew measure_key_skew(const Experiment& warm);
 // A window has a few rare requests more or fewer than their rate says. This adds or takes off their bytes.
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage);
 

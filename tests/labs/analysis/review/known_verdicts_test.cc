@@ -336,6 +336,8 @@ const KnownDesign kKnownDesigns[] = {
     {"read-counts-its-views", "latency", "`view` requests"},
     {"flaky-mail-ends-as-dead-letter", "", "lasting harm"},
     {"hourly-misses-break-the-tail", "", "once cached values expire"},
+    {"hot-threads-cost-more", "budget", "for traffic"},
+    {"browser-cache-saves-little", "budget", "for traffic"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
