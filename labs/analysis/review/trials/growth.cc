@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/growth.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -176,8 +177,13 @@ std::string gap_in_amounts(const DataUses& uses) {
   return gap_in_slots(uses);
 }
 
-std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
+std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
+  constexpr double kBytesPerMs = 50e3;  // Through a slow disk and a few hops.
+  const CallGraph graph =
+      trace_calls(system_under_load(design, design.requirements.load), /*with_timers=*/true);
+  const auto& latency = design.requirements.latency;
+  const double spare_ms = latency ? core::to_ms(latency->limit) - usual.tail.ms : 0;
   const Inflows inflows = inflows_of(uses);
   for (const DataUse& use : uses) {
     // Of a timer's nodes, the first may do all the work.
@@ -190,7 +196,11 @@ std::string gap_in_reads(const DataUses& uses, const LoadResult& usual) {
                ", which grows and was still short. Bound it, or give it initial data instead.";
     const double bytes =
         use.reads() ? aged_read(use, inflows, usual.key_skew.hottest_share).bytes : 0;
-    if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) > kNoticeable)
+    if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) >
+            kNoticeable ||
+        (use.timing == DataUse::Timing::awaited && spare_ms > 0 &&
+         is_timed(usual.system, graph.visits[use.request].request, *latency) &&
+         bytes > spare_ms * kBytesPerMs))
       return "But what " + describe_action(use.step, use.action) + " reads grows to " +
              strings::format_bytes(bytes) +
              " in a week, and was still small. Add a step that clears it, or read less of it.";
@@ -248,7 +258,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
     if (is_log(group) && full_node(system, group, inflows))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
-  return gap_in_reads(trace_data(system, usual.actions), usual);
+  return gap_in_reads(design, trace_data(system, usual.actions), usual);
 }
 
 double answer_bytes(const Design& design, const LoadResult& usual) {

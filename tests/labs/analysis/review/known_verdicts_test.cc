@@ -338,6 +338,7 @@ const KnownDesign kKnownDesigns[] = {
     {"hourly-misses-break-the-tail", "", "once cached values expire"},
     {"hot-threads-cost-more", "budget", "for traffic"},
     {"browser-cache-saves-little", "budget", "for traffic"},
+    {"thread-outgrows-its-latency", "", "grows to"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
