@@ -50,9 +50,15 @@ bool wait_for_quiet(TrialRun& run) {
     const core::Time now = run.world().now();
     const auto subscriptions = run.account().subscriptions(now - 3s, now);
     const auto is_idle = [&](const outcome::Subscription& messages) {
-      return messages.processed + messages.doubled == 0 && (messages.waiting == 0 || round > 15);
+      return messages.processed + messages.doubled == 0;
     };
-    if (std::ranges::all_of(subscriptions, is_idle) && run.account().settled_until() >= now)
+    // One that newer ones have overtaken may only wait for its next attempt.
+    const auto is_done = [&](const outcome::Subscription& messages) {
+      return messages.waiting + messages.lost == 0 || round > 15;
+    };
+    if (std::ranges::all_of(subscriptions, is_idle) &&
+        std::ranges::all_of(run.account().subscriptions(core::kStart, now), is_done) &&
+        run.account().settled_until() >= now)
       return true;
   }
   return false;
