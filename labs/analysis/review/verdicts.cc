@@ -5,6 +5,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/runs/blind_spots.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/dropped_messages.h"
 #include "labs/analysis/review/trials/effects.h"
@@ -189,6 +190,12 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
+  for (const DataUse& use : trace_data(design.system))
+    if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
+      doubts.push_back(
+          {use.service->name,
+           "each node of " + wording::group(use.service->name) + " answers from its own memory",
+           "Read from a store."});
   if (design.requirements.consistency != Consistency::linearizable) return doubts;
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)

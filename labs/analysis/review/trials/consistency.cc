@@ -262,18 +262,25 @@ Finding judge_run(Experiment& experiment, Ledger& ledger, Promise promise, bool 
   return judge_accesses(experiment, ledger.whole_calls(), promise);
 }
 
-// A few users never make a group scale out, split a shard or copy a hot one. The peak does, and messages
-// then lag, so that copies differ for long enough to show.
+// A few users never make a group scale out, split a shard or copy a hot one. The peak does, and each store
+// then lags, so that copies differ for long enough to show.
 Finding try_crowd(Runner& runner, const Design& design, const Search& search) {
   constexpr double kMaxRate = 3000, kRequestsPerMillionEvents = 8000;
   const double rate = std::min(design.requirements.peak, kMaxRate);
   const core::Duration length = from_seconds(
       std::min(kRequestsPerMillionEvents * design.assumptions.soak_events / rate, 60.0));
   Experiment experiment(runner, with_visible_accesses(design, rate));
-  return search.judge(
-      experiment,
-      {longer_load(length),
-       {length + 2s, length + 4s, {"jitter all 30ms", "jitter all off", "messages lagged"}}});
+  Episodes episodes{longer_load(length)};
+  Nodes stores = servers_of(experiment.system());
+  std::erase_if(
+      stores, [&](core::NodeId node) { return !holds_data(group_of(experiment.system(), node)); });
+  const core::Duration turn = 4000ms / std::max<std::ptrdiff_t>(std::ssize(stores), 1);
+  for (core::Duration at = length; const core::NodeId node : stores) {
+    const std::string jitter = "jitter " + selector_of(experiment.world(), {node});
+    episodes.push_back({at, at + turn, {jitter + " 80ms", jitter + " off"}});
+    at += turn;
+  }
+  return search.judge(experiment, episodes);
 }
 
 }  // namespace

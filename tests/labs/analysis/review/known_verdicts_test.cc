@@ -330,7 +330,7 @@ const KnownDesign kKnownDesigns[] = {
     {"outage-outlasts-retries", "rules", "has given up on"},
     {"view-misses-dead-letters", "consistency", "has given up on"},
     {"copies-appear-under-load", "consistency", "read an old"},
-    {"autoscaled-memory", "consistency", "different values"},
+    {"autoscaled-memory", "", "its own memory"},
     {"consumer-commits-first", "", "are not followed"},
     {"feed-misses-dead-letters", "consistency", "has given up on"},
     {"read-counts-its-views", "latency", "`view` requests"},
