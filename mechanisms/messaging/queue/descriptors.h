@@ -5,7 +5,12 @@
 
 namespace descriptors {
 
-inline constexpr std::array kQueueRemedies{remedies::kReplicate, remedies::kBecomeLog};
+inline constexpr std::array kQueueRemedies{
+    remedies::kReplicate, remedies::kBecomeLog,
+    core::Remedy{.title = "Let {} retry until a job is done",
+                 .cures = {core::Weakness::lost_writes},
+                 .order = core::Remedy::Order::late,
+                 .settings = "max_attempts=1000000 retry_delay=1s"}};
 inline constexpr core::Descriptor kQueue{
     .name = "queue",
     .title = "Work queue",

@@ -477,6 +477,11 @@ TEST(ReviewedFix, SaysThatItBreaksTheBudget) {
   EXPECT_TRUE(program::has(fix.effect, "Budget")) << summary_of(report);
 }
 
+TEST(ReviewedFix, KeepsMessagesThroughALongOutage) {
+  const Report report = quick_review(design_in("outage-outlasts-retries"), true);
+  EXPECT_TRUE(report.verdicts.at(1).fix.value().is_enough) << summary_of(report);
+}
+
 const std::string kAccounts =
     "{ name = 'db', kind = 'database', preload = 1000, preload_value = '20' }, ";
 
@@ -507,7 +512,7 @@ TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
   const auto billing = [](const std::string& steps) {
     return small_design("",
                         api("on.pay = 'jobs.publish paid'") + kAccounts +
-                            "{ name = 'jobs', kind = 'queue' }, "
+                            "{ name = 'jobs', kind = 'queue', settings.max_attempts = 1000000 }, "
                             "{ name = 'billing', kind = 'service', on.'jobs.paid' = '" +
                             steps + "' }",
                         {{"rules", "each pay adds 1 to charged:{key}"}});
