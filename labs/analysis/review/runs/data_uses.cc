@@ -217,7 +217,7 @@ class DataTracer {
       sent.timing = DataUse::Timing::message;
     sent.is_cached |= call.is_cached;
     const Flow answer = follow(graph_.visits[call.visit], sent);
-    if (!call.is_awaited || sent.function != Function::call) return;
+    if (!call.is_awaited || (sent.function != Function::call && !sent.reads())) return;
     if (!call.action.is_conditional()) caller.guards = answer.guards;
     if (!answer.result.empty())
       std::tie(caller.result, caller.source) = std::tie(answer.result, answer.source);
