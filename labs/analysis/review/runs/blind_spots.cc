@@ -183,7 +183,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
     return spot("is updated in two places that can drift apart",
                 "Keep it in one, or update both in one transaction.");
   if (required > Consistency::eventual && read.is_cached &&
-      (read.searches() || !mentions(read.key, "{key}")))
+      (read.searches() || read.action.via.empty() || !mentions(read.key, "{key}")))
     return spot("a cache may answer unchecked",
                 "Remove that cache, or ask for eventual consistency.");
   if (required == Consistency::serializable && write.action.undo)

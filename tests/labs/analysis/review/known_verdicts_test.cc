@@ -340,6 +340,7 @@ const KnownDesign kKnownDesigns[] = {
     {"browser-cache-saves-little", "budget", "for traffic"},
     {"thread-outgrows-its-latency", "", "grows to"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
+    {"route-caches-a-transaction", "", "may answer unchecked"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
