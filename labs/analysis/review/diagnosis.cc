@@ -342,7 +342,9 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   if (!is_node) return diagnose_lost_place(baseline, trial);
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,
-              fault.title + ", and " + describe_harm(impact) + " until the repair.", impact.run}};
+              fault.title + ", and " + describe_harm(impact) + " until the repair." +
+                  (impact.late_seconds.empty() ? "" : " Requests then fail while it catches up."),
+              impact.run}};
 }
 
 Cause diagnose_loss(const world::System& system, const Trial& trial) {

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "labs/analysis/compare/student_t.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -39,7 +40,8 @@ struct Stratum {
   std::string title;
   std::vector<Hazard> hazards{};  // Each draw takes one, by its rate.
   std::vector<Incident> sample{};
-  std::map<std::string, double> late_seconds{};  // As in Impact. Each draw adds them.
+  // The trial of this fault, if it has `late_seconds`. Each draw adds those.
+  std::optional<Impact> late{};
   bool is_settled = false;  // Some incident of it lasts until the repair, so chance hardly matters.
   bool may_fail_later = false;  // Than its trials have lasted, but before the repair.
 
@@ -72,6 +74,41 @@ struct Stratum {
   }
 };
 
+// Such as a timer that resets a quota or refills a stock.
+bool prepares_for_requests(const world::System& system, const std::string& timer_group) {
+  const DataUses uses = trace_data(system);
+  return std::ranges::any_of(uses, [&](const DataUse& write) {
+    return write.origin->name == timer_group && write.writes() &&
+           std::ranges::any_of(uses, [&](const DataUse& use) {
+             return use.timing == DataUse::Timing::awaited && use.meets(write);
+           });
+  });
+}
+
+// A subscriber that catches up may crowd out the users. That takes time in proportion to its outage.
+void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) {
+  constexpr double kEvents = 500'000;
+  const core::Duration repair_time = baseline.design.assumptions.repair_time;
+  Experiment experiment = *baseline.warm;
+  experiment.set_pace({});
+  experiment.give(fault.command);
+  const core::Duration outage =
+      measure_up_to(experiment, baseline.design, repair_time / 10, kEvents).usage.length;
+  experiment.give(fault.repair);
+  const LoadResult after = measure_up_to(experiment, baseline.design, 2 * outage, 3 * kEvents);
+  // A blip as the node returns does not grow with its outage.
+  if (!is_worse(experiment.account().between(after.outcome.from + 3s, after.outcome.until),
+                baseline.calm.outcome))
+    return;
+  RequestClasses usual = request_classes(baseline.calm.outcome);
+  for (const auto& [name, requests] : request_classes(after.outcome))
+    impact.late_seconds[name] +=
+        std::max(0.0, requests.failed_share() - usual[name].failed_share()) *
+        seconds(after.usage.length) * seconds(repair_time) / seconds(outage);
+  impact.run =
+      experiment.evidence(fault.title + ", and is repaired", *after.outcome.all.last_failure);
+}
+
 std::vector<Stratum> single_strata(const Design& design,
                                    const std::vector<std::pair<Fault, Impact>>& singles) {
   const Assumptions& assumed = design.assumptions;
@@ -85,11 +122,11 @@ std::vector<Stratum> single_strata(const Design& design,
     Stratum& stratum = strata.back();
     stratum.sample.push_back({.fault = fault, .impact = impact});
     stratum.sample.back().add(impact, seconds(assumed.repair_time));
-    stratum.late_seconds.insert(impact.late_seconds.begin(), impact.late_seconds.end());
+    if (!impact.late_seconds.empty() && !stratum.late) stratum.late = impact;
     if (!impact.recovery) stratum.is_settled = true;
     // A log drops old messages, but a queue that is full refuses new ones.
     stratum.may_fail_later |=
-        !impact.unmissed.empty() ||
+        !impact.unmissed.empty() || prepares_for_requests(design.system, impact.stopped_job) ||
         (impact.backlog &&
          design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
   }
@@ -193,13 +230,15 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   // On average, half of the first fault's repair is left when a second one strikes.
   const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
   incident.add(incident.impact, repair);
-  for (const auto& [name, time] : stratum.late_seconds)
-    incident.downtimes[name] += std::min(time, repair);
   if (number == 0) experiment.set_pace(baseline.warm->pace());
   // What goes on failing after the repair needs another.
   experiment.give(fault.repair);
   incident.add(wait_out(experiment, baseline, experiment.now(), {}), repair);
   incident.impact.run = experiment.evidence(fault.title, began + incident.impact.onset + 1500ms);
+  if (!stratum.late) return incident;
+  incident.impact = *stratum.late;
+  for (const auto& [name, time] : stratum.late->late_seconds)
+    incident.downtimes[name] += std::min(time, repair);
   return incident;
 }
 
@@ -382,7 +421,12 @@ double failures_per_year(const Assumptions& assumptions, FaultType type) {
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
                                          const LoadResult& usual,
                                          const std::vector<std::pair<Fault, Impact>>& singles) {
-  std::vector<Stratum> strata = single_strata(baseline.design, singles);
+  const auto with_catch_up = [&](std::pair<Fault, Impact> single) {
+    if (auto& [fault, impact] = single; impact.recovery && impact.backlog)
+      add_catch_up(baseline, fault, impact);
+    return single;
+  };
+  std::vector<Stratum> strata = single_strata(baseline.design, runner.map(singles, with_catch_up));
   std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
   return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
       .run();

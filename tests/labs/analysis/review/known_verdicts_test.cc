@@ -341,6 +341,8 @@ const KnownDesign kKnownDesigns[] = {
     {"thread-outgrows-its-latency", "", "grows to"},
     {"rare-upload-to-async-replicas", "survive", " lost."},
     {"route-caches-a-transaction", "", "may answer unchecked"},
+    {"quota-is-not-reset", "", "too close to tell"},
+    {"catch-up-starves-users", "availability", "backlog of `w`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
