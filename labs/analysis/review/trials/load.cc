@@ -74,12 +74,12 @@ bool is_stable(const LoadResult& load, const Effort& effort) {
 
 // --- What the steady state may have missed.
 
-void add_periodic_failures(const LoadResult& during, core::Duration period, LoadResult& all) {
+// The share of all requests that fail if such a stretch comes once in each period.
+double periodic_failures_of(const LoadResult& during, core::Duration period,
+                            const LoadResult& steady) {
   const double extra =
-      during.failures.requests.failed_share() - 2 * all.failures.requests.failed_share();
-  if (extra > 0)
-    all.periodic_failures.emplace(
-        period, extra * std::min(1.0, seconds(during.usage.length) / seconds(period)));
+      during.failures.requests.failed_share() - 2 * steady.failures.requests.failed_share();
+  return extra * std::min(1.0, seconds(during.usage.length) / seconds(period));
 }
 
 // Under the full load, for one period or else until the job and its messages are done.
@@ -91,6 +91,7 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
   const auto is_behind = [](const outcome::Subscription& messages) {
     return messages.oldest_age > outcome::kLongWait;
   };
+  double failed_share = 0;
   for (int i = 0;
        i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
        ++i) {
@@ -99,7 +100,12 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
     const bool is_done = experiment.has_run_job(timer, began) &&
                          std::ranges::none_of(during.outcome.subscriptions, is_behind);
     add_periodic_traffic(during.usage, timer.length, all.usage);
-    add_periodic_failures(during, timer.length, all);
+    if (const double share = periodic_failures_of(during, timer.length, all); share > 0) {
+      failed_share += share;
+      // Timers with the same period are met together.
+      double& known = all.periodic_failures[timer.length];
+      known = std::max(known, failed_share);
+    }
     during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
     add_stretch(all, std::move(during), design);
@@ -133,7 +139,8 @@ void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) 
     return add_stretch(all, std::move(later), design);
   }
   keep_longer_lags(later, all);
-  add_periodic_failures(later, horizon, all);
+  if (const double share = periodic_failures_of(later, horizon, all); share > 0)
+    all.periodic_failures.emplace(horizon, share);
   const bool misses_matter = is_good(all.point, design) && !is_good(later.point, design);
   if (has_caches(all.system) && horizon <= (misses_matter ? 60 : 2) * affordable_time(warm))
     add_expiry_under_load(warm, design, horizon + 1s, all);
