@@ -15,12 +15,24 @@ double snapshots_of(const world::Group& store, const world::Group& backup) {
              : 0;
 }
 
+// A backup also keeps every change since its oldest snapshot, even of keys that are overwritten.
+double logged_bytes(const world::Group& backup, const Inflows& inflows, double length) {
+  if (!backup.kind->descriptor.archives_store) return 0;
+  const double period = seconds(horizon_of({.groups = {backup}}).length);
+  double bytes = 0;
+  for (const Inflow& inflow : inflows)
+    if (inflow.write.store != nullptr)
+      bytes += inflow.gross_rate * inflow.bytes *
+               std::min(length, period * snapshots_of(*inflow.write.store, backup));
+  return bytes;
+}
+
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
   core::Duration history{};
   core::parse(setting_of(group, group.kind->descriptor.data.history), history);
-  double bytes = 0;
+  double bytes = logged_bytes(group, inflows, length);
   for (Inflow inflow : inflows) {
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += std::max(inflow.bytes_after(length),
@@ -290,6 +302,7 @@ double bytes_added(const Design& design, const LoadResult& usual, double length)
   const world::System system = system_under_load(design, design.requirements.load);
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   double bytes = 0;
+  for (const world::Group& group : system.groups) bytes += logged_bytes(group, inflows, length);
   for (const world::Group& group : system.groups)
     if (group.kind->has_local_store || is_log(group))
       bytes += copies_with_backups(system, group) / group.copies() *

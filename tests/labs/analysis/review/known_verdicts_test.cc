@@ -343,6 +343,7 @@ const KnownDesign kKnownDesigns[] = {
     {"route-caches-a-transaction", "", "may answer unchecked"},
     {"quota-is-not-reset", "", "too close to tell"},
     {"catch-up-starves-users", "availability", "backlog of `w`"},
+    {"backup-logs-each-overwrite", "load budget", "each disk of `bak`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
