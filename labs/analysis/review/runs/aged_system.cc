@@ -102,4 +102,17 @@ world::System aged_system(const Design& design, double rate) {
   return system;
 }
 
+std::string missing_large_values(const world::System& aged) {
+  constexpr double kCostly = 20'000, kSoonWritten = 100;
+  const DataUses uses = trace_data(aged);
+  for (const DataUse& write : uses)
+    if (write.store != nullptr && write.store->kind->has_local_store &&
+        write.function == core::Function::put && is_large_and_read(uses, write) &&
+        value_bytes(uses, write) >= kCostly &&
+        variants_of(write.key, *write.origin) > kSoonWritten &&
+        (write.key != "{key}" || write.store->preload == 0))
+      return write.key;
+  return "";
+}
+
 }  // namespace review

@@ -8,4 +8,7 @@ namespace review {
 // Some of its keys are renamed, so it does not suit a trial that looks at the data.
 world::System aged_system(const Design& design, double rate);
 
+// The keys of large values that it could not be given, so that reads still find nothing. May be empty.
+std::string missing_large_values(const world::System& aged);
+
 }  // namespace review

@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/growth.h"
 
+#include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
@@ -222,6 +223,9 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
     return "But most reads found nothing, while in a week they return " +
            strings::format_bytes(answers) +
            " a second. Keep large values under `{key}`, in a store of their own.";
+  if (const std::string keys = missing_large_values(usual.system); !keys.empty())
+    return "But most reads of " + wording::group(keys) +
+           " found nothing yet. Keep large values under `{key}`, in a store of their own.";
   return gap_in_amounts(uses);
 }
 

@@ -344,6 +344,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quota-is-not-reset", "", "too close to tell"},
     {"catch-up-starves-users", "availability", "backlog of `w`"},
     {"backup-logs-each-overwrite", "load budget", "each disk of `bak`"},
+    {"documents-beside-counters", "", "found nothing yet"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
