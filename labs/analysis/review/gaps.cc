@@ -22,14 +22,29 @@ std::string gap_in_time(const Period& period, const Assumptions& assumed) {
          wording::time(period.length) + ".";
 }
 
+// Ever more requests will then pass it.
+bool checks_rising_counter(const DataUses& uses, const DataUse& check) {
+  return check.reads() && check.is_in_transaction() &&
+         std::ranges::any_of(uses, [&](const DataUse& write) {
+           return write.function == core::Function::add && write.amount() > 0 &&
+                  write.step != check.step && write.meets(check);
+         });
+}
+
 // Being declined is no error, but then the run has not tried the work that comes after the check.
 std::string gap_in_reach(const LoadResult& load) {
-  constexpr double kHardly = 0.002;
-  for (const DataUse& use : trace_data(load.system, load.actions))
-    if (use.reach < kHardly && use.step.position > 0 && !load.failures.are_too_many())
+  constexpr double kHardly = 0.002, kFew = 0.3;
+  const DataUses uses = trace_data(load.system, load.actions);
+  for (const DataUse& use : uses)
+    if (use.step.position > 0 && !load.failures.are_too_many() && use.reach < kHardly)
       return "But hardly any request gets as far as " + describe_action(use.step, use.action) +
              ". Give the store initial data or the users more keys, so that requests pass the "
              "check before it.";
+  for (const DataUse& check : uses)
+    if (const ActionCount count = load.actions.of(check.step);
+        count.stopped > (1 - kFew) * count.reached && checks_rising_counter(uses, check))
+      return "But few requests pass " + describe_action(check.step, check.action) +
+             ", and more will as its counter rises. Give the store initial data that passes it.";
   return "";
 }
 

@@ -345,6 +345,7 @@ const KnownDesign kKnownDesigns[] = {
     {"catch-up-starves-users", "availability", "backlog of `w`"},
     {"backup-logs-each-overwrite", "load budget", "each disk of `bak`"},
     {"documents-beside-counters", "", "found nothing yet"},
+    {"points-reach-their-threshold", "", "as its counter rises"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
