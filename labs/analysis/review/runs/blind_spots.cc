@@ -367,6 +367,22 @@ bool is_half_of_transfer(const DataUses& uses, const DataUse& half) {
   return balance != 0 && has_other_half;
 }
 
+// Another key bounds it, such as a stock, and some request fills that again without counting back.
+bool has_refilled_guard(const DataUses& uses, const DataUse& use) {
+  if (std::ranges::count(use.guards, use.key) > 0) return false;
+  return std::ranges::any_of(uses, [&](const DataUse& refill) {
+    const auto is_refilled = [&](const std::string& guard) {
+      return can_be_same_key(guard, refill.key);
+    };
+    const auto counts_back = [&](const DataUse& other) {
+      return other.request == refill.request && other.writes() && other.meets(use);
+    };
+    return refill.writes() && refill.function != Function::create && !refill.is_guarded() &&
+           refill.amount() > 0 && refill.has_same_store(use) &&
+           std::ranges::any_of(use.guards, is_refilled) && std::ranges::none_of(uses, counts_back);
+  });
+}
+
 // A search may never get that key near its bound.
 bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
@@ -512,7 +528,8 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
-    if (!rule.needs_final_values() && nears_bound && has_loose_guard(uses, use, rule))
+    if (!rule.needs_final_values() && nears_bound &&
+        (has_loose_guard(uses, use, rule) || has_refilled_guard(uses, use)))
       return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
                      "Make that check stricter.");
   }

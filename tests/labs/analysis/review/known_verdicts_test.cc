@@ -346,6 +346,7 @@ const KnownDesign kKnownDesigns[] = {
     {"backup-logs-each-overwrite", "load budget", "each disk of `bak`"},
     {"documents-beside-counters", "", "found nothing yet"},
     {"points-reach-their-threshold", "", "as its counter rises"},
+    {"second-restock", "", "pass the bound"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
