@@ -139,15 +139,30 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   }
 }
 
+// Many values expire at once, and the survivors may not take the misses that the whole system does.
+void check_stampede(Experiment& experiment, const Baseline& baseline, core::Time began,
+                    Impact& impact) {
+  for (const Experiment& moment : baseline.before_expiry) {
+    if (moment.now() <= experiment.now()) continue;
+    run_lightly_for(experiment, moment.now() - experiment.now());
+    const outcome::Outcome during = measure_window(experiment, baseline.design, 2s).outcome;
+    if (during.all.failed == 0) continue;
+    Experiment whole = moment;
+    if (is_worse(during, measure_window(whole, baseline.design, 2s).outcome))
+      impact.recovery = *during.all.last_failure - began;
+  }
+}
+
 void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time began,
                   Impact& impact) {
   const core::Duration horizon =
       std::min(horizon_of(experiment.system()).length, baseline.design.assumptions.longest_run);
   const core::Time from = experiment.now();
   if (began + horizon + 1s <= from) return;
+  if (baseline.design.requirements.survival) check_stampede(experiment, baseline, began, impact);
   const Pace pace = experiment.pace();
   slow_down_for(experiment, horizon);
-  experiment.run_for(began + horizon + 1s - from);
+  experiment.run_for(std::max<core::Duration>(began + horizon + 1s - experiment.now(), 0s));
   experiment.set_pace({.floor = pace.floor, .ceiling = 20});
   const LoadResult end =
       measure_until_stable(experiment, baseline.design, {.shortest = baseline.quiet});

@@ -347,6 +347,7 @@ const KnownDesign kKnownDesigns[] = {
     {"documents-beside-counters", "", "found nothing yet"},
     {"points-reach-their-threshold", "", "as its counter rises"},
     {"second-restock", "", "pass the bound"},
+    {"stampede-on-the-survivor", "survive", "requests fail for"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
