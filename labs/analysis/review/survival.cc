@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
@@ -108,6 +110,24 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
               verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
 }
 
+// No fault is likely to hit the moment after a timer has published. So the broker's own remedy for lost
+// writes must be in place.
+std::string doubt_about_timed_messages(const world::System& system) {
+  const std::vector<OwnSetting> settings = own_settings(system);
+  for (const DataUse& use : trace_data(system)) {
+    if (use.timing != DataUse::Timing::timer || use.function != core::Function::send) continue;
+    for (const core::Remedy& remedy : use.store->kind->descriptor.remedies)
+      for (const OwnSetting& own : settings)
+        if (const std::string name = own.declared->name + "=";
+            remedy.cures.contains(core::Weakness::lost_writes) && own.group == use.service &&
+            own.callee == use.store && mentions(remedy.callers, name) &&
+            !mentions(remedy.callers, name + own.value))
+          return "a crash just after a timer has published may lose that message. Remove " +
+                 wording::group(own.full_name()) + ".";
+  }
+  return "";
+}
+
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
   for (const FaultType type : types)
     for (const Trial& trial : examination.trials(type))
@@ -117,7 +137,10 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
                "it a spare, or its "
                "callers a fallback.";
   const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
-  return spot ? spot->clause + ". " + spot->advice : "";
+  if (spot) return spot->clause + ". " + spot->advice;
+  const Design& design = examination.design();
+  return design.requirements.survival->may_lose_writes ? ""
+                                                       : doubt_about_timed_messages(design.system);
 }
 
 }  // namespace

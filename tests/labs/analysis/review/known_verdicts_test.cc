@@ -348,6 +348,7 @@ const KnownDesign kKnownDesigns[] = {
     {"points-reach-their-threshold", "", "as its counter rises"},
     {"second-restock", "", "pass the bound"},
     {"stampede-on-the-survivor", "survive", "requests fail for"},
+    {"timer-publishes-to-one-copy", "", "a timer has published"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
