@@ -349,6 +349,7 @@ const KnownDesign kKnownDesigns[] = {
     {"second-restock", "", "pass the bound"},
     {"stampede-on-the-survivor", "survive", "requests fail for"},
     {"timer-publishes-to-one-copy", "", "a timer has published"},
+    {"scaler-dies-before-the-peak", "survive", "before the peak"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
