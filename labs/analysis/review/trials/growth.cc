@@ -78,16 +78,19 @@ Cause outgrown(const world::Group& group, const std::string& what, double capaci
 }
 
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
-                               const Inflows& inflows) {
+                               const Inflows& inflows, const Requirements& required) {
   const bool is_disk = keeps_data_on_disk(group);
-  const double total =
-      bytes_per_node(group, inflows, is_log(group) ? age_limit(group).value_or(kWeek) : kWeek);
+  const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
+  // A peak can last for an hour, and so be all that a log holds.
+  const double factor =
+      is_log(group) ? 1 + (required.peak / required.load - 1) * std::min(1.0, 3600 / length) : 1;
+  const double total = factor * bytes_per_node(group, inflows, length);
   const double capacity = free_bytes(system, group);
   if (capacity <= 0 || total <= capacity) return std::nullopt;
   return outgrown(group,
                   (is_disk ? "The new data on each disk of " : "The `memory` of each node of ") +
                       wording::group(group.name),
-                  capacity, bytes_per_node(group, inflows, 1), total / capacity);
+                  capacity, factor * bytes_per_node(group, inflows, 1), total / capacity);
 }
 
 Inflow hottest_key_of(Inflow inflow, double share) {
@@ -259,7 +262,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
                                          ", before anything resets its counter."}});
   }
   for (const world::Group& group : system.groups)
-    if (const auto full = full_node(system, group, inflows);
+    if (const auto full = full_node(system, group, inflows, design.requirements);
         full && (!is_log(group) || age_limit(group)))
       causes.push_back(*full);
   return causes;
@@ -271,7 +274,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   for (const world::Group& group : system.groups)
-    if (is_log(group) && full_node(system, group, inflows))
+    if (is_log(group) && full_node(system, group, inflows, design.requirements))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
   return gap_in_reads(design, trace_data(system, usual.actions), usual);

@@ -350,6 +350,7 @@ const KnownDesign kKnownDesigns[] = {
     {"stampede-on-the-survivor", "survive", "requests fail for"},
     {"timer-publishes-to-one-copy", "", "a timer has published"},
     {"scaler-dies-before-the-peak", "survive", "before the peak"},
+    {"log-fills-at-the-peak", "load", "each disk of"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
