@@ -351,6 +351,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-publishes-to-one-copy", "", "a timer has published"},
     {"scaler-dies-before-the-peak", "survive", "before the peak"},
     {"log-fills-at-the-peak", "load", "each disk of"},
+    {"users-run-out-of-sessions", "", "users.to.db.max_sessions"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
