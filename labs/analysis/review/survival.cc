@@ -128,6 +128,33 @@ std::string doubt_about_timed_messages(const world::System& system) {
   return "";
 }
 
+bool is_locked_by_requests(const world::System& system, const world::Group& lock) {
+  return std::ranges::any_of(system.groups, [&](world::Group group) {
+    bool does = false;
+    change_actions(group, [&](const handlers::Action& action, const std::string& handler,
+                              std::size_t) {
+      does |= action.group == lock.name && action.operation == name_of(core::Function::acquire) &&
+              handlers::parse_trigger(handler)->type != handlers::Trigger::Type::timer;
+    });
+    return does;
+  });
+}
+
+// The lock may be one of many, or be held too seldom for a trial to meet it.
+std::string doubt_about_locks(const Design& design) {
+  // Every connection has a timeout, which only says how long its caller waits.
+  const auto is_of_protocol = [](const OwnSetting& own) {
+    return std::ranges::count(own.group->kind->connection_settings, own.declared->name,
+                              &core::SettingInfo::name) == 0;
+  };
+  for (const OwnSetting& own : own_settings(design.system))
+    if (own.callee != nullptr && is_of_protocol(own) && own.time() > time_to_resume(design) &&
+        is_locked_by_requests(design.system, *own.callee))
+      return "a node that dies with a lock may hold up requests for all of " +
+             wording::group(own.full_name()) + ". Shorten that.";
+  return "";
+}
+
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
   for (const FaultType type : types)
     for (const Trial& trial : examination.trials(type))
@@ -139,6 +166,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
   if (spot) return spot->clause + ". " + spot->advice;
   const Design& design = examination.design();
+  if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   return design.requirements.survival->may_lose_writes ? ""
                                                        : doubt_about_timed_messages(design.system);
 }

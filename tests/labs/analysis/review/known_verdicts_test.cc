@@ -352,6 +352,8 @@ const KnownDesign kKnownDesigns[] = {
     {"scaler-dies-before-the-peak", "survive", "before the peak"},
     {"log-fills-at-the-peak", "load", "each disk of"},
     {"users-run-out-of-sessions", "", "users.to.db.max_sessions"},
+    {"second-timer-holds-the-lock", "", "session_timeout"},
+    {"one-seat-stays-locked", "", "session_timeout"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
