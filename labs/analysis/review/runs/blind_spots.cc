@@ -176,8 +176,11 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   const bool must_be_fresh = required >= Consistency::read_your_writes;
   const bool is_derived = mentions(write.value, "{result}") || mentions(write.value, kNewNumber) ||
                           mentions(write.key + write.value, "{item}");
+  const auto is_rival = [&](const DataUse& other) {
+    return other.writes() && other.request != write.request && other.meets(write);
+  };
   if (write.timing == Timing::timer && write.function != Function::del && is_derived &&
-      must_be_fresh)
+      (must_be_fresh || (required > Consistency::eventual && std::ranges::any_of(uses, is_rival))))
     return spot("only a timer brings up to date", kReadOriginal);
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
@@ -186,6 +189,14 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       (read.searches() || read.action.via.empty() || !mentions(read.key, "{key}")))
     return spot("a cache may answer unchecked",
                 "Remove that cache, or ask for eventual consistency.");
+  if (!read.action.via.empty() &&
+      std::any_of(&read, uses.data() + uses.size(), [&](const DataUse& copy) {
+        return copy.request == read.request && copy.function == Function::put &&
+               copy.action.group == read.action.via && copy.key == read.key &&
+               copy.value == "{result}";
+      }))
+    return spot("each read puts back in its cache, so that an old value never expires",
+                "Remove that put.");
   if (required == Consistency::serializable && write.action.undo)
     return spot("may still be undone", "Write it last, or in one transaction with the rest.");
   if (required >= Consistency::linearizable && writes_back(read, write))

@@ -354,6 +354,8 @@ const KnownDesign kKnownDesigns[] = {
     {"users-run-out-of-sessions", "", "users.to.db.max_sessions"},
     {"second-timer-holds-the-lock", "", "session_timeout"},
     {"one-seat-stays-locked", "", "session_timeout"},
+    {"reads-renew-a-stale-value", "", "never expires"},
+    {"job-writes-an-old-value-back", "", "a timer"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
