@@ -6,6 +6,7 @@
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/rule_blind_spots.h"
 #include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/dropped_messages.h"
 #include "labs/analysis/review/trials/effects.h"

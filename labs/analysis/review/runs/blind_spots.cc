@@ -14,12 +14,6 @@ namespace {
 using core::Function;
 using Timing = DataUse::Timing;
 
-BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
-                  bool is_certain = false) {
-  return {use.service->name, wording::group(use.service->name) + " " + does, std::move(advice),
-          is_certain};
-}
-
 bool is_read_again(const DataUses& uses, const DataUse& use) {
   return std::ranges::any_of(
       uses, [&](const DataUse& other) { return other.reads() && other.meets(use); });
@@ -355,65 +349,6 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   return std::nullopt;
 }
 
-// A limit for each user or each request does not bound a key that they share.
-bool has_own_guard(const DataUse& use) {
-  return std::ranges::any_of(use.guards, [&](const std::string& guard) {
-    return std::ranges::all_of(handlers::kPlaceholders, [&](std::string_view placeholder) {
-      return !mentions(guard, placeholder) || mentions(use.key, placeholder);
-    });
-  });
-}
-
-// A message comes again after a crash, but nothing resumes a request.
-bool is_half_of_transfer(const DataUses& uses, const DataUse& half) {
-  double balance = 0;
-  bool has_other_half = false;
-  for (const DataUse& use : uses) {
-    if (use.request != half.request || use.function != Function::add ||
-        use.timing == Timing::message || use.step.position == 0)
-      continue;
-    if (use.step == half.step) balance += use.amount();
-    else has_other_half |= use.amount() * half.amount() < 0 && !use.is_volatile();
-  }
-  return balance != 0 && has_other_half;
-}
-
-// Another key bounds it, such as a stock, and some request fills that again without counting back.
-bool has_refilled_guard(const DataUses& uses, const DataUse& use) {
-  if (std::ranges::count(use.guards, use.key) > 0) return false;
-  return std::ranges::any_of(uses, [&](const DataUse& refill) {
-    const auto is_refilled = [&](const std::string& guard) {
-      return can_be_same_key(guard, refill.key);
-    };
-    const auto counts_back = [&](const DataUse& other) {
-      return other.request == refill.request && other.writes() && other.meets(use);
-    };
-    return refill.writes() && refill.function != Function::create && !refill.is_guarded() &&
-           refill.amount() > 0 && refill.has_same_store(use) &&
-           std::ranges::any_of(use.guards, is_refilled) && std::ranges::none_of(uses, counts_back);
-  });
-}
-
-// A search may never get that key near its bound.
-bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
-  const auto bound = static_cast<double>(rule.amount);
-  // Another key may be what bounds it, as the stock does for the number that are sold.
-  if (use.amount() > 0 ? std::ranges::count(use.guards, use.key) < std::ssize(use.guards)
-                       : std::ranges::count(use.guards, use.key) == 0)
-    return false;
-  if (use.action.limit) return use.amount() < 0 || static_cast<double>(*use.action.limit) > bound;
-  const std::vector<std::string>& words = use.action.arguments;
-  const auto check = std::find(std::ranges::find(words, use.key), words.end(),
-                               core::name_of(transactions::Op::require));
-  double least = 0, change = 0;
-  for (const DataUse& other : uses)
-    if (other.request == use.request && other.step == use.step && other.key == use.key &&
-        other.function == Function::add)
-      change += other.amount();
-  return words.end() - check > 1 && core::parse(check[1], least) &&
-         (use.amount() > 0 || least + change < bound);
-}
-
 // A search uses only the first few keys, so it may never take such a route.
 std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   std::vector<BlindSpot> spots;
@@ -450,6 +385,12 @@ std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
 }
 
 }  // namespace
+
+BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
+                  bool is_certain) {
+  return {use.service->name, wording::group(use.service->name) + " " + does, std::move(advice),
+          is_certain};
+}
 
 std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   const DataUses uses = handlers_uses(system);
@@ -503,46 +444,6 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
           std::string("those runs never ") + (count.begun == 0 ? "reach " : "skip ") +
               describe_action(id, action),
           "Try it with a condition that changes within a hundred requests to the first few keys."};
-  }
-  return std::nullopt;
-}
-
-std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule,
-                                         const ActionCounts& counts) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& use : uses) {
-    if (!use.writes() || use.step.position == 0 ||
-        !can_be_same_key(strings::to_lower(use.key), rule.prefix + "{item}"))
-      continue;
-    // A few requests are still open when their node crashes.
-    if (rule.needs_final_values() &&
-        counts.reach_of({use.step.group, use.step.handler, use.step.position + 1}) < 0.005)
-      return spot_at(use, "has hardly ever got to change " + wording::group(use.key),
-                     "Give the store initial data that passes its check.");
-    if (use.is_volatile() && use.function == Function::add)
-      return spot_at(use,
-                     "counts in " + wording::group(use.action.group) + ", where no rule is checked",
-                     "Count in a store.");
-    if (rule.needs_final_values() && use.action.fallback && !use.is_volatile())
-      return doubt_about_write(uses, use);
-    if (rule.type == world::Rule::Type::constant_sum && !use.is_in_transaction() &&
-        use.timing == Timing::timer)
-      return spot_at(use, "has a timer that can crash between its changes",
-                     "Make them in one transaction.");
-    if (rule.type == world::Rule::Type::constant_sum && is_half_of_transfer(uses, use))
-      return spot_at(use, "can crash between the two halves of a transfer",
-                     "Make them in one transaction.");
-    const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
-                             !use.has_new_keys() &&
-                             (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
-    if (!rule.needs_final_values() && nears_bound && !has_own_guard(use))
-      return spot_at(use,
-                     "changes " + wording::group(use.key) + " without any check in the same step",
-                     "Use a transaction with `require`.");
-    if (!rule.needs_final_values() && nears_bound &&
-        (has_loose_guard(uses, use, rule) || has_refilled_guard(uses, use)))
-      return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
-                     "Make that check stricter.");
   }
   return std::nullopt;
 }

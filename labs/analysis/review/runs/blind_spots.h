@@ -2,6 +2,7 @@
 #pragma once
 #include "labs/analysis/review/requirements.h"
 #include "labs/analysis/review/runs/action_tally.h"
+#include "labs/analysis/review/runs/data_uses.h"
 
 namespace review {
 
@@ -15,13 +16,15 @@ struct BlindSpot {
 // Those that are certain come first.
 std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
-std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule,
-                                         const ActionCounts& counts);
 // A row that a handler uses as a lock, and that nothing removes if its node dies.
 std::optional<BlindSpot> abandoned_claim(const world::System& system);
 // A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
+
+// Its clause begins with the service that takes the step.
+BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
+                  bool is_certain = false);
 
 }  // namespace review
