@@ -49,6 +49,21 @@ bool has_refilled_guard(const DataUses& uses, const DataUse& use) {
   });
 }
 
+// A timer cannot tell a new mark from an old one, so a message that comes again just then counts twice.
+bool has_swept_guard(const DataUses& uses, const DataUse& use) {
+  for (const DataUse& sweep : uses) {
+    if (sweep.function != Function::del || sweep.timing != Timing::timer ||
+        !sweep.has_same_store(use))
+      continue;
+    const std::string keys =
+        sweep.action.each && sweep.source ? uses[*sweep.source].key + "{item}" : sweep.key;
+    if (std::ranges::any_of(use.guards,
+                            [&](const std::string& guard) { return can_be_same_key(guard, keys); }))
+      return true;
+  }
+  return false;
+}
+
 // A search may never get that key near its bound.
 bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
@@ -99,6 +114,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     if (rule.type == world::Rule::Type::constant_sum && is_half_of_transfer(uses, use))
       return spot_at(use, "can crash between the two halves of a transfer",
                      "Make them in one transaction.");
+    if (rule.needs_final_values() && use.timing == Timing::message && has_swept_guard(uses, use))
+      return spot_at(use, "relies on a mark that a timer may delete before its message comes again",
+                     "Keep the marks.");
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);

@@ -356,6 +356,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-seat-stays-locked", "", "session_timeout"},
     {"reads-renew-a-stale-value", "", "never expires"},
     {"job-writes-an-old-value-back", "", "a timer"},
+    {"marks-are-swept", "", "a timer may delete"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
