@@ -15,6 +15,14 @@ Impact impact_at(Experiment experiment, const Baseline& baseline, const Fault& f
   return impact;
 }
 
+bool has_leader(const world::World& world, const Nodes& nodes) {
+  return std::ranges::any_of(nodes, [&](core::NodeId id) {
+    const std::string_view leading = group_of(world.system(), id).kind->leading_role;
+    return !leading.empty() && world.node(id) != nullptr &&
+           world.node(id)->role_info().role == leading;
+  });
+}
+
 // A light load is cheap, but callers may learn of a fault more slowly under it. So it can only acquit.
 std::optional<Impact> long_outage_at(const Experiment& moment, const Baseline& baseline,
                                      const Fault& fault) {
@@ -75,9 +83,12 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
     if (!worse) worse = long_outage_at(moment, baseline, fault);
   const core::Duration cycle = longest_cycle(baseline.design.system),
                        spare = within - *impact.outage();
-  if (spare < cycle) {
-    const core::Duration step =
-        within == 0s ? cycle / kMomentsWithoutErrors : std::max(spare / 8, cycle / kMaxMoments);
+  // A split vote takes another round, and then perhaps a third.
+  if (spare < cycle || (spare < 2 * *impact.outage() && fault.type == FaultType::node_dies &&
+                        has_leader(baseline.warm->world(), fault.victims))) {
+    const core::Duration step = within == 0s
+                                    ? cycle / kMomentsWithoutErrors
+                                    : std::max(spare < cycle ? spare / 8 : 0s, cycle / kMaxMoments);
     Experiment moment = *baseline.warm;
     slow_down_for(moment, cycle);
     for (core::Duration waited = step; waited < cycle && !worse; waited += step) {

@@ -357,6 +357,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reads-renew-a-stale-value", "", "never expires"},
     {"job-writes-an-old-value-back", "", "a timer"},
     {"marks-are-swept", "", "a timer may delete"},
+    {"election-takes-a-second-round", "survive", "The leader of"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
