@@ -125,6 +125,9 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   if (load.point.holds && baseline.surge == 1 &&
       (is_strained || is_worse(load.outcome, baseline.calm.outcome)))
     check_trickle(experiment, baseline, began, impact);
+  if (load.point.holds && load.worst_job.all.failed > 10 + 3 * baseline.job_failures &&
+      is_worse(load.worst_job, baseline.calm.outcome))
+    set_lasting(impact, baseline, load.worst_job);
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;
@@ -439,7 +442,7 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
 }
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& load)
-    : design(reviewed), jobs(load.jobs), lags(load.lags) {
+    : design(reviewed), jobs(load.jobs), lags(load.lags), job_failures(load.worst_job.all.failed) {
   const double rate = std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
   surge = std::max(1.0, load.point.rate / rate);
   core::Time users_began;

@@ -106,6 +106,7 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
       double& known = all.periodic_failures[timer.length];
       known = std::max(known, failed_share);
     }
+    if (during.outcome.all.failed > all.worst_job.all.failed) all.worst_job = during.outcome;
     during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
     add_stretch(all, std::move(during), design);
@@ -239,6 +240,7 @@ void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   stretch.lags = all.lags;
   all.actions.add(stretch.actions);
   stretch.actions = all.actions;
+  stretch.worst_job = all.worst_job;
   stretch.periodic_failures = all.periodic_failures;
   if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
     all = std::move(stretch);

@@ -30,7 +30,8 @@ struct LoadResult {
   KeySkew key_skew{};
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
   std::map<core::Duration, double> periodic_failures{};
-  double write_rate = 0;  // Per second, as the users are set.
+  outcome::Outcome worst_job{};  // The stretch with a timer in which most requests have failed.
+  double write_rate = 0;         // Per second, as the users are set.
   Usage usage{};
   world::System system{};                       // As it ran.
   std::shared_ptr<const Experiment> settled{};  // For a required load that holds: its steady state.

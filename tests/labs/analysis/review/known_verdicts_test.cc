@@ -358,6 +358,7 @@ const KnownDesign kKnownDesigns[] = {
     {"job-writes-an-old-value-back", "", "a timer"},
     {"marks-are-swept", "", "a timer may delete"},
     {"election-takes-a-second-round", "survive", "The leader of"},
+    {"job-takes-the-last-workers", "survive", "until the repair"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
