@@ -102,13 +102,14 @@ world::System aged_system(const Design& design, double rate) {
   return system;
 }
 
-std::string missing_large_values(const world::System& aged) {
-  constexpr double kCostly = 20'000, kSoonWritten = 100;
+std::string missing_large_values(const world::System& aged, double rate) {
+  constexpr double kSoonWritten = 100;
+  const double costly = std::min(20e3, 1e6 / rate);  // Bytes.
   const DataUses uses = trace_data(aged);
   for (const DataUse& write : uses)
     if (write.store != nullptr && write.store->kind->has_local_store &&
         write.function == core::Function::put && is_large_and_read(uses, write) &&
-        value_bytes(uses, write) >= kCostly &&
+        value_bytes(uses, write) >= costly &&
         variants_of(write.key, *write.origin) > kSoonWritten &&
         (write.key != "{key}" || write.store->preload == 0))
       return write.key;

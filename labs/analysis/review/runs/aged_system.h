@@ -9,6 +9,6 @@ namespace review {
 world::System aged_system(const Design& design, double rate);
 
 // The keys of large values that it could not be given, so that reads still find nothing. May be empty.
-std::string missing_large_values(const world::System& aged);
+std::string missing_large_values(const world::System& aged, double rate);
 
 }  // namespace review

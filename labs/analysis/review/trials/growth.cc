@@ -226,7 +226,7 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
     return "But most reads found nothing, while in a week they return " +
            strings::format_bytes(answers) +
            " a second. Keep large values under `{key}`, in a store of their own.";
-  if (const std::string keys = missing_large_values(usual.system); !keys.empty())
+  if (const std::string keys = missing_large_values(usual.system, usual.point.rate); !keys.empty())
     return "But most reads of " + wording::group(keys) +
            " found nothing yet. Keep large values under `{key}`, in a store of their own.";
   return gap_in_amounts(uses);

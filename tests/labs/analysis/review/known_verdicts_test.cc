@@ -359,6 +359,7 @@ const KnownDesign kKnownDesigns[] = {
     {"marks-are-swept", "", "a timer may delete"},
     {"election-takes-a-second-round", "survive", "The leader of"},
     {"job-takes-the-last-workers", "survive", "until the repair"},
+    {"three-kinds-of-documents", "", "found nothing yet"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
