@@ -23,6 +23,21 @@ std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
   return faults;
 }
 
+// The verdict and the table tell of the first of several alike nodes.
+std::vector<Trial> worst_of_each_first(std::vector<Trial> trials) {
+  for (auto first = trials.begin(); first != trials.end();) {
+    const auto last = std::find_if(first, trials.end(), [&](const Trial& trial) {
+      return trial.fault.title != first->fault.title;
+    });
+    std::ranges::stable_sort(first, last, std::greater(), [](const Trial& trial) {
+      return std::pair(trial.impact.outage().value_or(core::Duration::max()),
+                       trial.impact.outcome.all.failed_share());
+    });
+    first = last;
+  }
+  return trials;
+}
+
 // For each group, the fault that has left one of its nodes busiest.
 std::vector<Fault> hardest_faults(const world::System& system, const std::vector<Trial>& trials) {
   std::set<const Trial*> hardest;
@@ -92,7 +107,7 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
     add_lost_messages(trial);
     return trial;
   };
-  return trials_[type] = runner_.map(faults_to_try(start, type), run_trial);
+  return trials_[type] = worst_of_each_first(runner_.map(faults_to_try(start, type), run_trial));
 }
 
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {

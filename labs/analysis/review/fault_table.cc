@@ -88,7 +88,8 @@ FaultResult result_of(const LoadResult& calm, const Trial& trial) {
 // The table has one cell for each target and type of fault.
 void keep_worse(FaultResult result, std::vector<FaultResult>& table) {
   const auto badness = [](const FaultResult& cell) {
-    return std::tuple(cell.harm, cell.recovery.value_or(core::Duration::max()), cell.detection);
+    return std::tuple(cell.harm, cell.recovery.value_or(core::Duration::max()),
+                      cell.recovery ? cell.detection : std::nullopt);
   };
   const auto same = std::ranges::find_if(table, [&](const FaultResult& other) {
     return other.type == result.type && other.target == result.target;
