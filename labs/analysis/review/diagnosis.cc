@@ -239,6 +239,12 @@ Cause diagnose_overload(const LoadResult& load) {
       sentence =
           at + load.failures.clause() +
           wording::because(hop.contract.offer.is_lock() ? "" : load.failures.requests.reason);
+    const outcome::Requests& worst = load.failures.requests;
+    if (const core::Duration work = longest_work(load.system);
+        2 * worst.unknown > worst.ended() &&
+        worst.waited_ms < core::to_ms(work) * static_cast<double>(worst.ended()))
+      sentence += " One step takes " + wording::time(work) +
+                  ", so each connection on the way to it needs a longer `timeout`.";
     if (hop.name == load.contended_store)
       sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                   ". Look for a key that they all change.";

@@ -143,7 +143,9 @@ ReviewedFix review_fix(Examination& original, const Attempt& best, const std::ve
   const Verdict& verdict = best.judgment.verdict;
   const double latency_ms = fixed.usual().point.tail_ms - original.usual().point.tail_ms;
   ReviewedFix result{.fix = {.changes = best.titles,
-                             .effect = verdict.figure,
+                             .effect = verdict.status == Status::not_measured
+                                           ? core::text(verdict.status)
+                                           : verdict.figure,
                              .sentence = verdict.sentence,
                              .is_enough = best.is_enough(),
                              .dollars = fixed.cost().total() - original.cost().total(),

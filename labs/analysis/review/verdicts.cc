@@ -122,6 +122,7 @@ Judgment judge_latencies(Examination& examination) {
   further.erase(further.begin());
   Examination others(examination.runner(), rest);
   Judgment next = judge(others, Topic::latency);
+  if (next.verdict.status == Status::missed) return next;
   const std::string both = first.verdict.sentence + " " + next.verdict.sentence;
   if (next.verdict.status == Status::met) next = first;
   next.verdict.sentence = both;

@@ -291,7 +291,8 @@ std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& 
     return std::nullopt;
   return spot_at(use,
                  use.store == nullptr ? "keeps data only in its memory, which a crash empties"
-                                      : "keeps data only in the cache " + store,
+                                      : "keeps data only in the cache " + store + ", under " +
+                                            wording::group(use.key),
                  "Write it to a store.", use.store == nullptr && is_read_again(uses, use));
 }
 

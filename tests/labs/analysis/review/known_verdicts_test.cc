@@ -360,6 +360,7 @@ const KnownDesign kKnownDesigns[] = {
     {"election-takes-a-second-round", "survive", "The leader of"},
     {"job-takes-the-last-workers", "survive", "until the repair"},
     {"three-kinds-of-documents", "", "found nothing yet"},
+    {"export-outlasts-its-timeouts", "load latency survive", "a longer `timeout`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
