@@ -129,7 +129,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But that may not last, since it does not hold the load. Fix that first.";
   if (topic == Topic::load && load.queue.direction == QueueTrend::Direction::wandering)
     return "But a queue has not settled, so it may be at its limit. Give it more headroom.";
-  if (topic == Topic::load && !load.failures.is_certain && load.failures.requests.failed > 4)
+  if (topic == Topic::load && !load.failures.is_certain &&
+      (load.failures.requests.failed > 4 || load.failures.are_too_many()))
     return "But " + load.failures.clause() +
            ", which is too close to 1 % to tell. Open the run to see why.";
   if (!diagnose_data(design).empty())

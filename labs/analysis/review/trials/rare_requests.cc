@@ -56,7 +56,8 @@ outcome::Requests narrow_to(const RareEndpoint& endpoint, const Experiment& expe
 void add_rare_stretch(LoadResult rare, const Design& design, LoadResult& all) {
   rare.occasion = all.occasion;
   if (design.requirements.latency && rare.point.holds && rare.tail.samples > 0 &&
-      (rare.tail.ms > all.tail.ms || !all.tail.is_certain))
+      (rare.tail.ms > all.tail.ms ||
+       (!all.tail.is_certain && (rare.depends_on_rate || rare.tail.name == all.tail.name))))
     all.set_tail(rare);
   add_stretch(all, std::move(rare), design);
 }
@@ -97,7 +98,7 @@ void add_single_requests(Experiment trunk, const Design& design, const RareEndpo
   std::ranges::stable_sort(branches, {}, [](const LoadResult& load) {
     return std::pair(load.failures.requests.failed, load.tail.ms);
   });
-  const bool fails = total.failed_share() >= kMaxFailedShare;
+  const bool fails = total.failed_share() >= 0.1 || total.failed > 4;
   const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
   LoadResult& telling = fails ? branches.back()
                               : branches[static_cast<std::size_t>(
@@ -105,6 +106,8 @@ void add_single_requests(Experiment trunk, const Design& design, const RareEndpo
   total.reason = telling.failures.requests.reason;
   telling.failures.requests = total;
   telling.point.holds = !fails;
+  if (!fails && total.failed > 0)
+    all.failures = {.name = class_name(endpoint.name), .requests = total, .is_certain = false};
   if (fails || telling.tail.ms > all.tail.ms) add_rare_stretch(std::move(telling), design, all);
 }
 
