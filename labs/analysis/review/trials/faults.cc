@@ -423,7 +423,8 @@ core::Duration time_to_resume(const Design& design) {
 }
 
 std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
-  const core::Duration patience = 70s + 3 * longest_work(experiment.system());
+  const core::Duration patience =
+      70s + 3 * longest_work(experiment.system()) + longest_patience(experiment.system());
   const core::Time began = experiment.now();
   core::Time last_progress = began;
   for (std::uint64_t fewest = UINT64_MAX;; experiment.run_for(2s)) {
