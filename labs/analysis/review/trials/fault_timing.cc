@@ -1,5 +1,7 @@
 #include "labs/analysis/review/trials/fault_timing.h"
 
+#include "labs/analysis/review/runs/own_settings.h"
+
 namespace review {
 namespace {
 
@@ -50,7 +52,13 @@ std::optional<Impact> late_failures_at(Experiment experiment, const Baseline& ba
       std::ranges::max(experiment.system().groups, {}, &world::Group::count).count);
   const LoadResult later = measure_window(
       experiment, baseline.design, from_seconds(std::min((20 + 3 * callers) / pace.floor, 120.0)));
-  if (!is_worse(later.outcome, baseline.calm.outcome)) return std::nullopt;
+  // Where some requests fail by chance, a few prove nothing.
+  const std::uint64_t by_chance =
+      own_settings(experiment.system(), core::LateEffect::chance).empty()
+          ? 0
+          : 2 + later.outcome.all.ended() / 200;
+  if (later.outcome.all.failed <= by_chance || !is_worse(later.outcome, baseline.calm.outcome))
+    return std::nullopt;
   const core::Time last = *later.outcome.all.last_failure;
   return Impact{.outcome = later.outcome,
                 .recovery = last - began,

@@ -149,7 +149,7 @@ void check_stampede(Experiment& experiment, const Baseline& baseline, core::Time
     if (moment.now() <= experiment.now()) continue;
     run_lightly_for(experiment, moment.now() - experiment.now());
     const outcome::Outcome during = measure_window(experiment, baseline.design, 2s).outcome;
-    if (during.all.failed == 0) continue;
+    if (during.all.failed < 5) continue;
     Experiment whole = moment;
     if (is_worse(during, measure_window(whole, baseline.design, 2s).outcome))
       impact.recovery = *during.all.last_failure - began;
