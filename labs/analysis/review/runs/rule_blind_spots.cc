@@ -38,7 +38,8 @@ bool has_refilled_guard(const DataUses& uses, const DataUse& use) {
   if (std::ranges::count(use.guards, use.key) > 0) return false;
   return std::ranges::any_of(uses, [&](const DataUse& refill) {
     const auto is_refilled = [&](const std::string& guard) {
-      return can_be_same_key(guard, refill.key);
+      return can_be_same_key(guard, refill.key) &&
+             (!mentions(guard, "{") || mentions(use.key, "{"));
     };
     const auto counts_back = [&](const DataUse& other) {
       return other.request == refill.request && other.writes() && other.meets(use);
