@@ -36,6 +36,23 @@ WrittenKeys last_written_keys(const Accesses& accesses, core::Time until, std::s
   return keys;
 }
 
+bool is_called_by_users(const world::System& system, const std::string& store) {
+  return std::ranges::any_of(system.groups, [&](const world::Group& users) {
+    return is_users(users) && std::ranges::count(users.to, store) > 0;
+  });
+}
+
+// Beside named endpoints, the users' own puts are in no ledger. A key that has the value of one tells nothing.
+void drop_overwritten_keys(const world::System& system, const Ledger& ledger, std::uint64_t quiet,
+                           WrittenKeys& keys) {
+  if (!has_named_endpoints(system)) return;
+  for (const Access& read : ledger.whole_calls())
+    if (const auto key = keys.find(read.place());
+        key != keys.end() && !key->second.lost && read.first_event > quiet && read.is_read() &&
+        read.is_ok() && read.result.value && is_called_by_users(system, read.store))
+      keys.erase(key);
+}
+
 // Returns whether any key is still unread, or seems lost: it may only be late.
 bool read_keys(Experiment& experiment, Ledger& ledger, WrittenKeys& keys) {
   const std::uint64_t quiet = experiment.world().event_count();
@@ -56,6 +73,7 @@ bool read_keys(Experiment& experiment, Ledger& ledger, WrittenKeys& keys) {
     key.lost = missed.size();
     key.read_at = accesses[read].ended;
   }
+  drop_overwritten_keys(experiment.system(), ledger, quiet, keys);
   return std::ranges::any_of(keys, is_open);
 }
 
