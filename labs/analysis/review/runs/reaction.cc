@@ -5,25 +5,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Nodes leaders_of(const Experiment& experiment, const world::Group& group) {
-  Nodes leaders = nodes_of(experiment.system(), group.name);
-  std::erase_if(leaders, [&](core::NodeId id) {
-    const world::AnyNode* const node = experiment.world().node(id);
-    return node == nullptr || group.kind->leading_role.empty() ||
-           node->role_info().role != group.kind->leading_role;
-  });
-  return leaders;
-}
-
 core::Duration reaction_to(Experiment experiment, const world::Group& group, const Nodes& victims) {
   constexpr std::uint64_t kMaxEvents = 300'000;
   constexpr core::Duration kLeastWait = 30s;  // However large the system is.
-  const Nodes leaders = leaders_of(experiment, group);
+  const Nodes nodes = nodes_of(experiment.system(), group.name);
+  const Nodes leaders = leaders_among(experiment.world(), nodes);
   const auto leader = std::ranges::find_first_of(victims, leaders);
   const bool needs_leader = leader != victims.end();
   const core::Time began = experiment.now();
   const auto has_reacted = [&] {
-    if (needs_leader) return !std::ranges::includes(leaders, leaders_of(experiment, group));
+    if (needs_leader)
+      return !std::ranges::includes(leaders, leaders_among(experiment.world(), nodes));
     return experiment.detections()
         .first_after(began, [](core::NodeId) { return true; })
         .has_value();
@@ -41,6 +33,15 @@ core::Duration reaction_to(Experiment experiment, const world::Group& group, con
 }
 
 }  // namespace
+
+Nodes leaders_among(const world::World& world, Nodes nodes) {
+  std::erase_if(nodes, [&](core::NodeId id) {
+    const std::string_view leading = group_of(world.system(), id).kind->leading_role;
+    return leading.empty() || world.node(id) == nullptr ||
+           world.node(id)->role_info().role != leading;
+  });
+  return nodes;
+}
 
 core::Duration reaction_time(const Experiment& ready, const Nodes& victims) {
   core::Duration longest{};

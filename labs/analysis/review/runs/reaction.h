@@ -6,6 +6,8 @@
 
 namespace review {
 
+Nodes leaders_among(const world::World& world, Nodes nodes);
+
 // The longest over the groups of these nodes: until another node leads, or else until one notices. It is 0
 // if nothing reacts.
 core::Duration reaction_time(const Experiment& ready, const Nodes& victims);

@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/fault_timing.h"
 
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/reaction.h"
 
 namespace review {
 namespace {
@@ -15,14 +16,6 @@ Impact impact_at(Experiment experiment, const Baseline& baseline, const Fault& f
   Impact impact = wait_out(experiment, baseline, began, {});
   impact.run = experiment.evidence(fault.title, began + 1500ms);
   return impact;
-}
-
-bool has_leader(const world::World& world, const Nodes& nodes) {
-  return std::ranges::any_of(nodes, [&](core::NodeId id) {
-    const std::string_view leading = group_of(world.system(), id).kind->leading_role;
-    return !leading.empty() && world.node(id) != nullptr &&
-           world.node(id)->role_info().role == leading;
-  });
 }
 
 // A light load is cheap, but callers may learn of a fault more slowly under it. So it can only acquit.
@@ -93,7 +86,7 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
                        spare = within - *impact.outage();
   // A split vote takes another round, and then perhaps a third.
   if (spare < cycle || (spare < 2 * *impact.outage() && fault.type == FaultType::node_dies &&
-                        has_leader(baseline.warm->world(), fault.victims))) {
+                        !leaders_among(baseline.warm->world(), fault.victims).empty())) {
     const core::Duration step = within == 0s
                                     ? cycle / kMomentsWithoutErrors
                                     : std::max(spare < cycle ? spare / 8 : 0s, cycle / kMaxMoments);
