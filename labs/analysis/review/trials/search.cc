@@ -170,7 +170,9 @@ Finding run_search(Runner& runner, const Search& search) {
   patient.has_long_outages = false;
   if (patient.reaction <= search_length(ready.system()) / 5) return brief;
   Finding all = try_seeds(runner, patient, brief);
-  all.runs = brief.runs;  // Callers compare it with the number that they have asked for.
+  // Callers compare the runs with the number that they have asked for, and quote the reads of those runs.
+  all.runs = brief.runs;
+  all.reads = brief.reads;
   return all;
 }
 
