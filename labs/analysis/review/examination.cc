@@ -23,7 +23,7 @@ std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
   return faults;
 }
 
-// The verdict and the table tell of the first of several alike nodes.
+// Among trials with the same title, the verdict and the table quote the first.
 std::vector<Trial> worst_of_each_first(std::vector<Trial> trials) {
   for (auto first = trials.begin(); first != trials.end();) {
     const auto last = std::find_if(first, trials.end(), [&](const Trial& trial) {
@@ -123,7 +123,7 @@ const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
     std::ranges::move(try_each(runner_, rising, faults_to_try(rising, type), " before the peak"),
                       std::back_inserter(tried));
   }
-  return peak_trials_[type] = std::move(tried);
+  return peak_trials_[type] = worst_of_each_first(std::move(tried));
 }
 
 const AvailabilityResult& Examination::availability() {
