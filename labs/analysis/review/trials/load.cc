@@ -44,10 +44,6 @@ core::Duration first_window(const Experiment& experiment, double requests) {
                   std::min(5 * longest_work(experiment.system()), affordable_time(experiment)));
 }
 
-bool fails_for_certain(const LoadResult& load) {
-  return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows();
-}
-
 // As while a cache fills, or after a late first election.
 bool is_improving(const LoadResult& before, const LoadResult& now) {
   return now.outcome.all.failed_share() < 0.9 * before.outcome.all.failed_share() ||
@@ -216,6 +212,10 @@ std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
 double requests_for(const Design& design, double beyond) {
   const double share = design.requirements.latency.value_or(Requirements::Latency{}).share;
   return beyond / std::min(kMaxFailedShare, 1 - share);
+}
+
+bool fails_for_certain(const LoadResult& load) {
+  return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows();
 }
 
 bool is_good(const LoadPoint& point, const Design& design) {

@@ -42,6 +42,8 @@ struct LoadResult {
 
 // Whether it holds the load, and is fast enough.
 bool is_good(const LoadPoint& point, const Design& design);
+// Too many requests fail, or a queue grows, beyond what chance explains.
+bool fails_for_certain(const LoadResult& load);
 // Keeps the figures of the steady state, unless this stretch is worse.
 void add_stretch(LoadResult& all, LoadResult stretch, const Design& design);
 void keep_longer_lags(const LoadResult& stretch, LoadResult& all);

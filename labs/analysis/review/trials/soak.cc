@@ -8,6 +8,7 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
+#include "labs/analysis/review/trials/wear.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
@@ -87,16 +88,6 @@ double stored_bytes_in(const Census& census, const world::System& system, const 
       bytes += census.kept_bytes(node, group, inflows) * copies_with_backups(system, group) /
                group.copies();
   return bytes;
-}
-
-// Large values under new keys make a store rewrite its disk again and again, which takes time without events.
-double cost_of_new_data(const world::System& system) {
-  constexpr double kBytesPerEvent = 100;
-  double bytes = 0;
-  for (const DataUse& use : trace_data(system))
-    if (use.writes() && use.has_new_keys() && mentions(use.value, "{value}"))
-      bytes += use.rate * number_of(*use.origin, controls_of(*use.origin).value_size);
-  return bytes / kBytesPerEvent;
 }
 
 // As long as is affordable, and up to three times that if it then outlasts all that expires.
@@ -235,6 +226,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak.doubt);
+  if (soak.doubt.empty()) soak.doubt = gap_in_pauses(experiment, design);
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                          &world::Rule::type) > 0) {
     const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
@@ -258,6 +250,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     for (const auto gap : {gap_in_keys, gap_in_quotas})
       if (soak.doubt.empty()) soak.doubt = gap(system, inflows, census, length - window);
   }
+  if (!is_peak && is_good(soak.load.point, design)) add_worn_stretch(experiment, design, soak.load);
   if (!experiment.system().rules.empty()) soak.broken_rules = find_broken_rules(experiment);
   return soak;
 }

@@ -361,6 +361,8 @@ const KnownDesign kKnownDesigns[] = {
     {"job-takes-the-last-workers", "survive", "until the repair"},
     {"three-kinds-of-documents", "", "found nothing yet"},
     {"export-outlasts-its-timeouts", "load latency survive", "a longer `timeout`"},
+    {"deletes-empty-the-cache", "latency", "after the writes of"},
+    {"snapshots-grow", "", "has grown with the data"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

@@ -1,0 +1,103 @@
+#include "labs/analysis/review/trials/wear.h"
+
+#include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+double highest_write_rate(const Experiment& experiment) {
+  double highest = 0;
+  for (const world::Group& users : experiment.system().groups)
+    for (const auto& [endpoint, rate] : request_rates(users))
+      if (experiment.sends_load(users) &&
+          (endpoint == outcome::kWrites || is_writing_endpoint(users, endpoint)))
+        highest = std::max(highest, rate);
+  return highest;
+}
+
+// The writes keep their proportions. They come faster only if no timer has to keep up with them, and
+// only as fast as the system takes them with ease.
+Pace pace_for_wear(const Experiment& experiment, const Design& design, double write_rate) {
+  for (const double rate : {50.0, 5.0, 0.5}) {
+    if (rate <= write_rate || !timers_of(experiment.system()).empty()) break;
+    Experiment probe = experiment;
+    probe.set_pace({.factor = rate / write_rate, .ceiling = rate});
+    const LoadResult load = measure_window(probe, design, from_seconds(200 / rate));
+    if (load.point.holds && load.outcome.all.failed == 0 && load.point.utilization < 0.6)
+      return probe.pace();
+  }
+  return {.ceiling = write_rate};
+}
+
+}  // namespace
+
+double cost_of_new_data(const world::System& system) {
+  constexpr double kBytesPerEvent = 100;
+  double bytes = 0;
+  for (const DataUse& use : trace_data(system))
+    if ((use.writes() || use.function == core::Function::send) && use.has_new_keys() &&
+        mentions(use.value, "{value}"))
+      bytes += use.rate * number_of(*use.origin, controls_of(*use.origin).value_size);
+  return bytes / kBytesPerEvent;
+}
+
+core::Duration time_for_new_data(const Design& design, double events) {
+  return from_seconds(events /
+                      (1 + cost_of_new_data(system_under_load(design, design.requirements.load))));
+}
+
+void add_worn_stretch(Experiment experiment, const Design& design, LoadResult& soak) {
+  experiment.set_pace({});
+  const double write_rate = highest_write_rate(experiment),
+               events = design.assumptions.soak_events * 1e6 / 3;
+  if (write_rate == 0 || events == 0 || experiment.write_rate() > experiment.rate() / 8) return;
+  const Pace pace = pace_for_wear(experiment, design, write_rate);
+  const double longest = std::min(kWeek, seconds(time_for_new_data(design, events)));
+  experiment.set_pace(pace);
+  const LoadResult wear =
+      measure_up_to(experiment, design, from_seconds(longest / pace.factor), events);
+  experiment.set_pace({});
+  warm_up(experiment, design);
+  LoadResult worn = measure_until_stable(
+      experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
+  // Its caches get as long to fill again as those of the soak have had.
+  if (!is_good(worn.point, design)) worn = measure_window(experiment, design, soak.usage.length);
+  worn.occasion +=
+      ", after the writes of " +
+      wording::time(soak.usage.length + from_seconds(pace.factor * seconds(wear.usage.length)));
+  worn.point.holds = !fails_for_certain(worn);
+  worn.lags = {};
+  add_stretch(soak, std::move(worn), design);
+}
+
+std::string gap_in_pauses(const Experiment& experiment, const Design& design) {
+  constexpr double kNoticeableMs = 250;
+  if (std::ranges::none_of(trace_data(design.system),
+                           [](const DataUse& use) { return use.writes() && use.has_new_keys(); }))
+    return "";
+  const core::Time start =
+      experiment.requests(core::kStart, experiment.now()).first_answer.value_or(core::kStart);
+  const core::Duration age = experiment.now() - start;
+  std::vector<double> longest_ms;  // In stretches that each double the data.
+  for (const int part : {16, 8, 4, 2})
+    longest_ms.push_back(experiment.requests(start + age / part, start + 2 * age / part)
+                             .percentile_ms(1)
+                             .value_or(0));
+  const Requirements& required = design.requirements;
+  const double allowed =
+      std::min(1 / requests_for(design, 1), 1 - required.availability.value_or(0));
+  if (longest_ms[0] == 0 || !std::ranges::is_sorted(longest_ms) ||
+      longest_ms[2] < 2 * longest_ms[0] ||
+      longest_ms.back() <
+          std::max({kNoticeableMs, 4 * longest_ms[0], allowed * core::to_ms(age) / 2}))
+    return "";
+  return "But the longest wait has grown with the data, from " +
+         wording::milliseconds(longest_ms.front()) + " to " +
+         wording::milliseconds(longest_ms.back()) +
+         ". Look for a store that pauses for its snapshots.";
+}
+
+}  // namespace review
