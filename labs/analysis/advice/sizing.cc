@@ -151,6 +151,10 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
   const double rate =
       std::min(needs.requirements.load, kMaxRate) / static_cast<double>(users.size());
   const core::Duration call = longest_round_trip(users, places) + among_nodes + milliseconds(246);
+  // Users who must see no errors retry for ten seconds.
+  const double recent_writes = std::clamp(10 * needs.requirements.peak * needs.write_share /
+                                              static_cast<double>(shards_for(blueprint, needs)),
+                                          1024.0, 1e6);
   const std::pair<std::string_view, std::string> variables[] = {
       {"$user_places", place_list(users)},
       {"$user_nodes", std::to_string(users.size())},
@@ -168,6 +172,7 @@ std::string fill_in(std::string text, const Blueprint& blueprint, const Needs& n
       {"$shards", std::to_string(shards_for(blueprint, needs))},
       {"$ranges",
        std::to_string(shards_for(blueprint, needs) == 1 ? 1 : 4 * shards_for(blueprint, needs))},
+      {"$recent_writes", std::to_string(std::lround(recent_writes))},
       {"$election", core::text(election) + ".." + core::text(2 * election)},
       {"$peer_timeout", core::text(among_nodes + milliseconds(48))},
       {"$probe_timeout",
