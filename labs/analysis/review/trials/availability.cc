@@ -144,13 +144,23 @@ bool belong_together(const world::System& system, const Fault& one, const Fault&
          b->kind->descriptor.companion.kind == a->kind->name;
 }
 
+// Such as two zones that each have a replica.
+bool take_different_copies(const world::System& system, const Fault& one, const Fault& other) {
+  for (const core::NodeId a : one.victims)
+    for (const core::NodeId b : other.victims)
+      if (a != b && &group_of(system, a) == &group_of(system, b) && holds_data(group_of(system, a)))
+        return true;
+  return false;
+}
+
 // A second fault strikes before the first is repaired. Faults that belong together get strata of their
 // own, since they are the likeliest to do harm. All other pairs are the last stratum.
 std::vector<Stratum> pair_strata(const Baseline& baseline, const std::vector<Stratum>& singles) {
   const world::World& world = baseline.warm->world();
   const double exposure = seconds(baseline.design.assumptions.repair_time) / kSecondsInYear;
   std::vector<Stratum> strata;
-  Stratum others{.title = "Two other faults overlap"};
+  Stratum copies{.title = "Two places that hold the same data fail"},
+      others{.title = "Two other faults overlap"};
   for (const Stratum& earlier : singles)
     for (const Stratum& later : singles) {
       const Fault &first = earlier.hazards[0].first, &second = later.hazards[0].first;
@@ -166,7 +176,8 @@ std::vector<Stratum> pair_strata(const Baseline& baseline, const std::vector<Str
             static_cast<double>(group->shard_size() - 1) / static_cast<double>(group->count - 1);
       if (pair.per_year == 0) continue;
       if (!belong_together(world.system(), first, second)) {
-        others.hazards.push_back(pair);
+        (take_different_copies(world.system(), first, second) ? copies : others)
+            .hazards.push_back(pair);
         continue;
       }
       const std::string title = overlap(world, first, second).title;
@@ -174,6 +185,7 @@ std::vector<Stratum> pair_strata(const Baseline& baseline, const std::vector<Str
       if (stratum == strata.end()) stratum = strata.insert(stratum, {.title = title});
       stratum->hazards.push_back(pair);
     }
+  if (!copies.hazards.empty()) strata.push_back(copies);
   if (!others.hazards.empty()) strata.push_back(others);
   return strata;
 }
