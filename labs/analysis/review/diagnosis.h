@@ -1,7 +1,7 @@
 // From what was measured to its cause: which weakness, in which group.
 #pragma once
+#include "labs/analysis/review/incidents/lost_writes.h"
 #include "labs/analysis/review/trials/consistency.h"
-#include "labs/analysis/review/trials/lost_writes.h"
 
 namespace review {
 

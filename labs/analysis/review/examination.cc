@@ -1,8 +1,8 @@
 #include "labs/analysis/review/examination.h"
 
+#include "labs/analysis/review/incidents/fault_timing.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
-#include "labs/analysis/review/trials/fault_timing.h"
 #include "labs/analysis/review/trials/worst_case.h"
 
 namespace review {

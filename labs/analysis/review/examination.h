@@ -2,7 +2,7 @@
 // trying a fix for one requirement costs only the runs that decide it.
 #pragma once
 #include "labs/analysis/review/diagnosis.h"
-#include "labs/analysis/review/trials/availability.h"
+#include "labs/analysis/review/incidents/availability.h"
 #include "labs/analysis/review/trials/soak.h"
 
 namespace review {

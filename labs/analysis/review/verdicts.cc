@@ -4,11 +4,11 @@
 
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/gaps.h"
+#include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/rule_blind_spots.h"
 #include "labs/analysis/review/survival.h"
-#include "labs/analysis/review/trials/dropped_messages.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"

@@ -1,7 +1,7 @@
 // How long an outage lasts depends on when its fault strikes: just after a health probe or just before
 // one, with a full cache or with one that is about to expire.
 #pragma once
-#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/review/incidents/faults.h"
 
 namespace review {
 

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/fault_timing.h"
+#include "labs/analysis/review/incidents/fault_timing.h"
 
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/reaction.h"

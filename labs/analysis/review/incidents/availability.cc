@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/availability.h"
+#include "labs/analysis/review/incidents/availability.h"
 
 #include <cmath>
 #include <numeric>

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/review/incidents/faults.h"
 
 #include <cmath>
 

@@ -2,7 +2,7 @@
 // at the fault: later writes would cover the loss up. A machine's last messages often die with it, so a
 // victim is cut off from its peers 200 ms before it crashes.
 #pragma once
-#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/review/incidents/faults.h"
 
 namespace review {
 

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/fault_list.h"
+#include "labs/analysis/review/incidents/fault_list.h"
 
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"

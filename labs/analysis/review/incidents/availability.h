@@ -5,7 +5,7 @@
 //
 // Each class of requests has its own availability, and the lowest counts.
 #pragma once
-#include "labs/analysis/review/trials/faults.h"
+#include "labs/analysis/review/incidents/faults.h"
 
 namespace review {
 

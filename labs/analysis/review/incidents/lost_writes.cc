@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/lost_writes.h"
+#include "labs/analysis/review/incidents/lost_writes.h"
 
 #include "labs/analysis/check/durability.h"
 #include "labs/analysis/review/runs/data_uses.h"

@@ -1,7 +1,7 @@
-#include "labs/analysis/review/trials/dropped_messages.h"
+#include "labs/analysis/review/incidents/dropped_messages.h"
 
+#include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/data_uses.h"
-#include "labs/analysis/review/trials/faults.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"

@@ -1,6 +1,6 @@
 // What the users of a system go through after a fault.
 #pragma once
-#include "labs/analysis/review/trials/fault_list.h"
+#include "labs/analysis/review/incidents/fault_list.h"
 #include "labs/analysis/review/trials/load.h"
 
 namespace review {
