@@ -277,7 +277,17 @@ Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome)
   std::vector<Busiest> groups;
   for (const world::Group& group : system.groups)
     if (!is_users(group)) groups.push_back(busiest_in(outcome, group.name));
-  return groups.empty() ? Busiest{} : std::ranges::max(groups, {}, &Busiest::utilization);
+  // The callers of a saturated group are busy with waiting and retrying, and more of them would not help.
+  const auto only_waits = [&](const Busiest& caller) {
+    return std::ranges::any_of(groups, [&](const Busiest& callee) {
+      const outcome::Connection* const calls = outcome.find_connection(caller.group, callee.group);
+      return callee.utilization >= kSaturated && calls != nullptr && calls->calls > 0;
+    });
+  };
+  const auto blame = [&](const Busiest& group) {
+    return std::pair(group.utilization >= kSaturated && !only_waits(group), group.utilization);
+  };
+  return groups.empty() ? Busiest{} : std::ranges::max(groups, {}, blame);
 }
 
 }  // namespace review

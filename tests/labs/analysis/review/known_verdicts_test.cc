@@ -1,6 +1,7 @@
 // Designs whose right verdict is known: those in designs/, and others of their classes.
 #include <filesystem>
 
+#include "labs/analysis/review/runs/stretch.h"
 #include "tests/labs/analysis/review/designs.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
@@ -433,6 +434,21 @@ TEST(LongTrial, TimesAQueueWithinFifteenPercent) {
     EXPECT_TRUE(report.passes()) << summary_of(report);
     EXPECT_NEAR(report.load.curve[0].tail_ms, p99, 0.15 * p99) << rate;
   }
+}
+
+TEST(BusiestGroup, IsNotOneThatOnlyWaitsForAnother) {
+  const Design design =
+      small_design("", api("on.view = 'db.get'") + "{ name = 'db', kind = 'database' }", {});
+  outcome::Outcome outcome;
+  for (const auto& [group, utilization] : {std::pair{"api", 1.0}, {"db", 0.99}}) {
+    outcome::NodeLoad& node = outcome.nodes.emplace_back();
+    std::tie(node.group, node.utilization, node.fullest) =
+        std::tuple(group, utilization, core::Resource::workers);
+  }
+  EXPECT_EQ(busiest_of(design.system, outcome).group, "api");
+  outcome::Connection& calls = outcome.connections.emplace_back();
+  std::tie(calls.caller, calls.callee, calls.calls) = std::tuple("api", "db", 100);
+  EXPECT_EQ(busiest_of(design.system, outcome).group, "db");
 }
 
 TEST(RealLoad, IsRunInFullAtAHundredThousandASecond) {
