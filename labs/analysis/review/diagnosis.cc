@@ -315,10 +315,21 @@ std::string describe_harm(const Impact& impact) {
   return "after " + wording::time(impact.onset) + ", " + failures.clause();
 }
 
+std::string describe_repair(const Impact& impact) {
+  return "When that is repaired after " + wording::time(*impact.repaired_after) +
+         ", requests fail for " +
+         (impact.recovery ? wording::time(*impact.outage()) : "as long as the run lasts") +
+         wording::because(impact.outcome.all.reason);
+}
+
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const auto& [fault, impact, loss] = trial;
   const bool is_node = !fault.alike.empty();
+  if (impact.repaired_after)
+    return {.weakness = {Type::slow_failover, is_node ? fault.target : "",
+                         fault.title + ". " + describe_repair(impact), impact.run},
+            .suspects = all_groups(system)};
   if (!impact.is_lasting() && !impact.late_subscriber.empty())
     return {.weakness = {Type::slow_failover, impact.late_subscriber,
                          fault.title + ", and messages wait at least " + wording::time(impact.lag) +

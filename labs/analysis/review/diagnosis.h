@@ -30,6 +30,8 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 // What goes wrong for users or subscribers, as a clause.
 std::string describe_harm(const Impact& impact);
+// A sentence, for an impact that has `repaired_after`.
+std::string describe_repair(const Impact& impact);
 // For a lost node, zone or region, or a partition, from which the users have recovered late or never.
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
 Cause diagnose_loss(const world::System& system, const Trial& trial);

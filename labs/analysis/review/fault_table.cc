@@ -52,7 +52,8 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   std::string text = trial.fault.title + ". ";
   text += impact.detection ? "Another node notices after " + wording::time(*impact.detection) + ". "
                            : "No node reports it. ";
-  if (impact.is_lasting())
+  if (impact.repaired_after) text += describe_repair(impact);
+  else if (impact.is_lasting())
     text += strings::capitalize(describe_harm(impact)) + " until the repair" +
             wording::because(impact.outcome.all.reason);
   else if (impact.recovery > core::Duration{})

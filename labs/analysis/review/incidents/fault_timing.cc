@@ -118,6 +118,7 @@ void try_real_rate(const Baseline& baseline, const Fault& fault, Impact& impact)
     if (const std::optional<Impact> late =
             late_failures_at(moment, baseline, fault, {.ceiling = 10 * kLightRate})) {
       impact.recovery = late->recovery;
+      impact.repaired_after.reset();
       impact.run = late->run;
       impact.late_seconds = time_to_fail_as_often(baseline, late->outcome);
       return;

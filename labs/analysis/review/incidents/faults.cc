@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -315,11 +316,7 @@ void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact)
   const outcome::Outcome later =
       experiment.account().between(began + baseline.patience, experiment.now());
   if (later.all.failed < 2 || !is_worse(later, baseline.calm.outcome)) return;
-  const core::Duration watched = later.until - later.from;
-  const bool goes_on = *later.all.last_failure > later.from + watched / 2;
-  for (const auto& [name, share] : excess_failures(later, baseline))
-    impact.late_seconds[name] = share * seconds(goes_on ? assumed.repair_time : watched);
-  impact.recovery = *later.all.last_failure - began;
+  add_late_failures(later, baseline, began, impact);
   impact.run = experiment.evidence(fault.title, *later.all.last_failure);
 }
 
@@ -415,6 +412,16 @@ bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
       return true;
   }
   return false;
+}
+
+void add_late_failures(const outcome::Outcome& late, const Baseline& baseline, core::Time began,
+                       Impact& impact) {
+  const core::Duration watched = late.until - late.from;
+  const bool goes_on = *late.all.last_failure > late.from + watched / 2;
+  for (const auto& [name, share] : excess_failures(late, baseline))
+    impact.late_seconds[name] =
+        share * seconds(goes_on ? baseline.design.assumptions.repair_time : watched);
+  impact.recovery = *late.all.last_failure - began;
 }
 
 core::Duration time_to_resume(const Design& design) {
@@ -543,6 +550,11 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   impact.run = experiment.evidence(fault.title, began + impact.onset + 1500ms);
   if (!impact.is_lasting() && fault.type == FaultType::node_dies)
     check_relapse(baseline, fault, impact);
+  const Requirements& required = baseline.design.requirements;
+  if ((required.survival || required.availability) && !is_whole_group &&
+      fault.type != FaultType::restart && !fault.repair.empty() &&
+      !impact.exceeds(time_to_resume(baseline.design)))
+    check_long_outage(experiment, baseline, fault, began, impact);
   return impact;
 }
 

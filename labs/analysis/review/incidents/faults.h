@@ -45,6 +45,8 @@ struct Impact {
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
   core::Duration stall{};  // but the first of them have waited this much longer than usual.
   core::Duration onset{};  // If all seemed well at first: when lasting failures began.
+  // If the repair has done more harm than the fault: when it came. The recovery is then that from the repair.
+  std::optional<core::Duration> repaired_after{};
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
   std::string stopped_job{};                       // A group whose timer no longer does its work.
   std::string fallback{};  // An optional step that goes on failing, in words.
@@ -68,6 +70,10 @@ struct Impact {
 
 // More failures than the calm system has, beyond what chance explains.
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);
+// For a stretch long after the fault at `began`, in which requests have failed again.
+void add_late_failures(const outcome::Outcome& late, const Baseline& baseline, core::Time began,
+                       Impact& impact);
+
 // "Without errors" says nothing about subscribers, so they have the usual time.
 core::Duration time_to_resume(const Design& design);
 

@@ -1,0 +1,13 @@
+// The run by which a user would check a failover: the fault stays for long under the real load, and is then
+// repaired. Meanwhile logs, hints and buffers fill up. The node that returns is behind, cold or still
+// thinks that it leads.
+#pragma once
+#include "labs/analysis/review/incidents/faults.h"
+
+namespace review {
+
+// Goes on from a run in which the users have recovered from that fault.
+void check_long_outage(Experiment experiment, const Baseline& baseline, const Fault& fault,
+                       core::Time began, Impact& impact);
+
+}  // namespace review
