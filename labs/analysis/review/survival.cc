@@ -58,7 +58,7 @@ std::string scope_of_survival(const Requirements& required) {
   else if (required.peak > std::max(required.load, kCostlyPeak))
     scope += " The full peak was tried after the hardest failovers, and not during them.";
   if (required.survival->disaster == Disaster::partition)
-    scope += " That is for cuts around a region, a zone or a node, and not for single links.";
+    scope += " That is for one cut at a time: of a link, or around a node, a zone or a region.";
   return scope;
 }
 

@@ -93,6 +93,35 @@ void add_cuts_of_node(const world::World& world, const Fault& death, std::vector
   faults.push_back(cut);
 }
 
+// Everyone else still reaches both ends, so nobody agrees on which of them has failed (Alfatafta et al.,
+// Toward a Generic Fault Tolerance Technique for Partial Network Partitioning, 2020).
+void add_broken_links(const world::World& world, const Fault& death, std::vector<Fault>& faults) {
+  const core::NodeId victim = death.victims.front();
+  for (const world::Group& group : world.system().groups) {
+    Nodes ends = nodes_of(world.system(), group.name);
+    std::erase(ends, victim);
+    const bool are_peers = group.name == death.target && holds_data(group) && ends.size() > 1;
+    const bool is_caller = std::ranges::any_of(group.connections, [&](const core::Connection& to) {
+      return to.group == death.target ||
+             (to.offer.is_registry &&
+              std::ranges::count(world.system().find(to.group)->to, death.target) > 0);
+    });
+    if (ends.empty() || !(are_peers || is_caller)) continue;
+    const core::NodeId nearest = std::ranges::max(ends, {}, [&](core::NodeId node) {
+      return world.locations().of(node).region == world.locations().of(victim).region;
+    });
+    faults.push_back({.type = FaultType::partition,
+                      .target = death.target,
+                      .title = death.title.substr(0, death.title.rfind(' ')) +
+                               " loses its link to one node of " + wording::group(group.name),
+                      .victims = death.victims,
+                      .command = "partition " + selector_of(world, {victim}) + " | " +
+                                 selector_of(world, {nearest}),
+                      .repair = "heal",
+                      .alike = death.alike});
+  }
+}
+
 // Users who are only given a region reach it from outside, so they stay with its other zones.
 std::map<std::string, Nodes> zones_with_their_users(const world::World& world) {
   std::map<std::string, Nodes> zones =
@@ -134,8 +163,10 @@ std::vector<Fault> partition_faults(const world::World& world) {
                       .command = check::cut_off_command(world, nodes),
                       .repair = "heal"});
   }
-  for (const Fault& death : faults_of(world, FaultType::node_dies))
+  for (const Fault& death : faults_of(world, FaultType::node_dies)) {
     add_cuts_of_node(world, death, faults);
+    add_broken_links(world, death, faults);
+  }
   return faults;
 }
 

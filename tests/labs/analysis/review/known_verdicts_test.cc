@@ -364,6 +364,7 @@ const KnownDesign kKnownDesigns[] = {
     {"export-outlasts-its-timeouts", "load latency survive", "a longer `timeout`"},
     {"deletes-empty-the-cache", "latency", "after the writes of"},
     {"snapshots-grow", "", "has grown with the data"},
+    {"one-link-breaks", "survive", "loses its link"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
