@@ -67,9 +67,13 @@ bool has_adapted(const Baseline& usual, const Baseline& peak) {
 
 std::vector<Trial> try_each(Runner& runner, const Baseline& start, const std::vector<Fault>& faults,
                             const std::string& occasion) {
-  return runner.map(faults, [&](Fault fault) {
-    fault.title += occasion;
-    Trial trial{.fault = fault, .impact = try_fault(start, fault)};
+  return runner.map(faults, [&](const Fault& fault) {
+    Trial trial{.fault = fault, .impact = {}};
+    trial.fault.title += occasion;
+    trial.impact = try_fault(start, trial.fault);
+    if (!trial.impact.is_lasting() && !start.design.requirements.survival->may_lose_writes &&
+        start.write_rate > 0 && endangers_data(start.warm->system(), fault))
+      trial.loss = count_lost_writes(runner, start.design, start, fault, trial.impact);
     add_lost_messages(trial);
     return trial;
   });

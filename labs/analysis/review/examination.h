@@ -25,8 +25,7 @@ class Examination {
   const LoadResult& peak() { return required_loads().back(); }
   const Baseline& baseline();
   const std::vector<Trial>& trials(FaultType type);
-  const std::vector<Trial>& trials_at_peak(
-      FaultType type);  // Which must hold. No writes are read back.
+  const std::vector<Trial>& trials_at_peak(FaultType type);  // Which must hold.
   const AvailabilityResult& availability();
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();

@@ -451,11 +451,13 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& load)
     : design(reviewed), jobs(load.jobs), lags(load.lags), job_failures(load.worst_job.all.failed) {
-  const double rate = std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
+  const double required =
+      std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
+  rate = std::min(required, design.assumptions.simulated_rate);
   surge = std::max(1.0, load.point.rate / rate);
   core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
-    warm.emplace(runner, design, rate);
+    warm.emplace(runner, design, required);
     is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});
     users_began = warm->now();

@@ -17,11 +17,11 @@ struct Baseline {
   std::optional<Experiment> warm;
   std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
   LoadResult calm;
-  std::vector<Period> jobs;        // As in LoadResult.
-  check::Lags lags;                // Likewise.
-  std::uint64_t job_failures = 0;  // In its `worst_job`.
-  bool is_real_mix = true;         // No request was made more frequent.
-  double write_rate = 0;           // Per second, before any request was made more frequent.
+  std::vector<Period> jobs;         // As in LoadResult.
+  check::Lags lags;                 // Likewise.
+  std::uint64_t job_failures = 0;   // In its `worst_job`.
+  bool is_real_mix = true;          // No request was made more frequent.
+  double rate = 0, write_rate = 0;  // Per second, before any request was made more frequent.
   // A high peak is costly to keep up through a whole failover. So the fault strikes under a part of it,
   // and the survivors then get this many times as much.
   double surge = 1;

@@ -169,8 +169,7 @@ bool endangers_data(const world::System& system, const Fault& fault) {
 WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
                             const Fault& fault, const Impact& impact) {
   constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
-  const double rate = std::min(design.requirements.load, design.assumptions.simulated_rate);
-  world::System system = with_telling_writes(with_visible_accesses(design, rate));
+  world::System system = with_telling_writes(with_visible_accesses(design, baseline.rate));
   shorten_long_work(system);
   Experiment experiment(runner, system);
   experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
