@@ -370,13 +370,22 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
   const auto is_gone = [&](const world::Group& group) {
     return std::ranges::includes(victims, nodes_of(system, group.name));
   };
-  // The keys of one shard in many are asked for too seldom to be missed at once.
-  for (const world::Group& store : system.groups) {
-    const Nodes nodes = nodes_of(system, store.name);
-    if (store.shards < 2 || !store.kind->has_local_store) continue;
-    for (std::size_t first = 0; first < nodes.size(); first += store.shard_size())
-      if (std::ranges::includes(victims, std::span(nodes).subspan(first, store.shard_size())))
-        return store.name;
+  // The keys of one shard in many are asked for too seldom to be missed at once. Nobody calls a
+  // relay, and its messages may be few among those of their topic.
+  for (const world::Group& group : system.groups) {
+    const Nodes nodes = nodes_of(system, group.name);
+    if (group.kind->descriptor.reads_change_feed && !group.kind->descriptor.archives_store &&
+        is_gone(group))
+      return group.name;
+    const auto needs_it = [&](const world::Group& caller) {
+      return cannot_do_without(caller, group);
+    };
+    if (group.shards < 2 ||
+        !(group.kind->has_local_store || std::ranges::any_of(system.groups, needs_it)))
+      continue;
+    for (std::size_t first = 0; first < nodes.size(); first += group.shard_size())
+      if (std::ranges::includes(victims, std::span(nodes).subspan(first, group.shard_size())))
+        return group.name;
   }
   for (const world::Group& callee : system.groups)
     for (const world::Group& caller : system.groups)

@@ -366,6 +366,8 @@ const KnownDesign kKnownDesigns[] = {
     {"snapshots-grow", "", "has grown with the data"},
     {"one-link-breaks", "survive", "loses its link"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
+    {"relay-shares-its-topic", "", "takes all of `db-relay`"},
+    {"one-shard-of-a-service", "", "a whole shard of it"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
