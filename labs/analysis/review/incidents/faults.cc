@@ -233,8 +233,39 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   }
 }
 
+core::Duration work_for_message(const world::System& system,
+                                const outcome::Subscription& messages) {
+  world::Group subscriber = *system.find(messages.subscriber);
+  core::Duration work = service_time(subscriber);
+  change_actions(subscriber,
+                 [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                   if (action.is_work() && handler.starts_with(messages.broker) &&
+                       handler.ends_with(messages.topic))
+                     work += action.work_time().mean();
+                 });
+  return work;
+}
+
 // A few messages that were under way may come again much later. So a subscriber is late only if a fifth of the
 // new ones still wait, or ever more of them do.
+std::vector<std::size_t> stalled_subscriptions(const Experiment& experiment, core::Time began,
+                                               core::Duration within) {
+  const core::Time limit = began + within + outcome::kTick;
+  const auto halfway = experiment.account().subscriptions(began, limit - within / 2),
+             at_limit = experiment.account().subscriptions(began, limit);
+  std::vector<std::size_t> stalled;
+  for (std::size_t i = 0; i < at_limit.size(); ++i) {
+    const outcome::Subscription& messages = at_limit[i];
+    const std::uint64_t open = messages.waiting + messages.lost;
+    const core::Duration work = work_for_message(experiment.system(), messages);
+    if ((messages.oldest_age > within - 2 * outcome::kTick + work / 2 || messages.lost > 0) &&
+        (5 * open > messages.published ||
+         2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10))
+      stalled.push_back(i);
+  }
+  return stalled;
+}
+
 void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
                        Impact& impact) {
   const core::Duration within = time_to_resume(baseline.design);
@@ -249,31 +280,24 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, core::T
          std::ranges::any_of(account.subscriptions(began, experiment.now()), is_behind))
     experiment.run_for(1s);
   if (experiment.now() < limit) return;
-  // A timer's messages come all at once, so they may wait long without any fault.
-  const bool has_batches =
-      std::ranges::any_of(trace_data(experiment.system()), [](const DataUse& use) {
-        return use.timing == DataUse::Timing::timer && use.function == core::Function::send;
-      });
-  check::Lags usual = has_batches ? baseline.lags : check::Lags{};
-  const auto halfway = account.subscriptions(began, limit - within / 2),
-             at_limit = account.subscriptions(began, limit);
-  for (std::size_t i = 0; i < at_limit.size(); ++i) {
-    const outcome::Subscription& messages = at_limit[i];
-    const std::string name = strings::to_lower(messages.subscriber);
-    const std::uint64_t open = messages.waiting + messages.lost;
-    const bool is_stalled =
-        (messages.oldest_age >
-             within - 2 * outcome::kTick +
-                 longest_work({.groups = {*experiment.system().find(messages.subscriber)}}) / 2 ||
-         messages.lost > 0) &&
-        usual[name] < within / 2 &&
-        (5 * open > messages.published ||
-         2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10);
-    if (!is_stalled) continue;
-    impact.late_subscriber = messages.subscriber;
-    impact.lag = std::max(
-        within, check::longest_lags(account, began, std::min(experiment.now(), limit + 60s))[name]);
+  std::vector<std::size_t> stalled = stalled_subscriptions(experiment, began, within);
+  // A timer's messages come all at once, so they may wait as long without any fault.
+  if (!stalled.empty() && !baseline.jobs.empty()) {
+    Experiment control = *baseline.warm;
+    run_lightly_for(control, began - control.now() + 1ms);
+    control.run_for(1s);
+    control.start_rare_jobs();
+    control.run_for(within + outcome::kTick);
+    for (const std::size_t index : stalled_subscriptions(control, began, within))
+      std::erase(stalled, index);
   }
+  if (stalled.empty()) return;
+  impact.late_subscriber = account.subscriptions()[stalled.back()].subscriber;
+  impact.lag = std::max(
+      within,
+      check::longest_lags(
+          account, began,
+          std::min(experiment.now(), limit + 60s))[strings::to_lower(impact.late_subscriber)]);
 }
 
 // Messages that wait in an outbox have no age yet.
@@ -459,7 +483,7 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
 }
 
 Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& load)
-    : design(reviewed), jobs(load.jobs), lags(load.lags), job_failures(load.worst_job.all.failed) {
+    : design(reviewed), jobs(load.jobs), job_failures(load.worst_job.all.failed) {
   const double required =
       std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
   rate = std::min(required, design.assumptions.simulated_rate);

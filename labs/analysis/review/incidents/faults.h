@@ -18,7 +18,6 @@ struct Baseline {
   std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
   LoadResult calm;
   std::vector<Period> jobs;         // As in LoadResult.
-  check::Lags lags;                 // Likewise.
   std::uint64_t job_failures = 0;   // In its `worst_job`.
   bool is_real_mix = true;          // No request was made more frequent.
   double rate = 0, write_rate = 0;  // Per second, before any request was made more frequent.

@@ -368,6 +368,7 @@ const KnownDesign kKnownDesigns[] = {
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},
+    {"batch-excuses-another-topic", "survive", "messages wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
