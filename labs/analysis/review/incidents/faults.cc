@@ -189,7 +189,7 @@ bool fails_when_started(Experiment& experiment, const Period& job) {
   experiment.run_for(kDetectionTime);
   const core::Time from = experiment.now();
   for (int round = 0; round < 9; ++round) {
-    experiment.start_rare_jobs();
+    experiment.start_job(job);
     experiment.run_for(pause);
   }
   return std::ranges::any_of(experiment.account().between(from, experiment.now()).connections,
@@ -207,9 +207,10 @@ bool fails_often(Experiment& experiment, const Period& job, core::Time since) {
   const auto has_failed = [&](const outcome::Connection& calls) {
     return calls.caller == job.group && calls.failed > 0;
   };
-  if (is_started_early(job)) return fails_when_started(experiment, job);
-  if (job.length > 10min ||
-      std::ranges::none_of(experiment.account().between(since, from).connections, has_failed))
+  if (job.length > 10min) return fails_when_started(experiment, job);
+  if (Experiment hurried = experiment; job.length > 10s && fails_when_started(hurried, job))
+    return true;
+  if (std::ranges::none_of(experiment.account().between(since, from).connections, has_failed))
     return false;
   slow_down_for(experiment, 9 * job.length);
   experiment.run_for(9 * job.length);

@@ -120,10 +120,13 @@ void Experiment::start_users() {
 void Experiment::start_rare_jobs() {
   const std::vector<Period> timers = timers_of(system());
   if (std::ranges::none_of(timers, is_started_early)) return;
-  for (const Period& timer : timers)
-    for (const core::NodeId node : nodes_of(system(), timer.group))
-      give("send " + selector_of(world_, {node}) + " run " +
-           timer.setting.substr(handlers::kSettingPrefix.size()));
+  for (const Period& timer : timers) start_job(timer);
+}
+
+void Experiment::start_job(const Period& timer) {
+  for (const core::NodeId node : nodes_of(system(), timer.group))
+    give("send " + selector_of(world_, {node}) + " run " +
+         timer.setting.substr(handlers::kSettingPrefix.size()));
 }
 
 void Experiment::set_pace(const Pace& pace) {

@@ -61,6 +61,7 @@ class Experiment final : public check::TrialRun {
   void start_users();
   // If any timer is started early, this starts all of them, as midnight would.
   void start_rare_jobs();
+  void start_job(const Period& timer);
   void set_pace(const Pace& pace);
   bool give(const std::string& command) override;
   void run_for(core::Duration time) override;  // Throws Cancelled.

@@ -369,6 +369,7 @@ const KnownDesign kKnownDesigns[] = {
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},
     {"batch-excuses-another-topic", "survive", "messages wait"},
+    {"job-of-a-quarter-hour", "survive", "keeps failing"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
