@@ -1,5 +1,6 @@
 #include "labs/analysis/review/incidents/dropped_messages.h"
 
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"

@@ -5,6 +5,9 @@
 
 namespace review {
 
+// Enough for health checks with the usual settings.
+inline constexpr core::Duration kDetectionTime = std::chrono::seconds(8);
+
 // Above this peak, fewer faults are tried, and they strike under only this much of it.
 inline constexpr double kCostlyPeak = 4000;
 
@@ -83,8 +86,6 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
 // After a recovery: sees that no queue grows, and that nothing fails once caches and credentials expire.
 void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
                       Impact& impact);
-// Gives the subscribers time to catch up. Returns the subscriptions, with all that is still missing as `lost`.
-std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment);
 // `awaits_detection`: even if the users notice nothing.
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection = false);
 

@@ -1,0 +1,202 @@
+#include "labs/analysis/review/incidents/background_work.h"
+
+#include <cmath>
+
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A job that runs once for each `{tick}` finishes only the first time, so its failed calls are counted instead.
+bool fails_when_started(Experiment& experiment, const Period& job) {
+  const core::Duration pause = 3s + longest_work(experiment.system());
+  slow_down_for(experiment, 10 * pause);
+  experiment.run_for(kDetectionTime);
+  const core::Time from = experiment.now();
+  for (int round = 0; round < 9; ++round) {
+    experiment.start_job(job);
+    experiment.run_for(pause);
+  }
+  return std::ranges::any_of(experiment.account().between(from, experiment.now()).connections,
+                             [&](const outcome::Connection& calls) {
+                               const core::Offer& offer =
+                                   experiment.system().find(calls.callee)->contract.offer;
+                               return calls.caller == job.group && !offer.is_side_cache &&
+                                      !offer.is_lock() && calls.failed_share() > 0.2;
+                             });
+}
+
+// It is watched for several more periods, but only if some call of its group has failed.
+bool fails_often(Experiment& experiment, const Period& job, core::Time since) {
+  const core::Time from = experiment.now();
+  const auto has_failed = [&](const outcome::Connection& calls) {
+    return calls.caller == job.group && calls.failed > 0;
+  };
+  if (job.length > 10min) return fails_when_started(experiment, job);
+  if (Experiment hurried = experiment; job.length > 10s && fails_when_started(hurried, job))
+    return true;
+  if (std::ranges::none_of(experiment.account().between(since, from).connections, has_failed))
+    return false;
+  slow_down_for(experiment, 9 * job.length);
+  experiment.run_for(9 * job.length);
+  return experiment.finished_share(job, from) < 0.8;
+}
+
+core::Duration work_for_message(const world::System& system,
+                                const outcome::Subscription& messages) {
+  world::Group subscriber = *system.find(messages.subscriber);
+  core::Duration work = service_time(subscriber);
+  change_actions(subscriber,
+                 [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                   if (action.is_work() && handler.starts_with(messages.broker) &&
+                       handler.ends_with(messages.topic))
+                     work += action.work_time().mean();
+                 });
+  return work;
+}
+
+// A few messages that were under way may come again much later. So a subscriber is late only if a fifth of the
+// new ones still wait, or ever more of them do.
+std::vector<std::size_t> stalled_subscriptions(const Experiment& experiment, core::Time began,
+                                               core::Duration within) {
+  const core::Time limit = began + within + outcome::kTick;
+  const auto halfway = experiment.account().subscriptions(began, limit - within / 2),
+             at_limit = experiment.account().subscriptions(began, limit);
+  std::vector<std::size_t> stalled;
+  for (std::size_t i = 0; i < at_limit.size(); ++i) {
+    const outcome::Subscription& messages = at_limit[i];
+    const std::uint64_t open = messages.waiting + messages.lost;
+    const core::Duration work = work_for_message(experiment.system(), messages);
+    if ((messages.oldest_age > within - 2 * outcome::kTick + work / 2 || messages.lost > 0) &&
+        (5 * open > messages.published ||
+         2 * open > 3 * (halfway[i].waiting + halfway[i].lost) + 10))
+      stalled.push_back(i);
+  }
+  return stalled;
+}
+
+}  // namespace
+
+// Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.
+std::optional<outcome::Subscription> starved_subscription(const LoadResult& load,
+                                                          const outcome::Outcome& calm) {
+  const auto is_relay = [](const world::Group& group) {
+    return group.kind->descriptor.reads_change_feed;
+  };
+  if (std::ranges::none_of(load.system.groups, is_relay) || calm.all.served == 0)
+    return std::nullopt;
+  for (const outcome::Subscription& before : calm.subscriptions)
+    for (const outcome::Subscription& now : load.outcome.subscriptions) {
+      const double expected = static_cast<double>(before.published * load.outcome.all.served) /
+                              static_cast<double>(calm.all.served);
+      if (std::tie(now.broker, now.topic, now.subscriber) ==
+              std::tie(before.broker, before.topic, before.subscriber) &&
+          static_cast<double>(now.published) <
+              std::min(0.75 * expected, expected - 5 * std::sqrt(expected)))
+        return now;
+    }
+  return std::nullopt;
+}
+
+// The run that meets the fault may fail, and a lock may take a while to pass on.
+void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time began,
+                Impact& impact) {
+  const core::Duration work = longest_work(experiment.system());
+  for (const Period& job : baseline.jobs) {
+    const auto has_run = [&] { return experiment.has_run_job(job, began + work + 1s); };
+    const core::Time due =
+        began + 3 * baseline.patience + (is_started_early(job) ? 0s : job.length) + 4 * work;
+    if (!has_run()) slow_down_for(experiment, due - began);
+    while (!has_run() && experiment.now() < due) {
+      if (is_started_early(job)) experiment.start_rare_jobs();
+      experiment.run_for(1s);
+    }
+    if (!has_run() || fails_often(experiment, job, began)) impact.stopped_job = job.group;
+  }
+}
+
+void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
+                       Impact& impact) {
+  const core::Duration within = time_to_resume(baseline.design);
+  if (impact.is_lasting()) return;
+  const outcome::Account& account = experiment.account();
+  const core::Time limit = began + within + outcome::kTick;
+  const auto is_behind = [&](const outcome::Subscription& messages) {
+    return messages.lost > 0 ||
+           messages.oldest_age > std::min(outcome::kLongWait, (experiment.now() - began) / 2);
+  };
+  while (experiment.now() < limit &&
+         std::ranges::any_of(account.subscriptions(began, experiment.now()), is_behind))
+    experiment.run_for(1s);
+  if (experiment.now() < limit) return;
+  std::vector<std::size_t> stalled = stalled_subscriptions(experiment, began, within);
+  // A timer's messages come all at once, so they may wait as long without any fault.
+  if (!stalled.empty() && !baseline.jobs.empty()) {
+    Experiment control = *baseline.warm;
+    run_lightly_for(control, began - control.now() + 1ms);
+    control.run_for(1s);
+    control.start_rare_jobs();
+    control.run_for(within + outcome::kTick);
+    for (const std::size_t index : stalled_subscriptions(control, began, within))
+      std::erase(stalled, index);
+  }
+  if (stalled.empty()) return;
+  impact.late_subscriber = account.subscriptions()[stalled.back()].subscriber;
+  impact.lag = std::max(
+      within,
+      check::longest_lags(
+          account, began,
+          std::min(experiment.now(), limit + 60s))[strings::to_lower(impact.late_subscriber)]);
+}
+
+// Messages that wait in an outbox have no age yet.
+void check_relays(const Experiment& experiment, const Baseline& baseline, core::Time began,
+                  Impact& impact) {
+  const core::Duration within = std::max<core::Duration>(time_to_resume(baseline.design), 2s);
+  if (impact.is_lasting() || experiment.now() < began + within) return;
+  const auto starved =
+      starved_subscription({.outcome = experiment.account().between(began, began + within),
+                            .system = experiment.system()},
+                           baseline.calm.outcome);
+  if (!starved) return;
+  impact.late_subscriber = starved->subscriber;
+  impact.lag = within;
+}
+
+// Messages that are few, or that were given up on, make no backlog grow.
+void check_last_messages(Experiment experiment, core::Time began, Impact& impact) {
+  experiment.give("load off");
+  experiment.run_for(1s);
+  const std::vector<outcome::Subscription> all = drain_subscriptions(experiment);
+  const std::vector<outcome::Subscription> later =
+      experiment.account().subscriptions(began + 1s, experiment.now());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i].lost > 0 && later[i].published > 0 && later[i].processed == 0)
+      impact.backlog = later[i];
+    else impact.lost_messages += all[i].lost;
+  }
+}
+
+std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
+  const core::Duration patience =
+      70s + 3 * longest_work(experiment.system()) + longest_patience(experiment.system());
+  const core::Time began = experiment.now();
+  core::Time last_progress = began;
+  for (std::uint64_t fewest = UINT64_MAX;; experiment.run_for(2s)) {
+    std::vector<outcome::Subscription> all =
+        experiment.account().subscriptions(core::kStart, experiment.now());
+    std::uint64_t missing = 0;
+    for (outcome::Subscription& messages : all) {
+      // A timer may have published a message in the meantime.
+      if (messages.oldest_age > experiment.now() - began) messages.lost += messages.waiting;
+      missing += messages.lost;
+    }
+    if (missing < std::exchange(fewest, std::min(fewest, missing)))
+      last_progress = experiment.now();
+    if (missing == 0 || experiment.now() > last_progress + patience) return all;
+  }
+}
+
+}  // namespace review
