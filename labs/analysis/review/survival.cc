@@ -110,20 +110,21 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
               verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
 }
 
-// No fault is likely to hit the moment after a timer has published. So the broker's own remedy for lost
+// No fault is likely to hit the moment after a rare message. So the broker's own remedy for lost
 // writes must be in place.
-std::string doubt_about_timed_messages(const world::System& system) {
+std::string doubt_about_rare_messages(const world::System& system) {
   const std::vector<OwnSetting> settings = own_settings(system);
-  for (const DataUse& use : trace_data(system)) {
-    if (use.timing != DataUse::Timing::timer || use.function != core::Function::send) continue;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    if (use.function != core::Function::send || !is_seldom_under_way(uses, use)) continue;
     for (const core::Remedy& remedy : use.store->kind->descriptor.remedies)
       for (const OwnSetting& own : settings)
         if (const std::string name = own.declared->name + "=";
             remedy.cures.contains(core::Weakness::lost_writes) && own.group == use.service &&
             own.callee == use.store && mentions(remedy.callers, name) &&
             !mentions(remedy.callers, name + own.value))
-          return "a crash just after a timer has published may lose that message. Remove " +
-                 wording::group(own.full_name()) + ".";
+          return "a crash just after " + describe_action(use.step, use.action) +
+                 " may lose that message. Remove " + wording::group(own.full_name()) + ".";
   }
   return "";
 }
@@ -168,7 +169,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   const Design& design = examination.design();
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   return design.requirements.survival->may_lose_writes ? ""
-                                                       : doubt_about_timed_messages(design.system);
+                                                       : doubt_about_rare_messages(design.system);
 }
 
 }  // namespace

@@ -142,8 +142,11 @@ core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool
                         reaction_time(experiment, servers_of(experiment.system())) * 3 / 2)
              : 0s;
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::more_writes);
-  // They may have an ocean to cross.
-  experiment.run_for(spans_regions(experiment.system()) ? 600ms : 100ms);
+  // They must have reached the store, perhaps after many steps or across an ocean.
+  const double slowest_ms =
+      experiment.requests(core::kStart, experiment.now()).percentile_ms(0.9).value_or(0);
+  experiment.run_for(std::max<core::Duration>(spans_regions(experiment.system()) ? 600ms : 100ms,
+                                              from_seconds(slowest_ms / 1000)));
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
   if (patience > 1s) run_lightly_for(experiment, patience);

@@ -408,11 +408,12 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
                               "writes " + wording::group(use.key) +
                                   " before its work, so a crash between the two loses that work",
                               "Make both in one transaction, or write the mark last."));
-    // No fault is likely to hit the moment after such a write.
-    if (use.timing == Timing::timer && !use.is_volatile() &&
+    if (is_seldom_under_way(uses, use) && !use.is_volatile() &&
         !guarantees(*use.store, core::Property::durable))
       spots.push_back(spot_at(use,
-                              "has a timer that writes to " + wording::group(use.store->name) +
+                              (use.timing == Timing::timer ? "has a timer that writes to "
+                                                           : "only sometimes writes to ") +
+                                  wording::group(use.store->name) +
                                   ", which does not promise to keep a write",
                               "Use a store that does."));
   }

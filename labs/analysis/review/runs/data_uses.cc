@@ -174,6 +174,7 @@ class DataTracer {
     for (const KeyOperation& operation : operations_of(action, callee, received)) {
       Flow own = before;
       own.rate *= frequency_of(action, own.step);
+      own.is_conditional |= action.is_conditional();
       // A message comes again until its handler gets through.
       if (own.timing == DataUse::Timing::awaited) own.reach *= measured_.reach_of(own.step);
       // What was read earlier may be out of date, even under a lock. A counter gives each number once.
@@ -283,6 +284,14 @@ bool can_trace_all_data(const world::System& system) {
   DataTracer tracer(system, none);
   tracer.run();
   return tracer.is_complete();
+}
+
+bool is_seldom_under_way(const DataUses& uses, const DataUse& write) {
+  return write.timing == DataUse::Timing::timer ||
+         std::ranges::none_of(uses, [&](const DataUse& other) {
+           return other.service == write.service && other.store == write.store && !other.reads() &&
+                  !other.is_conditional && other.timing != DataUse::Timing::timer;
+         });
 }
 
 }  // namespace review

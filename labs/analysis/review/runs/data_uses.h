@@ -22,7 +22,8 @@ struct DataUse {
   // The keys that an atomic step has both checked and changed, here or earlier: a transaction, a counter
   // with a limit or a condition, or a `create`.
   std::vector<std::string> guards{};
-  bool is_cached = false;  // Some cache on its way may answer instead.
+  bool is_conditional = false;  // This step has a condition, or a call that leads to it has.
+  bool is_cached = false;       // Some cache on its way may answer instead.
 
   const world::Group* service = nullptr;
   const world::Group* store = nullptr;  // Null for the service's memory.
@@ -54,6 +55,9 @@ using DataUses = std::vector<DataUse>;
 DataUses trace_data(const world::System& system, const ActionCounts& measured = {});
 // False if there are too many paths through the system, so that some of its uses are missing.
 bool can_trace_all_data(const world::System& system);
+
+// Whether a fault is unlikely to strike while that store or broker takes a write from this service.
+bool is_seldom_under_way(const DataUses& uses, const DataUse& write);
 
 bool can_be_same_key(const std::string& pattern, const std::string& other);
 inline bool mentions(std::string_view text, std::string_view placeholder) {

@@ -180,8 +180,11 @@ void shorten_long_work(world::System& system) {
   for (world::Group& group : system.groups) {
     if (!holds_data(group) && service_time(group) > kLong)
       change_settings(group, {{std::string(group.kind->descriptor.workers.time), "1ms"}});
-    change_actions(group, [&](handlers::Action& action) {
-      if (action.is_work() && action.work_time().mean() > kLong) action.arguments = {"1ms"};
+    std::map<std::string, core::Duration> work;  // By handler, up to the current step.
+    change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
+      if (!action.is_work()) return;
+      if (work[handler] + action.work_time().mean() > kLong) action.arguments = {"1ms"};
+      work[handler] += action.work_time().mean();
     });
   }
 }

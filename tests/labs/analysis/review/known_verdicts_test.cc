@@ -349,7 +349,7 @@ const KnownDesign kKnownDesigns[] = {
     {"points-reach-their-threshold", "", "as its counter rises"},
     {"second-restock", "", "pass the bound"},
     {"stampede-on-the-survivor", "survive", "requests fail for"},
-    {"timer-publishes-to-one-copy", "", "a timer has published"},
+    {"timer-publishes-to-one-copy", "", "may lose that message"},
     {"scaler-dies-before-the-peak", "survive", "before the peak"},
     {"log-fills-at-the-peak", "load", "each disk of"},
     {"users-run-out-of-sessions", "", "users.to.db.max_sessions"},
@@ -370,6 +370,8 @@ const KnownDesign kKnownDesigns[] = {
     {"one-shard-of-a-service", "", "a whole shard of it"},
     {"batch-excuses-another-topic", "survive", "messages wait"},
     {"job-of-a-quarter-hour", "survive", "keeps failing"},
+    {"write-for-one-key", "", "only sometimes writes"},
+    {"write-after-many-steps", "survive", "lost"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
