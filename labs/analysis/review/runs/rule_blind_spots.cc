@@ -1,6 +1,9 @@
 #include "labs/analysis/review/runs/rule_blind_spots.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/store/access.h"
 
@@ -65,6 +68,46 @@ bool has_swept_guard(const DataUses& uses, const DataUse& use) {
   return false;
 }
 
+// What the transaction of this step requires its key to have.
+std::optional<double> least_required(const DataUse& use) {
+  const std::vector<std::string>& words = use.action.arguments;
+  const auto check = std::find(std::ranges::find(words, use.key), words.end(),
+                               core::name_of(transactions::Op::require));
+  double least = 0;
+  return words.end() - check > 1 && core::parse(check[1], least) ? std::optional(least)
+                                                                 : std::nullopt;
+}
+
+// The steps that add to one key may each draw on another stock. A search empties only the smallest.
+bool has_too_much_stock(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
+  if (use.amount() < 0 || std::ranges::count(use.guards, use.key) > 0) return false;
+  std::map<std::string, double> gains;  // By the key of the stock.
+  for (const DataUse& gain : uses) {
+    if (gain.function != Function::add || gain.amount() < 0 || !gain.meets(use)) continue;
+    const auto has_quota = [&](const DataUse& other) {
+      return other.request == gain.request && other.action.limit;
+    };
+    if (std::ranges::any_of(uses, has_quota)) continue;
+    std::optional<std::pair<double, std::string>> tightest;
+    for (const DataUse& take : uses) {
+      double stock = 0;
+      if (take.request != gain.request || take.amount() >= 0 || take.store == nullptr ||
+          std::ranges::count(gain.guards, take.key) == 0 ||
+          !core::parse(initial_value(*take.store, take.key).value_or(""), stock))
+        continue;
+      const std::pair own(
+          std::floor((stock - least_required(take).value_or(stock)) / -take.amount() + 1) *
+              gain.amount(),
+          take.key);
+      tightest = std::min(tightest.value_or(own), own);
+    }
+    if (tightest) gains[tightest->second] = std::max(gains[tightest->second], tightest->first);
+  }
+  double total = 0;
+  for (const auto& [key, gain] : gains) total += gain;
+  return total > static_cast<double>(rule.amount);
+}
+
 // A search may never get that key near its bound.
 bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
@@ -73,16 +116,13 @@ bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule
                        : std::ranges::count(use.guards, use.key) == 0)
     return false;
   if (use.action.limit) return use.amount() < 0 || static_cast<double>(*use.action.limit) > bound;
-  const std::vector<std::string>& words = use.action.arguments;
-  const auto check = std::find(std::ranges::find(words, use.key), words.end(),
-                               core::name_of(transactions::Op::require));
-  double least = 0, change = 0;
+  const std::optional<double> least = least_required(use);
+  double change = 0;
   for (const DataUse& other : uses)
     if (other.request == use.request && other.step == use.step && other.key == use.key &&
         other.function == Function::add)
       change += other.amount();
-  return words.end() - check > 1 && core::parse(check[1], least) &&
-         (use.amount() > 0 || least + change < bound);
+  return least && (use.amount() > 0 || *least + change < bound);
 }
 
 }  // namespace
@@ -126,7 +166,8 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");
     if (!rule.needs_final_values() && nears_bound &&
-        (has_loose_guard(uses, use, rule) || has_refilled_guard(uses, use)))
+        (has_loose_guard(uses, use, rule) || has_refilled_guard(uses, use) ||
+         has_too_much_stock(uses, use, rule)))
       return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
                      "Make that check stricter.");
   }

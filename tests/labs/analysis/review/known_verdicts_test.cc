@@ -372,6 +372,7 @@ const KnownDesign kKnownDesigns[] = {
     {"job-of-a-quarter-hour", "survive", "keeps failing"},
     {"write-for-one-key", "", "only sometimes writes"},
     {"write-after-many-steps", "survive", "lost"},
+    {"second-stock-is-too-large", "", "pass the bound"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
