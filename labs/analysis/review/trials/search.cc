@@ -3,7 +3,9 @@
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/trials/rare_failures.h"
@@ -31,6 +33,14 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                     .turn = seed - 2 - seed / 5,
                                     .prefers_stores = prefers_stores},
                                    rng);
+}
+
+// A search uses only the first few keys. So a setting for one particular key is given the first.
+void move_named_keys(world::System& system) {
+  for (const OwnSetting& own : own_settings(system))
+    if (!is_users(*own.group) && own.value.starts_with('k') &&
+        can_be_same_key(own.value.substr(0, own.value.find(',')), "{key}"))
+      change_settings(system.groups[own.group - system.groups.data()], {{own.name, "k0"}});
 }
 
 constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
@@ -136,6 +146,7 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
   world::System system = with_visible_accesses(design, 1);
   system.judge = design.system.judge;
   check::add_contention(system, seed);
+  if (seed % 2 == 0) move_named_keys(system);
   if (seed % 5 == 3) shorten_long_work(system);
   return system;
 }

@@ -8,6 +8,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 
 namespace review {
 namespace {
@@ -171,6 +172,35 @@ std::string lengthen_jobs(world::System& system) {
   return gap;
 }
 
+// Nullopt unless that setting is a route for one key, without a limit that would then apply to everyone.
+std::optional<routes::Route> widened_route(const core::SettingValues::value_type& setting) {
+  routes::Route route;
+  if (!setting.first.starts_with(routes::kSettingPrefix) ||
+      !parse_route(setting.second, route).empty() || route.limit > 0)
+    return std::nullopt;
+  const auto segments = strings::split_nonempty<std::string>(route.path, '/');
+  if (segments.size() < 2 || !can_be_same_key(segments.back(), "{key}")) return std::nullopt;
+  route.path.erase(route.path.rfind("/" + segments.back()));
+  return route;
+}
+
+// A route for one key in thousands is never taken in a short run.
+void add_widened_routes(const Design& design, std::vector<WorstCase>& cases) {
+  for (std::size_t i = 0; i < design.system.groups.size(); ++i)
+    for (const auto& setting : design.system.groups[i].settings) {
+      const std::optional<routes::Route> route = widened_route(setting);
+      if (!route) continue;
+      world::System system = design.system;
+      std::erase_if(system.groups[i].settings,
+                    [](const auto& other) { return widened_route(other).has_value(); });
+      system.groups[i].settings.emplace_back(setting.first, format_route(*route));
+      cases.push_back({with_system(design, system),
+                       "But " + wording::group(system.groups[i].name + "." + setting.first) +
+                           " is for one key, which short runs may miss. If all keys take it, this "
+                           "is no longer met. Give the case an endpoint of its own."});
+    }
+}
+
 // The few keys that users have by default fit in any cache, whatever the size of the data.
 std::string spread_over_data(const Design& design, world::System& system) {
   constexpr double kMuchData = 1e9;
@@ -225,13 +255,16 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   world::System busier = design.system;
   std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
                    hasten_deferred_work(busier), spend_reserves(design, busier),
-                   lengthen_jobs(busier), spread_over_data(design, busier)};
+                   lengthen_jobs(busier),
+
+                   spread_over_data(design, busier)};
   std::erase(gaps, "");
   if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});
 
   world::System idler = design.system;
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
+  add_widened_routes(design, cases);
   return cases;
 }
 

@@ -373,6 +373,8 @@ const KnownDesign kKnownDesigns[] = {
     {"write-for-one-key", "", "only sometimes writes"},
     {"write-after-many-steps", "survive", "lost"},
     {"second-stock-is-too-large", "", "pass the bound"},
+    {"one-salted-key", "consistency", "read an old"},
+    {"route-for-one-customer", "", "is for one key"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
