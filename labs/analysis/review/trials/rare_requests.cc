@@ -111,6 +111,17 @@ void add_single_requests(Experiment trunk, const Design& design, const RareEndpo
   if (fails || telling.tail.ms > all.tail.ms) add_rare_stretch(std::move(telling), design, all);
 }
 
+// At their own rate, none of them has met a timer at work.
+void add_during_jobs(Experiment experiment, const Design& design, double floor, LoadResult rare,
+                     LoadResult& all) {
+  if (timers_of(experiment.system()).empty()) return;
+  experiment.set_pace({.floor = floor});
+  add_timers(experiment, design, all.outcome.from - core::kStart, rare);
+  for (const auto& [period, share] : rare.periodic_failures)
+    all.periodic_failures[period] = std::max(all.periodic_failures[period], share);
+  add_stretch(all, std::move(rare), design);
+}
+
 // If their higher rate is what overloads the system, they are sent singly instead, and a run under a
 // light load shows how they queue behind each other.
 void add_under_full_load(const Experiment& warm, const Design& design, double needed,
@@ -120,8 +131,12 @@ void add_under_full_load(const Experiment& warm, const Design& design, double ne
   const bool is_own_doing =
       !rare.point.holds || rare.busiest.utilization > all.busiest.utilization + 0.1;
   if (floor <= warm.rarest_rate() || (is_good(rare.point, design) && rare.tail.is_certain) ||
-      !is_own_doing)
-    return add_rare_stretch(std::move(rare), design, all);
+      !is_own_doing) {
+    add_rare_stretch(rare, design, all);
+    if (floor > warm.rarest_rate() && is_good(all.point, design) && !is_own_doing)
+      add_during_jobs(warm, design, floor, std::move(rare), all);
+    return;
+  }
   const Pace light = pace_for_rare_requests(warm);
   rare = measure_at_pace(warm, design, light, std::clamp(600 * light.floor, 20.0, needed));
   rare.depends_on_rate = false;

@@ -375,6 +375,7 @@ const KnownDesign kKnownDesigns[] = {
     {"second-stock-is-too-large", "", "pass the bound"},
     {"one-salted-key", "consistency", "read an old"},
     {"route-for-one-customer", "", "is for one key"},
+    {"rare-request-meets-a-job", "load latency availability", "`report`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
