@@ -174,11 +174,21 @@ std::map<std::string, Weakness> find_broken_rules(Experiment& experiment) {
   return broken;
 }
 
+constexpr int kBlocks = 12;
+
 // The longest wait grows with the logarithm of the time that it is watched. Its scale is how far the worst
 // blocks of the run are above the median one (Coles, Statistical Modeling of Extreme Values, 2001, 4.3).
+core::Duration further_wait(std::vector<double> maxima, core::Duration watched,
+                            core::Duration horizon) {
+  std::ranges::sort(maxima);
+  const auto median = maxima.begin() + std::ssize(maxima) / 2;
+  const double scale =
+      std::reduce(median, maxima.end()) / static_cast<double>(maxima.end() - median) - *median;
+  return from_seconds(scale * std::log(std::max(1.0, seconds(horizon) / seconds(watched))));
+}
+
 check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
                          core::Duration horizon) {
-  constexpr int kBlocks = 12;
   const core::Duration block = run.usage.length / kBlocks;
   std::map<std::string, std::vector<double>> maxima;
   for (int i = 0; i < kBlocks; ++i) {
@@ -194,14 +204,8 @@ check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
           std::ranges::count(use.action.arguments, messages.topic) > 0)
         maxima.erase(strings::to_lower(messages.subscriber));
   check::Lags projected = run.lags;
-  const double growth = std::log(std::max(1.0, seconds(horizon) / seconds(run.usage.length)));
-  for (auto& [subscriber, lags] : maxima) {
-    std::ranges::sort(lags);
-    const auto median = lags.begin() + std::ssize(lags) / 2;
-    const double scale =
-        std::reduce(median, lags.end()) / static_cast<double>(lags.end() - median) - *median;
-    projected[subscriber] += from_seconds(scale * growth);
-  }
+  for (const auto& [subscriber, lags] : maxima)
+    projected[subscriber] += further_wait(lags, run.usage.length, horizon);
   return projected;
 }
 
@@ -218,6 +222,38 @@ void add_lags_of_rare_requests(Experiment experiment, const Design& design, core
     soak.rare_lags[subscriber] = std::max(soak.rare_lags[subscriber], lag);
 }
 
+// A system may hold its load, and yet never recover once a queue is long enough for retries to feed it
+// (Bronson et al., Metastable Failures in Distributed Systems, 2021). So a burst builds the longest
+// queue that chance would within that horizon.
+std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
+                             core::Duration horizon) {
+  constexpr double kBusy = 0.3;
+  if (!run.point.holds || run.point.utilization < kBusy) return "";
+  const core::Duration block = run.usage.length / kBlocks;
+  std::vector<double> maxima;
+  for (core::Time from = run.outcome.from; maxima.size() < kBlocks; from += block)
+    maxima.push_back(experiment.requests(from, from + block).percentile_ms(1).value_or(0) / 1000);
+  // What every slow request spends, such as a trip to another region, is no queue.
+  const core::Duration wait = std::min(
+      further_wait(maxima, from_seconds(1 / experiment.rate()), horizon),
+      from_seconds(std::ranges::max(maxima)) + further_wait(maxima, run.usage.length, horizon));
+  if (wait < 50ms) return "";
+  // At twice its capacity, a queue gains a second of work in each second.
+  const Pace pace = experiment.pace();
+  experiment.set_pace({.factor = pace.factor * 2 / run.point.utilization});
+  experiment.run_for(std::min<core::Duration>(wait * 3 / 2, affordable_time(experiment)));
+  experiment.set_pace(pace);
+  LoadResult after;
+  for (core::Duration window = 2s + wait; window < 8 * (2s + wait); window *= 2) {
+    after = measure_window(experiment, design, window);
+    if (!after.failures.are_too_many() && !after.queue.rises()) return "";
+  }
+  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return "";
+  return "But chance alone may build a queue of " + wording::time(wait) + " at " +
+         wording::group(run.point.busiest) + ". Long after such a burst, " +
+         after.failures.clause() + ". Give retries a budget, or shed load.";
+}
+
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -227,9 +263,10 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak.doubt);
   if (soak.doubt.empty()) soak.doubt = gap_in_pauses(experiment, design);
+  const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
+  if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                          &world::Rule::type) > 0) {
-    const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
     soak.rare_lags = project_lags(experiment, soak.load, horizon);
     add_lags_of_rare_requests(experiment, design, horizon, soak);
   }

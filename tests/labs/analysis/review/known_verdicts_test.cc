@@ -376,6 +376,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-salted-key", "consistency", "read an old"},
     {"route-for-one-customer", "", "is for one key"},
     {"rare-request-meets-a-job", "load latency availability", "`report`"},
+    {"storm-by-chance", "", "chance alone"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
