@@ -2,8 +2,12 @@
 #pragma once
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "labs/analysis/review/review.h"
 #include "labs/text/strings.h"
+#include "tests/support/paths.h"
+#include "tests/support/program.h"
 
 namespace review {
 
@@ -60,6 +64,21 @@ inline Design design_of(std::string_view system, const Entries& requirements,
       with_block("# Test\n", kSystemBlock, "link.delay = \"500us\"\n" + std::string(system));
   return read_design("test", with_entries(with_entries(text, kRequirementsBlock, requirements),
                                           kAssumptionsBlock, assumptions));
+}
+
+// From the folder designs/.
+inline Design design_in(const std::string& name) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator(
+           source_path("tests/labs/analysis/review/designs")))
+    if (file.path().filename() == name + ".md") {
+      Design design = read_design("known", program::text_of(file.path()));
+      // The other flaws must be found even where they would show only after the soak.
+      if (const auto folder = file.path().parent_path().filename();
+          folder != "soak" && folder != "sound")
+        design.assumptions.soak_events = 0;
+      return design;
+    }
+  throw std::invalid_argument("there is no design " + name);
 }
 
 inline Report quick_review(const Design& design, bool tries_fixes = false) {

@@ -1,0 +1,235 @@
+// Verdicts on small designs that differ in one thing.
+#include "labs/analysis/review/runs/stretch.h"
+#include "tests/labs/analysis/review/designs.h"
+
+namespace review {
+namespace {
+
+TEST(RareEndpoint, IsJudgedByItselfForErrorsLatencyAndFaults) {
+  const auto with_bank = [](const std::string& bank, const Entries& required) {
+    return small_design("request = { view = 1000000, pay = 1 }",
+                        api("on.view = 'work 1ms', on.pay = 'bank.pay'") +
+                            "{ name = 'bank', kind = 'service', " + bank + " }",
+                        required);
+  };
+  const std::string slow = "on.pay = 'wait 200ms'";
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank("settings.errors = 0.3, " + slow, {})));
+  EXPECT_TRUE(
+      ends_as(Status::missed, "`pay`", with_bank(slow, {{"latency", "99 % under 100 ms"}})));
+  EXPECT_TRUE(
+      ends_as(Status::met, "`view`", with_bank(slow, {{"latency", "99 % of view under 100 ms"}})));
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank(slow, {{"survive", "one node"}})));
+  EXPECT_TRUE(ends_as(Status::missed, "`pay`", with_bank(slow, {{"availability", "99.95 %"}})));
+  EXPECT_TRUE(
+      ends_as(Status::met, "", with_bank("settings.workers = 1, on.pay = 'wait 450ms'", {})));
+  EXPECT_THROW(quick_review(with_bank(slow, {{"latency", "99 % of pai under 1 s"}})),
+               BadRequirement);
+}
+
+TEST(LongTrial, OutlastsCertificatesAndCachedValues) {
+  const auto with_authority = [](const std::string& more, const Entries& required) {
+    return small_design("", api("on.view = 'work 1ms'") + "{ kind = 'ca', " + more + " }",
+                        required);
+  };
+  const Entries survive{{"survive", "one node"}};
+  EXPECT_TRUE(ends_as(Status::missed, "`ca` dies", with_authority("count = 1", survive)));
+  EXPECT_TRUE(ends_as(Status::met, "", with_authority("count = 2", survive)));
+  EXPECT_TRUE(ends_as(Status::missed, "",
+                      with_authority("settings = { rotate = false, lifetime = '10m' }", {})));
+  EXPECT_TRUE(ends_as(Status::missed, "",
+                      with_authority("settings = { rotate = false, lifetime = '24h' }", {})));
+  EXPECT_TRUE(ends_as(Status::missed, "`ca` dies",
+                      with_authority("count = 1, settings.lifetime = '24h'", survive)));
+  EXPECT_TRUE(ends_as(
+      Status::missed, "`raft` dies, and after",
+      small_design("keys.count = 5, mix.reads = 1",
+                   "{ name = 'api', kind = 'cache', count = 2, to = ['raft'] }, { kind = 'raft' }",
+                   survive)));
+}
+
+TEST(LongTrial, MeetsAnHourlyJobUnderTheFullLoad) {
+  const auto with_job = [](const std::string& time) {
+    return small_design(
+        "", api("settings.workers = 2, on.view = 'work 10ms', on.every-1h = 'work " + time + "'"),
+        {{"load", "240/s"}, {"latency", "99 % under 200 ms"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "every-1h", with_job("60s")));
+  EXPECT_TRUE(ends_as(Status::met, "", with_job("20ms")));
+}
+
+// The p99 of the response time in an M/M/c queue with 10 ms of service.
+TEST(LongTrial, TimesAQueueWithinFifteenPercent) {
+  for (const auto& [workers, rate, p99] : {std::tuple{"1", "80/s", 230.0},
+                                           {"1", "95/s", 921.0},
+                                           {"4", "320/s", 69.0},
+                                           {"10", "900/s", 62.5}}) {
+    Design design = design_in("mm1-overloaded");
+    design.requirements = parse_requirements({{"load", rate}, {"latency", "99 % under 5 s"}});
+    guide::apply_settings(design.system,
+                          {std::string("x.workers=") + workers, "x.machine.cores=16"});
+    const Report report = quick_review(design);
+    EXPECT_TRUE(report.passes()) << summary_of(report);
+    EXPECT_NEAR(report.load.curve[0].tail_ms, p99, 0.15 * p99) << rate;
+  }
+}
+
+TEST(BusiestGroup, IsNotOneThatOnlyWaitsForAnother) {
+  const Design design =
+      small_design("", api("on.view = 'db.get'") + "{ name = 'db', kind = 'database' }", {});
+  outcome::Outcome outcome;
+  for (const auto& [group, utilization] : {std::pair{"api", 1.0}, {"db", 0.99}}) {
+    outcome::NodeLoad& node = outcome.nodes.emplace_back();
+    std::tie(node.group, node.utilization, node.fullest) =
+        std::tuple(group, utilization, core::Resource::workers);
+  }
+  EXPECT_EQ(busiest_of(design.system, outcome).group, "api");
+  outcome::Connection& calls = outcome.connections.emplace_back();
+  std::tie(calls.caller, calls.callee, calls.calls) = std::tuple("api", "db", 100);
+  EXPECT_EQ(busiest_of(design.system, outcome).group, "db");
+}
+
+TEST(RealLoad, IsRunInFullAtAHundredThousandASecond) {
+  const Report report = quick_review(small_design(
+      "", api("settings.time = '50us', on.view = 'work 10us'"), {{"load", "100,000/s"}}));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+  EXPECT_FALSE(report.verdicts[0].run.is_estimate());
+  EXPECT_NEAR(report.load.curve[0].utilization, 0.41, 0.05);
+}
+
+TEST(RealLoad, BeyondWhatIsRunNothingIsMet) {
+  const Report report = quick_review(small_design(
+      "", api("on.view = 'work 1ms'"),
+      {{"load", "400/s"}, {"latency", "p99 < 1 s"}, {"survive", "one node"}, {"budget", "$9000"}},
+      {{"simulated_rate", "100"}}));
+  EXPECT_EQ(report.count(Status::not_measured), 4u) << summary_of(report);
+}
+
+TEST(RealLoad, HasOneLimitOnTheCanvasAndInTheReview) {
+  Design design = design_in("video-site");
+  design.requirements = parse_requirements({{"load", "100/s"}});
+  const Report report = run_review(design, {.tries_fixes = false});
+  EXPECT_TRUE(program::has(report.load.tenfold, "`transcoders`") &&
+              program::has(report.load.tenfold, "grows"))
+      << summary_of(report);
+  for (const double factor : {0.85, 1.3}) {
+    design.requirements.peak = factor * report.load.knee;
+    EXPECT_EQ(run_briefly(design, [] { return true; }).problem.empty(), factor < 1)
+        << summary_of(report);
+  }
+}
+
+TEST(OverlappingFaults, CountAgainstTwoNodesAndAgainstAvailability) {
+  const Entries two{{"survive", "two nodes"}};
+  EXPECT_TRUE(ends_as(Status::missed, "Two nodes",
+                      small_design("", "{ name = 'api', kind = 'raft', count = 3 }", two)));
+  EXPECT_TRUE(ends_as(Status::met, "",
+                      small_design("", "{ name = 'api', kind = 'raft', count = 5 }", two)));
+  const Entries only_nodes{
+      {"zone_failures", "0"}, {"region_failures", "0"}, {"repair_time", "24h"}};
+  EXPECT_TRUE(ends_as(Status::missed, "`api-monitor` dies, then",
+                      small_design("", "{ name = 'api', kind = 'replica', count = 5 }",
+                                   {{"availability", "99.99 %"}}, only_nodes)));
+  EXPECT_TRUE(ends_as(
+      Status::not_measured, "cannot vouch",
+      small_design("", api("on.view = 'work 1ms'"), {{"availability", "99.999999 %"}},
+                   {{"zone_failures", "0"}, {"region_failures", "0"}, {"node_failures", "0"}})));
+}
+
+TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
+  const Report report = quick_review(small_design(
+      "",
+      "{ name = 'api', kind = 'service', count = 2, settings.workers = 1, on.view = 'work 10ms' }",
+      {{"load", "20/s, peaks of 140/s"}, {"survive", "one node"}}));
+  ASSERT_EQ(report.verdicts.at(1).status, Status::missed) << summary_of(report);
+  EXPECT_EQ(report.faults.at(0).harm, FaultResult::Harm::severe);
+  EXPECT_TRUE(report.faults[0].notice.starts_with("peak: ")) << report.faults[0].notice;
+}
+
+TEST(ReviewedFix, SaysThatItBreaksTheBudget) {
+  const Report report = quick_review(
+      design_of(kOneServer, {{"load", "50/s"}, {"survive", "one node"}, {"budget", "$300"}}), true);
+  const Fix& fix = report.verdicts[1].fix.value();
+  EXPECT_FALSE(fix.is_enough);
+  EXPECT_TRUE(program::has(fix.effect, "Budget")) << summary_of(report);
+}
+
+TEST(ReviewedFix, KeepsMessagesThroughALongOutage) {
+  const Report report = quick_review(design_in("outage-outlasts-retries"), true);
+  EXPECT_TRUE(report.verdicts.at(1).fix.value().is_enough) << summary_of(report);
+}
+
+const std::string kAccounts =
+    "{ name = 'db', kind = 'database', preload = 1000, preload_value = '20' }, ";
+
+TEST(BusinessRule, ABoundNeedsItsCheckAndItsUpdateInOneTransaction) {
+  const auto selling = [](const std::string& steps, const std::string& rule) {
+    return small_design("", api("on.buy = '" + steps + "'") + kAccounts, {{"rules", rule}});
+  };
+  const std::string racy = "db.get; work 5ms; db.add {key} -1 above 0",
+                    atomic = "db.txn get {key} require 1 add {key} -1";
+  EXPECT_TRUE(ends_as(Status::missed, "reaches -1", selling(racy, "k* is never negative")));
+  EXPECT_TRUE(ends_as(Status::met, "", selling(atomic, "k* is never negative")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "came near",
+                      selling("db.add sold 1", "at most 1,000,000 sold")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "came near", selling(racy, "seats at least 0")));
+}
+
+TEST(BusinessRule, ASumNeedsBothHalvesOfATransfer) {
+  const auto moving = [](const std::string& steps) {
+    return small_design("", api("on.move = '" + steps + "'") + kAccounts,
+                        {{"rules", "the sum of k* is constant"}});
+  };
+  EXPECT_TRUE(
+      ends_as(Status::missed, "has changed", moving("db.add {key} -5; work 5ms; db.add k999 5")));
+  EXPECT_TRUE(ends_as(Status::met, "", moving("db.txn add {key} -5 add k999 5")));
+}
+
+TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
+  const auto billing = [](const std::string& steps) {
+    return small_design("",
+                        api("on.pay = 'jobs.publish paid'") + kAccounts +
+                            "{ name = 'jobs', kind = 'queue', settings.max_attempts = 1000000 }, "
+                            "{ name = 'billing', kind = 'service', on.'jobs.paid' = '" +
+                            steps + "' }",
+                        {{"rules", "each pay adds 1 to charged:{key}"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "for only", billing("db.add charged:{key} 1; work 5ms")));
+  EXPECT_TRUE(ends_as(Status::missed, "counted only",
+                      billing("db.create done:{id} 1; work 5ms; db.add charged:{key} 1")));
+  EXPECT_TRUE(ends_as(Status::met, "",
+                      billing("db.txn expect done:{id} \"\" put done:{id} 1 add charged:{key} 1")));
+}
+
+TEST(LatencyText, CarriesItsPercentileToTheNextTarget) {
+  const Requirements read = parse_requirements(
+      {{"load", "1/s"}, {"latency", "p99.9 under 50 ms for reads and 150 ms for writes"}});
+  EXPECT_DOUBLE_EQ(read.further_latencies.at(0).share, 0.999);
+}
+
+TEST(RuleText, IsRefusedIfPartOfItsKeysWouldBeIgnored) {
+  for (const char* rule : {"the sum of acct:*:usd is constant", "at most 3 seat:{key}:sold"})
+    EXPECT_THROW(parse_requirements({{"load", "1/s"}, {"rules", rule}}), BadRequirement) << rule;
+}
+
+TEST(RuleText, DoesNotTakeTheFirstLetterOfItsKeysForAThousand) {
+  for (const auto& [rule, amount] :
+       {std::pair{"at most 10 k*", 10}, {"at most 10 m:{key}", 10}, {"at most 10k sold", 10'000}})
+    EXPECT_EQ(parse_requirements({{"load", "1/s"}, {"rules", rule}}).rules.at(0).amount, amount)
+        << rule;
+}
+
+TEST(BusinessRule, ASubscriberMustBeFresh) {
+  const auto within = [](const std::string& rule) {
+    return small_design("",
+                        api("on.pay = 'jobs.publish paid'") +
+                            "{ name = 'jobs', kind = 'queue' }, "
+                            "{ name = 'mail', kind = 'service', on.'jobs.paid' = 'wait 600ms' }",
+                        {{"load", "3/s"}, {"rules", rule}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "behind", within("mail is at most 500 ms behind")));
+  EXPECT_TRUE(ends_as(Status::met, "behind", within("mail is at most 5 s behind")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "subscriber", within("api is at most 5 s behind")));
+}
+
+}  // namespace
+}  // namespace review
