@@ -358,6 +358,7 @@ const KnownDesign kKnownDesigns[] = {
     {"route-for-one-customer", "", "is for one key"},
     {"rare-request-meets-a-job", "load latency availability", "`report`"},
     {"storm-by-chance", "", "chance alone"},
+    {"returning-replica-is-behind", "survive", "When that is repaired"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
