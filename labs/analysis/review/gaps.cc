@@ -164,13 +164,25 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   return "";
 }
 
+double requests_through(const world::Group& group, const LoadResult& load) {
+  std::uint64_t calls = 0;
+  for (const outcome::Connection& connection : load.outcome.connections)
+    if (connection.callee == group.name) calls += connection.calls;
+  return static_cast<double>(calls > 0 ? std::min(calls, load.outcome.all.ended())
+                                       : load.outcome.all.ended());
+}
+
 // The estimate has a shorter sample of the failures that need no fault.
 std::string gap_in_calm_failures(Examination& examination, const LoadResult& soak) {
   const AvailabilityResult& found = examination.availability();
   const double spare = found.figures.estimate - *examination.design().requirements.availability;
+  double fewest = kCountless;  // Requests of any one class.
+  for (const auto& [name, requests] : request_classes(found.calm.outcome))
+    fewest = std::clamp(static_cast<double>(requests.ended()), 1.0, fewest);
   for (const OwnSetting& own : own_settings(soak.system, core::LateEffect::chance))
     if (const double chance = number_of(*own.group, own.name);
-        chance > spare && chance * static_cast<double>(found.calm.outcome.all.ended()) < 3)
+        chance * std::min(1.0, requests_through(*own.group, found.calm) / fewest) > spare &&
+        chance * requests_through(*own.group, found.calm) < 3)
       return "But " + wording::group(own.full_name()) +
              " is too rare to show in these runs, and common enough to matter. Raise it to see "
              "whether retries hide it.";

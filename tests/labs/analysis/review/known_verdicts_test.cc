@@ -359,6 +359,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-request-meets-a-job", "load latency availability", "`report`"},
     {"storm-by-chance", "", "chance alone"},
     {"returning-replica-is-behind", "survive", "When that is repaired"},
+    {"rare-errors-of-a-rare-request", "", "`bank.errors`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
