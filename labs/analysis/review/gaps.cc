@@ -260,14 +260,17 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
 
 std::string premises_of_load(const Design& design) {
   if (cache_lifetimes(design.system).empty()) return "";
-  std::string premises;
+  std::vector<std::string> stores;
+  std::uint64_t keys = 0;
   const world::System filled = system_with_data(design);
-  for (const world::Group& store : filled.groups)
-    if (store.preload > design.system.find(store.name)->preload)
-      premises += " The runs gave " + wording::group(store.name) + " the users' " +
-                  strings::format_integer(store.preload, "key") +
-                  ", since a cache keeps only keys that exist.";
-  return premises;
+  for (const world::Group& store : filled.groups) {
+    if (store.preload <= design.system.find(store.name)->preload) continue;
+    stores.push_back(wording::group(store.name));
+    keys = store.preload;
+  }
+  if (stores.empty()) return "";
+  return " The runs gave " + strings::join_list(stores) + " the users' " +
+         strings::format_integer(keys, "key") + ", since a cache keeps only keys that exist.";
 }
 
 }  // namespace review
