@@ -19,13 +19,20 @@ bool fails_when_started(Experiment& experiment, const Period& job) {
     experiment.start_job(job);
     experiment.run_for(pause);
   }
-  return std::ranges::any_of(experiment.account().between(from, experiment.now()).connections,
-                             [&](const outcome::Connection& calls) {
-                               const core::Offer& offer =
-                                   experiment.system().find(calls.callee)->contract.offer;
-                               return calls.caller == job.group && !offer.is_side_cache &&
-                                      !offer.is_lock() && calls.failed_share() > 0.2;
-                             });
+  std::set<std::string> needed;
+  world::Group group = *experiment.system().find(job.group);
+  change_actions(group,
+                 [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                   if (job.setting.ends_with(handler) && !action.fallback)
+                     needed.insert(action.group);
+                 });
+  return std::ranges::any_of(
+      experiment.account().between(from, experiment.now()).connections,
+      [&](const outcome::Connection& calls) {
+        const core::Offer& offer = experiment.system().find(calls.callee)->contract.offer;
+        return calls.caller == job.group && needed.contains(calls.callee) && !offer.is_side_cache &&
+               !offer.is_lock() && calls.failed_share() > 0.2;
+      });
 }
 
 // It is watched for several more periods, but only if some call of its group has failed.

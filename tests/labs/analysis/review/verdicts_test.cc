@@ -73,6 +73,16 @@ TEST(LongTrial, TimesAQueueWithinFifteenPercent) {
   }
 }
 
+TEST(Survival, DoesNotDependOnWhatNoRequestOrTimerNeeds) {
+  EXPECT_TRUE(ends_as(
+      Status::met, "fallback",
+      small_design("",
+                   api("on.view = 'ads.pick or none', on.every-1m = 'work 1ms', "
+                       "settings.to.ads.timeout = '50ms'") +
+                       "{ name = 'ads', kind = 'service', count = 1, on.pick = 'work 1ms' }",
+                   {{"load", "20/s"}, {"survive", "one node"}})));
+}
+
 TEST(BusiestGroup, IsNotOneThatOnlyWaitsForAnother) {
   const Design design =
       small_design("", api("on.view = 'db.get'") + "{ name = 'db', kind = 'database' }", {});
