@@ -67,8 +67,8 @@ struct Stratum {
   }
   // The most that pairs which no draw has met could add. By the rule of three, n draws without an
   // outage show only that fewer than 3 in n have one.
-  double unseen_downtime(double repair_seconds) const {
-    if (may_fail_later && !is_settled) return per_year() * repair_seconds;
+  double unseen_downtime(double repair_seconds, const std::string& name = kAllRequests) const {
+    if (may_fail_later) return std::max(0.0, per_year() * repair_seconds - yearly_downtime(name));
     if (!has_pairs() || (hazards.size() == 1 && !sample.empty())) return 0;
     return per_year() * repair_seconds / 2 * 3 / std::max(3.0, size());
   }
@@ -126,7 +126,8 @@ std::vector<Stratum> single_strata(const Design& design,
     if (!impact.recovery) stratum.is_settled = true;
     // A log drops old messages, but a queue that is full refuses new ones.
     stratum.may_fail_later |=
-        !impact.unmissed.empty() || prepares_for_requests(design.system, impact.stopped_job) ||
+        (!impact.unmissed.empty() && !stratum.is_settled) ||
+        prepares_for_requests(design.system, impact.stopped_job) ||
         (impact.backlog &&
          design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
   }
@@ -356,7 +357,7 @@ class AvailabilitySurvey {
     double weights = variance * variance / requests;
     for (const Stratum& stratum : strata_) {
       downtime += stratum.yearly_downtime(name);
-      unseen += stratum.unseen_downtime(repair_seconds());
+      unseen += stratum.unseen_downtime(repair_seconds(), name);
       const double own = chance_variance(stratum, name);
       variance += own;
       if (own > 0) weights += own * own / (stratum.size() - 1);

@@ -160,6 +160,30 @@ void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time b
   impact.onset = onset - began;
 }
 
+// The requests that still succeed may live on cached values or credentials, or fill a queue that nobody reads.
+void follow_partial_outage(Experiment& experiment, const Baseline& baseline, core::Time began,
+                           Impact& impact) {
+  if (impact.outcome.all.failed_share() > 0.95) return;
+  for (const outcome::Subscription& messages : impact.outcome.subscriptions)
+    if (2 * messages.processed < messages.published) impact.backlog = messages;
+  const Assumptions& assumed = baseline.design.assumptions;
+  const core::Duration wait =
+      began +
+      std::min({horizon_of(experiment.system()).length, assumed.longest_run, assumed.repair_time}) +
+      1s - experiment.now();
+  if (began + baseline.patience > experiment.now() + wait) return;
+  const Pace pace = experiment.pace();
+  if (wait > 0s) run_lightly_for(experiment, wait);
+  experiment.set_pace({.floor = pace.floor, .ceiling = 100});
+  const outcome::Outcome end =
+      measure_window(experiment, baseline.design, 2 * baseline.quiet).outcome;
+  experiment.set_pace(pace);
+  if (!is_worse(end, impact.outcome)) return;
+  impact.outcome = end;
+  for (const auto& [name, share] : excess_failures(end, baseline))
+    impact.downtimes[name].lasting_share = std::max(impact.downtimes[name].lasting_share, share);
+}
+
 // A caller that learns of a fault only from its own failures takes longer at the real rate, and tries
 // the dead node again when an ejection or an open breaker ends.
 void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact) {
@@ -356,12 +380,13 @@ Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time beg
 
 void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
                       Impact& impact) {
-  if (!impact.recovery) return;
+  if (!impact.recovery) return follow_partial_outage(experiment, baseline, began, impact);
   const Pace pace = experiment.pace();
   experiment.set_pace({.factor = baseline.surge, .floor = pace.floor});
   check_headroom(experiment, baseline, began, impact);
   experiment.set_pace(pace);
   if (impact.recovery) check_expiry(experiment, baseline, began, impact);
+  else follow_partial_outage(experiment, baseline, began, impact);
 }
 
 Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detection) {

@@ -83,7 +83,7 @@ void inject(Experiment& experiment, const Fault& fault);  // A restart takes a s
 // Goes on from a fault at `began` until the users have recovered, or it is clear that they will not.
 Impact wait_out(Experiment& experiment, const Baseline& baseline, core::Time began,
                 const Nodes& down);
-// After a recovery: sees that no queue grows, and that nothing fails once caches and credentials expire.
+// After that: sees whether a queue grows, and whether more requests fail once caches and credentials expire.
 void confirm_recovery(Experiment& experiment, const Baseline& baseline, core::Time began,
                       Impact& impact);
 // `awaits_detection`: even if the users notice nothing.

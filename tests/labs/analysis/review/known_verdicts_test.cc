@@ -360,6 +360,8 @@ const KnownDesign kKnownDesigns[] = {
     {"storm-by-chance", "", "chance alone"},
     {"returning-replica-is-behind", "survive", "When that is repaired"},
     {"rare-errors-of-a-rare-request", "", "`bank.errors`"},
+    {"cache-softens-the-first-seconds", "availability", "`db` dies"},
+    {"small-outage-hides-a-full-queue", "", "at worst 99.9"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
