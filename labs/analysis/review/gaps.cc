@@ -254,6 +254,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
            "load\".";
   std::string gap = gap_under_load(examination, topic);
   if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
+  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
+    if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
+      gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   return gap.empty() ? gap_in_soaks(examination, topic) : gap;
 }

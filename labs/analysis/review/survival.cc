@@ -164,8 +164,6 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
                " or a whole shard of it, which others need. That may show only after the run. Give "
                "it a spare, or its "
                "callers a fallback.";
-  const std::optional<BlindSpot> spot = abandoned_claim(examination.design().system);
-  if (spot) return spot->clause + ". " + spot->advice;
   const Design& design = examination.design();
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   return design.requirements.survival->may_lose_writes ? ""

@@ -362,6 +362,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-errors-of-a-rare-request", "", "`bank.errors`"},
     {"cache-softens-the-first-seconds", "availability", "`db` dies"},
     {"small-outage-hides-a-full-queue", "", "at worst 99.9"},
+    {"crashes-leak-slots", "", "leaves `open` behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
