@@ -77,15 +77,15 @@ std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& desi
   Experiment warm(runner, design, design.requirements.load);
   warm.set_pace({.floor = 1});
   warm_up(warm, design);
-  for (const outcome::Subscription& messages :
-       measure_window(warm, design, 2s).outcome.subscriptions) {
+  const outcome::Outcome calm = measure_window(warm, design, 2s).outcome;
+  for (const outcome::Subscription& messages : calm.subscriptions) {
     GroupNames downstream;
     add_downstream(design.system, messages.subscriber, downstream);
     if (std::ranges::find_first_of(downstream, writers) == downstream.end()) continue;
     subscribers.insert(messages.subscriber);
     needed.merge(downstream);
   }
-  std::vector<Fault> faults = faults_of(warm.world(), FaultType::node_dies);
+  std::vector<Fault> faults = faults_of(warm.world(), FaultType::node_dies, calm);
   std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
                        [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });

@@ -139,7 +139,7 @@ std::map<std::string, Nodes> zones_with_their_users(const world::World& world) {
 
 // The victims are those that the users can no longer reach. Within one region, the users keep the last
 // node of each group and shard.
-std::vector<Fault> partition_faults(const world::World& world) {
+std::vector<Fault> partition_faults(const world::World& world, const outcome::Outcome& calm) {
   const world::System& system = world.system();
   const auto is_user = [&](core::NodeId node) { return is_users(group_of(system, node)); };
   Nodes all, few;
@@ -163,7 +163,7 @@ std::vector<Fault> partition_faults(const world::World& world) {
                       .command = check::cut_off_command(world, nodes),
                       .repair = "heal"});
   }
-  for (const Fault& death : faults_of(world, FaultType::node_dies)) {
+  for (const Fault& death : faults_of(world, FaultType::node_dies, calm)) {
     add_cuts_of_node(world, death, faults);
     add_broken_links(world, death, faults);
   }
@@ -216,13 +216,14 @@ std::set<core::NodeId> hot_nodes(const world::World& world, const Nodes& nodes,
   return hot;
 }
 
-std::vector<Fault> pair_faults(const world::World& world) {
-  const std::vector<Fault> singles = faults_of(world, FaultType::node_dies);
+std::vector<Fault> pair_faults(const world::World& world, const outcome::Outcome& calm) {
+  const std::vector<Fault> singles = faults_of(world, FaultType::node_dies, calm);
   std::vector<Fault> pairs;
   for (auto first = singles.begin(); first != singles.end(); ++first) {
     // Neighbors share a shard, or the copies of a key.
     for (std::size_t i = 1; i < std::min<std::size_t>(first->alike.size(), 4); ++i)
-      pairs.push_back(overlap(world, *first, with_victim(world, *first, first->alike[i])));
+      if (first->alike[i] != first->victims[0])
+        pairs.push_back(overlap(world, *first, with_victim(world, *first, first->alike[i])));
     for (auto second = first + 1; second != singles.end(); ++second)
       pairs.push_back(overlap(world, *first, *second));
   }
@@ -241,9 +242,10 @@ void add_pair_in_shard(const world::World& world, const Fault& single, std::vect
 
 }  // namespace
 
-std::vector<Fault> faults_of(const world::World& world, FaultType type) {
-  if (type == FaultType::two_nodes_die) return pair_faults(world);
-  if (type == FaultType::partition) return partition_faults(world);
+std::vector<Fault> faults_of(const world::World& world, FaultType type,
+                             const outcome::Outcome& calm) {
+  if (type == FaultType::two_nodes_die) return pair_faults(world, calm);
+  if (type == FaultType::partition) return partition_faults(world, calm);
   if (type == FaultType::zone_lost || type == FaultType::region_lost)
     return place_faults(world, type);
   std::vector<Fault> faults;
@@ -253,21 +255,29 @@ std::vector<Fault> faults_of(const world::World& world, FaultType type) {
       faults.push_back(group_fault(world, group, type));
     else add_node_faults(world, group, type, faults);
   }
-  return faults;
+  std::vector<Fault> all;
+  for (const Fault& fault : faults) {
+    all.push_back(fault);
+    if (fault.alike.empty()) continue;
+    for (const core::NodeId node : hot_nodes(world, fault.alike, calm))
+      all.push_back(with_victim(world, fault, node));
+  }
+  return all;
 }
 
 std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
                                    const outcome::Outcome& calm) {
   constexpr std::size_t kMaxAlike = 12;
   std::vector<Fault> faults;
-  for (const Fault& fault : faults_of(world, type)) {
+  for (const Fault& fault : faults_of(world, type, calm)) {
     faults.push_back(fault);
-    if (type != FaultType::node_dies && type != FaultType::restart) continue;
+    if ((type != FaultType::node_dies && type != FaultType::restart) ||
+        fault.victims[0] != fault.alike[0])
+      continue;
     const world::Group& group = *world.system().find(fault.target);
     const core::NodeId first = nodes_of(world.system(), group.name).front();
     const auto shard_of = [&](core::NodeId node) { return (node - first) / group.shard_size(); };
     const std::set<core::NodeId> hot = hot_nodes(world, fault.alike, calm);
-    for (const core::NodeId node : hot) faults.push_back(with_victim(world, fault, node));
     for (std::size_t i = 1, added = 1; i < fault.alike.size() && added < kMaxAlike; ++i) {
       // A shard with spares stands for the others. One without may just have none of the keys in use.
       const std::size_t shard = shard_of(fault.alike[i]);

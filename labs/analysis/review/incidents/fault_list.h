@@ -16,10 +16,11 @@ struct Fault {
   std::string command{}, repair{};
   Nodes alike{};  // For one node: all of its group that have its role and region.
 };
-// One for each role in each group, for each group, or for each place.
-std::vector<Fault> faults_of(const world::World& world, FaultType type);
-// Also one for each other node that may hold other data, as far as its role does not tell, and for the
-// node that gets the most calls.
+// One for each role in each group, for each group, or for each place. If a calm run shows that some other
+// node of a role gets far more calls than the first, there is one for that node too.
+std::vector<Fault> faults_of(const world::World& world, FaultType type,
+                             const outcome::Outcome& calm = {});
+// Also one for each other node that may hold other data, as far as its role does not tell.
 std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
                                    const outcome::Outcome& calm);
 Fault with_victim(const world::World& world, Fault fault, core::NodeId node);

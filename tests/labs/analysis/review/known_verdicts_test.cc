@@ -363,6 +363,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cache-softens-the-first-seconds", "availability", "`db` dies"},
     {"small-outage-hides-a-full-queue", "", "at worst 99.9"},
     {"crashes-leak-slots", "", "leaves `open` behind"},
+    {"cut-in-a-later-shard", "survive", "of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
