@@ -3,6 +3,7 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -52,6 +53,16 @@ std::optional<Weakness> drops_during(Experiment experiment, const Design& design
   experiment.give("load off");
   measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
   const core::Time ended = experiment.now();
+  // The run may have ended before the repair would.
+  for (const outcome::Subscription& messages : experiment.account().subscriptions(began, ended))
+    if (const std::optional<double> age = age_limit(*design.system.find(messages.broker));
+        is_held_up(messages) && age && *age < seconds(repaired - began))
+      return Weakness{Weakness::Type::lost_writes, messages.broker,
+                      fault.title + " and is back after " + wording::time(repaired - began) +
+                          ". But " + wording::group(messages.broker) + " keeps the messages for " +
+                          wording::group(messages.subscriber) + " only for " +
+                          wording::time(from_seconds(*age)) + ". Let it keep them longer.",
+                      experiment.evidence(fault.title, ended)};
   experiment.give(fault.repair);
   experiment.run_for(1s);
   for (const outcome::Subscription& messages : drain_subscriptions(experiment))

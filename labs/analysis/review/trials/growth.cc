@@ -57,16 +57,6 @@ bool keeps_data_on_disk(const world::Group& group) {
          (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
 }
 
-std::optional<double> age_limit(const world::Group& log) {
-  const std::string_view unless = log.kind->descriptor.data.ignores_age;
-  if (const std::size_t sign = unless.find('=');
-      sign != unless.npos && setting_of(log, unless.substr(0, sign)) == unless.substr(sign + 1))
-    return std::nullopt;
-  core::Duration age{};
-  core::parse(setting_of(log, log.kind->descriptor.data.max_age), age);
-  return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;
-}
-
 Cause outgrown(const world::Group& group, const std::string& what, double capacity,
                double bytes_per_second, double excess) {
   return {.weakness = {Weakness::Type::too_much_data, group.name,
@@ -233,6 +223,16 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
 }
 
 }  // namespace
+
+std::optional<double> age_limit(const world::Group& log) {
+  const std::string_view unless = log.kind->descriptor.data.ignores_age;
+  if (const std::size_t sign = unless.find('=');
+      sign != unless.npos && setting_of(log, unless.substr(0, sign)) == unless.substr(sign + 1))
+    return std::nullopt;
+  core::Duration age{};
+  core::parse(setting_of(log, log.kind->descriptor.data.max_age), age);
+  return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;
+}
 
 double free_bytes(const world::System& system, const world::Group& group) {
   if (!keeps_data_on_disk(group)) return static_cast<double>(group.contract.memory_store_bytes);

@@ -7,6 +7,9 @@ namespace review {
 
 // On each of its nodes, at the start. Not positive if there is no limit.
 double free_bytes(const world::System& system, const world::Group& group);
+// After how many seconds a log drops its messages, if it does.
+std::optional<double> age_limit(const world::Group& log);
+
 // One for each disk, memory, value or quota that is full within a week.
 Causes diagnose_growth(const Design& design, const LoadResult& usual);
 // Why growth may overturn what a run has shown, and what to do. Empty if it does not.

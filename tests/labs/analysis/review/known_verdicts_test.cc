@@ -364,6 +364,7 @@ const KnownDesign kKnownDesigns[] = {
     {"small-outage-hides-a-full-queue", "", "at worst 99.9"},
     {"crashes-leak-slots", "", "leaves `open` behind"},
     {"cut-in-a-later-shard", "survive", "of `db`"},
+    {"retention-ends-before-the-repair", "rules", "keep them longer"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
