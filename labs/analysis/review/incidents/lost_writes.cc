@@ -160,33 +160,22 @@ core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool
   return stopped;
 }
 
-}  // namespace
+constexpr double kMaxWriteRate = 1000;  // Of each kind of request. More would only lose more.
 
-bool endangers_data(const world::System& system, const Fault& fault) {
-  return fault.type != FaultType::slow &&
-         std::ranges::any_of(fault.victims, [&](core::NodeId node) {
-           const world::Group& group = group_of(system, node);
-           return holds_data(group) || is_topic(group);
-         });
-}
-
-WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
-                            const Fault& fault, const Impact& impact) {
-  constexpr double kMaxRate = 1000;  // Of each kind of request. More would only lose more.
-  world::System system = with_telling_writes(with_visible_accesses(design, baseline.rate));
-  shorten_long_work(system);
-  Experiment experiment(runner, system);
-  experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxRate});
+WriteLoss strike_and_read_back(Experiment experiment, const Baseline& baseline, const Fault& fault,
+                               const Impact& impact, core::Duration wait = {}) {
   Ledger ledger(experiment);
   experiment.start_users();
+  if (wait > 0s) run_lightly_for(experiment, wait);
   experiment.run_for(baseline.quiet / 2);
-  const Fault strike = same_fault_in(experiment, fault);
+  const Fault strike =
+      fault.type == FaultType::two_nodes_die ? fault : same_fault_in(experiment, fault);
   // Each kind of write must reach the victim's part of the keys in its last moments.
-  const std::size_t parts = parts_around(system, strike.victims);
+  const std::size_t parts = parts_around(experiment.system(), strike.victims);
   const double floor = 30 * static_cast<double>(parts);
-  experiment.set_pace({.floor = floor, .ceiling = std::max(floor, kMaxRate)});
+  experiment.set_pace({.floor = floor, .ceiling = std::max(floor, kMaxWriteRate)});
   const core::Time struck = strike_during_writes(experiment, strike, baseline.write_rate < 100);
-  if (!impact.recovery || fault.type == FaultType::restart) experiment.give(strike.repair);
+  if (!impact.recovery || strike.type == FaultType::restart) experiment.give(strike.repair);
   experiment.run_for(2s + impact.recovery.value_or(3s));
 
   ledger.empty_caches();
@@ -203,8 +192,40 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
     shown = std::min(shown, key.read_at);
   }
   add_lost_messages(experiment, strike.victims, loss);
-  loss.run = experiment.evidence(fault.title + ", and the last writes are read back", shown);
+  loss.run = experiment.evidence(strike.title + ", and the last writes are read back", shown);
   return loss;
+}
+
+}  // namespace
+
+bool endangers_data(const world::System& system, const Fault& fault) {
+  return fault.type != FaultType::slow &&
+         std::ranges::any_of(fault.victims, [&](core::NodeId node) {
+           const world::Group& group = group_of(system, node);
+           return holds_data(group) || is_topic(group);
+         });
+}
+
+WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
+                            const Fault& fault, const Impact& impact) {
+  world::System system = with_telling_writes(with_visible_accesses(design, baseline.rate));
+  shorten_long_work(system);
+  Experiment experiment(runner, system);
+  experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxWriteRate});
+  const WriteLoss together = strike_and_read_back(experiment, baseline, fault, impact);
+  if (fault.type != FaultType::two_nodes_die || together.lost > 0) return together;
+  // With one node gone, a store may have stopped waiting for its replicas by the time that its leader dies.
+  const Nodes leaders = leaders_among(experiment.world(), fault.victims);
+  if (leaders.size() != 1) return together;
+  experiment.give("crash " +
+                  selector_of(experiment.world(),
+                              {fault.victims[fault.victims.front() == leaders[0] ? 1 : 0]}));
+  Fault second = fault;
+  second.victims = leaders;
+  second.command = with_victim(experiment.world(), fault, leaders[0]).command;
+  const WriteLoss in_turn = strike_and_read_back(experiment, baseline, second, impact,
+                                                 baseline.patience + longest_patience(system));
+  return in_turn.lost > 0 ? in_turn : together;
 }
 
 }  // namespace review

@@ -365,6 +365,7 @@ const KnownDesign kKnownDesigns[] = {
     {"crashes-leak-slots", "", "leaves `open` behind"},
     {"cut-in-a-later-shard", "survive", "of `db`"},
     {"retention-ends-before-the-repair", "rules", "keep them longer"},
+    {"two-nodes-die-in-turn", "survive", "lost"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
