@@ -49,6 +49,8 @@ void add_large_values(const DataUses& uses, world::System& system, world::Group&
   };
   const auto largest = std::ranges::max_element(uses, {}, weight);
   if (!has_plain_keys || largest == uses.end() || weight(*largest) == 0) return;
+  // That would spread the load of a few hot keys.
+  if (variants_of(largest->key, *largest->origin) < variants_of("{key}", *largest->origin)) return;
   const auto bytes = static_cast<std::uint64_t>(weight(*largest));
   if (bytes > core::full_size(store.preload_value) * 11 / 10)
     store.preload_value = "x" + core::size_mark(bytes);

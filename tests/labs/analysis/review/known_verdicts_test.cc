@@ -366,6 +366,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cut-in-a-later-shard", "survive", "of `db`"},
     {"retention-ends-before-the-repair", "rules", "keep them longer"},
     {"two-nodes-die-in-turn", "survive", "lost"},
+    {"hot-key-with-a-large-value", "survive", "`render`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
