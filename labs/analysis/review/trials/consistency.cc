@@ -287,7 +287,7 @@ Finding try_crowd(Runner& runner, const Design& design, const Search& search) {
 
 Finding search_consistency(Runner& runner, const Design& design, std::size_t runs,
                            bool shrinks) try {
-  const Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
+  Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
   const auto judge = [&](Experiment& experiment, const Episodes& episodes) {
     Ledger ledger(experiment);
     play(experiment, promise == Promise::convergent ? with_early_stop(episodes) : episodes);
@@ -306,8 +306,12 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       .shrinks = shrinks,
       .assumed = design.assumptions};
   const Finding found = run_search(runner, search);
-  if (found.is_broken || design.assumptions.soak_events == 0 || promise == Promise::serializable)
-    return found;
+  if (found.is_broken || design.assumptions.soak_events == 0) return found;
+  // So many transactions are too much for their checker. But named endpoints must also be linearizable.
+  if (promise == Promise::serializable) {
+    if (!has_named_endpoints(design.system)) return found;
+    promise = Promise::linearizable;
+  }
   const Finding crowded = try_crowd(runner, design, search);
   return crowded.is_broken ? crowded : found;
 } catch (const guide::BadLab& bad) {

@@ -367,6 +367,7 @@ const KnownDesign kKnownDesigns[] = {
     {"retention-ends-before-the-repair", "rules", "keep them longer"},
     {"two-nodes-die-in-turn", "survive", "lost"},
     {"hot-key-with-a-large-value", "survive", "`render`"},
+    {"serializable-but-copied-when-hot", "consistency", "read an old"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
