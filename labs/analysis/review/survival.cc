@@ -143,13 +143,8 @@ bool is_locked_by_requests(const world::System& system, const world::Group& lock
 
 // The lock may be one of many, or be held too seldom for a trial to meet it.
 std::string doubt_about_locks(const Design& design) {
-  // Every connection has a timeout, which only says how long its caller waits.
-  const auto is_of_protocol = [](const OwnSetting& own) {
-    return std::ranges::count(own.group->kind->connection_settings, own.declared->name,
-                              &core::SettingInfo::name) == 0;
-  };
   for (const OwnSetting& own : own_settings(design.system))
-    if (own.callee != nullptr && is_of_protocol(own) && own.time() > time_to_resume(design) &&
+    if (own.is_of_protocol() && own.time() > time_to_resume(design) &&
         is_locked_by_requests(design.system, *own.callee))
       return "a node that dies with a lock may hold up requests for all of " +
              wording::group(own.full_name()) + ". Shorten that.";

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/rule_blind_spots.h"
 #include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/effects.h"
@@ -198,6 +199,12 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
           {use.service->name,
            "each node of " + wording::group(use.service->name) + " answers from its own memory",
            "Read from a store."});
+  for (const OwnSetting& own : own_settings(design.system))
+    if (design.requirements.consistency != Consistency::eventual && own.is_of_protocol() &&
+        own.time() > kLongestPatience)
+      doubts.push_back({own.group->name,
+                        "no fault has outlasted " + wording::group(own.full_name()),
+                        "Try it with at most " + wording::time(kLongestPatience) + "."});
   if (design.requirements.consistency != Consistency::linearizable) return doubts;
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)

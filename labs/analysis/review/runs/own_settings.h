@@ -12,6 +12,11 @@ struct OwnSetting {
   std::string name{}, value{};
 
   std::string full_name() const { return group->name + "." + name; }
+  // Of the callee's client library. Every connection has the others, such as a timeout.
+  bool is_of_protocol() const {
+    return callee != nullptr && std::ranges::count(group->kind->connection_settings, declared->name,
+                                                   &core::SettingInfo::name) == 0;
+  }
   // Of a range, the upper end. 0 if it is no time.
   core::Duration time() const;
   core::Duration default_time() const;

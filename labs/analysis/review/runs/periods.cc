@@ -150,7 +150,7 @@ core::Duration longest_patience(const world::System& system) {
     if (is_of_protocol &&
         (setting.time() > setting.default_time() ||
          setting.default_time() > std::chrono::seconds(2)) &&
-        setting.time() <= std::chrono::minutes(10))
+        setting.time() <= kLongestPatience)
       longest = std::max(longest, setting.time());
   }
   return longest;

@@ -30,6 +30,7 @@ Period quota_period(const world::System& system);
 core::Duration longest_work(world::System system);
 // A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.
 double requests_to_meet_stalls(world::System system);
+inline constexpr core::Duration kLongestPatience = std::chrono::minutes(10);
 // The longest of the timeouts and leases that the design has set for its servers, topics and locks,
 // up to ten minutes. A shorter fault never shows what they do when they give up. May be 0.
 core::Duration longest_patience(const world::System& system);

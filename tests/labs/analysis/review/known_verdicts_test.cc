@@ -368,6 +368,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-nodes-die-in-turn", "survive", "lost"},
     {"hot-key-with-a-large-value", "survive", "`render`"},
     {"serializable-but-copied-when-hot", "consistency", "read an old"},
+    {"pin-of-a-quarter-hour", "", "no fault has outlasted"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
