@@ -183,14 +183,6 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       (read.searches() || read.action.via.empty() || !mentions(read.key, "{key}")))
     return spot("a cache may answer unchecked",
                 "Remove that cache, or ask for eventual consistency.");
-  if (!read.action.via.empty() &&
-      std::any_of(&read, uses.data() + uses.size(), [&](const DataUse& copy) {
-        return copy.request == read.request && copy.function == Function::put &&
-               copy.action.group == read.action.via && copy.key == read.key &&
-               copy.value == "{result}";
-      }))
-    return spot("each read puts back in its cache, so that an old value never expires",
-                "Remove that put.");
   if (required == Consistency::serializable && write.action.undo)
     return spot("may still be undone", "Write it last, or in one transaction with the rest.");
   if (required >= Consistency::linearizable && writes_back(read, write))
@@ -307,6 +299,15 @@ bool may_miss_a_cause(const world::System& system, const DataUses& uses, const D
          });
 }
 
+bool renews_cached_value(const DataUses& uses, const DataUse& read) {
+  return !read.action.via.empty() &&
+         std::any_of(&read, uses.data() + uses.size(), [&](const DataUse& copy) {
+           return copy.request == read.request && copy.function == Function::put &&
+                  copy.action.group == read.action.via && copy.key == read.key &&
+                  copy.value == "{result}";
+         });
+}
+
 std::optional<BlindSpot> doubt_about_read(const world::System& system, const DataUses& uses,
                                           const DataUse& use, Consistency required) {
   const std::string store = wording::group(use.action.group);
@@ -322,6 +323,12 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
                        ", which nothing fills, while those keys are written to " +
                        wording::group(home->name),
                    "Read them there, or give " + store + " initial data.", true);
+  if (renews_cached_value(uses, use) && is_written(system, uses, *use.store))
+    return spot_at(
+        use,
+        "reads " + wording::group(use.key) +
+            ", which each read puts back in its cache, so that an old value never expires",
+        "Remove that put.");
   if (!use.is_volatile() && use.timing == Timing::awaited)
     if (const auto derived = doubt_about_writers(system, uses, use, required)) return derived;
   const auto asks_store = [&](const DataUse& other) {

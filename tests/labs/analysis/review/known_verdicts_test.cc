@@ -369,6 +369,7 @@ const KnownDesign kKnownDesigns[] = {
     {"hot-key-with-a-large-value", "survive", "`render`"},
     {"serializable-but-copied-when-hot", "consistency", "read an old"},
     {"pin-of-a-quarter-hour", "", "no fault has outlasted"},
+    {"timer-renews-a-stale-value", "", "never expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
