@@ -158,6 +158,11 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     if (rule.needs_final_values() && use.timing == Timing::message && has_swept_guard(uses, use))
       return spot_at(use, "relies on a mark that a timer may delete before its message comes again",
                      "Keep the marks.");
+    if (!rule.needs_final_values() && use.function == Function::add && mentions(use.value, "{") &&
+        !use.action.limit && (least_required(use) || !has_own_guard(use)))
+      return spot_at(use,
+                     "changes " + wording::group(use.key) + " by an amount that no check covers",
+                     "Let its transaction `require` that amount.");
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);

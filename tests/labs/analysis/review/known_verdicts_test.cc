@@ -370,6 +370,7 @@ const KnownDesign kKnownDesigns[] = {
     {"serializable-but-copied-when-hot", "consistency", "read an old"},
     {"pin-of-a-quarter-hour", "", "no fault has outlasted"},
     {"timer-renews-a-stale-value", "", "never expires"},
+    {"fee-of-a-computed-amount", "", "no check covers"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
