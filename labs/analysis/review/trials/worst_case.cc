@@ -67,6 +67,14 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
     }
     if (!is_settled) unsettled.emplace(where, action);
   }
+  // A cleanup that always ran would cover for the other steps. It gets its turn in the worst case of this one.
+  const auto cleans_up = [](const auto& entry) {
+    return entry.second.operation == name_of(core::Function::del) ||
+           std::ranges::any_of(entry.second.arguments, [](const std::string& word) {
+             return word.starts_with('-') || word == name_of(core::Function::del);
+           });
+  };
+  if (!std::ranges::all_of(unsettled, cleans_up)) std::erase_if(unsettled, cleans_up);
   return unsettled;
 }
 

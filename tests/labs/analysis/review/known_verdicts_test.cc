@@ -371,6 +371,7 @@ const KnownDesign kKnownDesigns[] = {
     {"pin-of-a-quarter-hour", "", "no fault has outlasted"},
     {"timer-renews-a-stale-value", "", "never expires"},
     {"fee-of-a-computed-amount", "", "no check covers"},
+    {"rare-cleanup-hides-growth", "", "seldom or never reach"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
