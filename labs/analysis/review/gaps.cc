@@ -153,6 +153,10 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       !step.empty() && topic <= Topic::availability)
     return "But " + step +
            " often needs its fallback, even without a fault. Remove the `or` to see why.";
+  if (const std::string time = time_with_unseen_tail(load.system, required); !time.empty())
+    return "But the longest draws of " + wording::group(time) +
+           " are too rare for these runs, and long enough to matter. Make them more common and "
+           "shorter.";
   if (std::string gap = gap_in_sessions(design, load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;

@@ -1,5 +1,7 @@
 #include "labs/analysis/review/runs/periods.h"
 
+#include <cmath>
+#include <functional>
 #include <numeric>
 
 #include "labs/analysis/review/runs/own_settings.h"
@@ -39,6 +41,28 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
         name.starts_with(routes::kSettingPrefix) && parse_route(text, route).empty())
       periods.push_back({group.name, name, route.cache});
   return periods;
+}
+
+constexpr int kTimeDraws = 100'000;
+
+// Of links, disks, settings and steps.
+std::vector<core::Distribution> drawn_times(world::System system) {
+  std::vector<core::Distribution> times;
+  const auto add_text = [&](const std::string& text) {
+    if (core::Distribution time; core::parse(text, time)) times.push_back(time);
+  };
+  add_text(system.link.distribution);
+  for (const OwnSetting& own : own_settings(system))
+    if (own.declared->type == core::SettingInfo::Type::distribution) add_text(own.value);
+  for (world::Group& group : system.groups) {
+    times.push_back(system.machine_of(group).sync);
+    times.push_back(system.machine_of(group).page_read);
+    change_actions(group, [&](const handlers::Action& action) {
+      if (action.is_work()) times.push_back(action.work_time());
+    });
+  }
+  std::erase_if(times, std::mem_fn(&core::Distribution::is_fixed));
+  return times;
 }
 
 }  // namespace
@@ -106,30 +130,32 @@ core::Duration longest_work(world::System system) {
   return longest;
 }
 
-double requests_to_meet_stalls(world::System system) {
-  constexpr int kDraws = 100'000;
+double requests_to_meet_stalls(const world::System& system) {
   double requests = 0;
-  const auto add = [&](const core::Distribution& time) {
+  for (const core::Distribution& time : drawn_times(system)) {
     const auto stall = std::max<core::Duration>(std::chrono::seconds(1), 20 * time.mean());
     core::Rng rng(1);
     double stalls = 0;
-    for (int i = 0; i < kDraws; ++i) stalls += time.draw(rng) > stall;
-    if (stalls > 0) requests = std::max(requests, kDraws * std::min(2.0, 10 / stalls));
-  };
-  const auto add_text = [&](const std::string& text) {
-    if (core::Distribution time; core::parse(text, time)) add(time);
-  };
-  add_text(system.link.distribution);
-  for (const OwnSetting& own : own_settings(system))
-    if (own.declared->type == core::SettingInfo::Type::distribution) add_text(own.value);
-  for (world::Group& group : system.groups) {
-    add(system.machine_of(group).sync);
-    add(system.machine_of(group).page_read);
-    change_actions(group, [&](const handlers::Action& action) {
-      if (action.is_work()) add(action.work_time());
-    });
+    for (int i = 0; i < kTimeDraws; ++i) stalls += time.draw(rng) > stall;
+    if (stalls > 0) requests = std::max(requests, kTimeDraws * std::min(2.0, 10 / stalls));
   }
   return requests;
+}
+
+std::string time_with_unseen_tail(const world::System& system, double rate) {
+  constexpr double kNoticeableMs = 5;  // In each second.
+  for (const core::Distribution& time : drawn_times(system)) {
+    core::Rng rng(1);
+    double mean = 0, mean_square = 0;
+    for (int i = 0; i < kTimeDraws; ++i) {
+      const double ms = core::to_ms(time.draw(rng));
+      mean += ms / kTimeDraws;
+      mean_square += ms * ms / kTimeDraws;
+    }
+    const double error = std::sqrt(std::max(0.0, mean_square - mean * mean) / kTimeDraws);
+    if ((core::to_ms(time.mean()) - mean - 5 * error) * rate > kNoticeableMs) return time.text();
+  }
+  return "";
 }
 
 core::Duration longest_deadline(const world::System& system) {

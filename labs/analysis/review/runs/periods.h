@@ -29,7 +29,9 @@ Period quota_period(const world::System& system);
 // The longest mean time that one step of a request or a message is meant to take.
 core::Duration longest_work(world::System system);
 // A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.
-double requests_to_meet_stalls(world::System system);
+double requests_to_meet_stalls(const world::System& system);
+// A distribution whose mean owes much to draws that are too rare even for that. Empty if there is none.
+std::string time_with_unseen_tail(const world::System& system, double rate);
 inline constexpr core::Duration kLongestPatience = std::chrono::minutes(10);
 // The longest of the timeouts and leases that the design has set for its servers, topics and locks,
 // up to ten minutes. A shorter fault never shows what they do when they give up. May be 0.

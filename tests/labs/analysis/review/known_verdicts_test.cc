@@ -372,6 +372,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-renews-a-stale-value", "", "never expires"},
     {"fee-of-a-computed-amount", "", "no check covers"},
     {"rare-cleanup-hides-growth", "", "seldom or never reach"},
+    {"stall-in-a-million", "", "too rare for these runs"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
