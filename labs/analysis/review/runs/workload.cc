@@ -99,7 +99,12 @@ void place_users(const std::vector<world::Group*>& users,
       present.insert(group->place[i].region);
   if (regions.empty() || present == std::set(regions.begin(), regions.end())) return;
   for (world::Group* group : users) {
-    group->count = regions.size() * group->cluster_count();
+    // Each node may have a cache of its own, so none is dropped. The group keeps its share of the load.
+    const std::size_t unit = regions.size() * group->cluster_count();
+    const double rate = offered_rate(*group);
+    group->count = (group->count + unit - 1) / unit * unit;
+    change_settings(*group, {{std::string(group->kind->descriptor.load.rate),
+                              core::text(rate / static_cast<double>(group->count))}});
     group->place.clear();
     for (const core::Region region : regions) group->place.push_back({.region = region});
   }

@@ -373,6 +373,7 @@ const KnownDesign kKnownDesigns[] = {
     {"fee-of-a-computed-amount", "", "no check covers"},
     {"rare-cleanup-hides-growth", "", "seldom or never reach"},
     {"stall-in-a-million", "", "too rare for these runs"},
+    {"many-browsers-in-two-regions", "latency", "p90"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
