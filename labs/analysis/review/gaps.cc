@@ -121,7 +121,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (const double share = load.write_rate / load.point.rate;
       std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
     return "But the users send " + wording::percent(share) +
-           " writes. Set the rate of each group of users, and leave the share out of the load.";
+           " writes. Set the rate and the mix of each group of users, and leave the share out of "
+           "the load.";
   if (topic == Topic::budget && load.outcome.all.failed_share() >= 0.1)
     return "But failed requests cause less traffic. Make it hold the load first.";
   if (topic == Topic::budget) return gap_in_cost(design, load);

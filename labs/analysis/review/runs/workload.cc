@@ -74,7 +74,6 @@ std::map<std::string, double> request_weights(const world::Group& users) {
 // Among themselves, the endpoints that write keep their weights, and so do the others.
 void set_write_share(world::Group& users, double share) {
   const auto& known = controls_of(users);
-  apply_setting_list(users, known.own_mix);
   change_settings(users, {{std::string(known.read_share), core::text(1 - share)}});
   std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
   for (const auto& [endpoint, weight] : request_weights(users))

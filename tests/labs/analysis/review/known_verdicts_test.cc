@@ -374,6 +374,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-cleanup-hides-growth", "", "seldom or never reach"},
     {"stall-in-a-million", "", "too rare for these runs"},
     {"many-browsers-in-two-regions", "latency", "p90"},
+    {"inserts-with-a-stated-share", "", "would be full"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
