@@ -73,6 +73,17 @@ std::string gap_in_sessions(const Design& design, const LoadResult& load) {
   return "";
 }
 
+// The groups of users share the load in proportion to their rates.
+std::string gap_in_shares(const world::System& system) {
+  if (std::ranges::count_if(system.groups, world::is_active) < 2) return "";
+  for (const world::Group& users : system.groups)
+    if (is_active(users) && offered_rate(users) == 0)
+      return "But the share of the load that comes from " + wording::group(users.name) +
+             " is not known. Give that group a `" + std::string(users.kind->descriptor.load.rate) +
+             "`.";
+  return "";
+}
+
 // Each key that is in use misses once in each TTL.
 std::string gap_in_expiry(const Design& design, const LoadResult& load) {
   if (!load.has_untried_expiry) return "";
@@ -123,6 +134,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But the users send " + wording::percent(share) +
            " writes. Set the rate and the mix of each group of users, and leave the share out of "
            "the load.";
+  if (std::string gap = gap_in_shares(design.system); !gap.empty()) return gap;
   if (topic == Topic::budget && load.outcome.all.failed_share() >= 0.1)
     return "But failed requests cause less traffic. Make it hold the load first.";
   if (topic == Topic::budget) return gap_in_cost(design, load);

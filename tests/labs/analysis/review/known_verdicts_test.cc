@@ -375,6 +375,7 @@ const KnownDesign kKnownDesigns[] = {
     {"stall-in-a-million", "", "too rare for these runs"},
     {"many-browsers-in-two-regions", "latency", "p90"},
     {"inserts-with-a-stated-share", "", "would be full"},
+    {"one-group-has-no-rate", "", "share of the load"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
