@@ -76,8 +76,10 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   // Each write renews the TTL, so only a key that is seldom written expires.
   if (write.store != nullptr && is_cache(*write.store))
     if (const double ttl = core::to_ms(horizon_of({.groups = {*write.store}}).length) / 1000;
-        inflow.rate * ttl < 3 * inflow.keys)
+        inflow.rate * ttl < 3 * inflow.keys) {
       inflow.lifetime = ttl;
+      if (!write.has_new_keys()) inflow.clearing = Inflow::Clearing::when_idle;
+    }
   if (write.action.limit && write.amount() > 0)
     inflow.quota = static_cast<double>(*write.action.limit) / write.amount();
   return inflow;
@@ -114,11 +116,15 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const double rate = sweep == nullptr ? other.rate
                                        : static_cast<double>(clients::kMaxScanRows) *
                                              (period > 0 ? 1 / period : sweep->rate);
+  const double before = inflow.lifetime;
   if (sweep != nullptr && rate >= inflow.rate)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, 1 / sweep->rate));
   else if (write.has_new_keys()) inflow.rate -= got_there * rate;
   else if (sweep != nullptr || variants_of(other.key, *other.origin) >= inflow.keys)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
+  if (inflow.lifetime < before)
+    inflow.clearing = period == 0 && other.request != write.request ? Inflow::Clearing::random
+                                                                    : Inflow::Clearing::periodic;
 }
 
 }  // namespace

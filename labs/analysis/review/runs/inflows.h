@@ -17,6 +17,8 @@ struct Inflow {
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
   double lifetime = kCountless;  // In seconds, until a step clears them all.
+  // Whether that time is fixed, is the mean until some other request comes, or begins anew with each write.
+  enum class Clearing : std::uint8_t { periodic, random, when_idle } clearing{};
   double max_value = kCountless, quota = kCountless;  // For each key: in bytes, and in writes.
 
   const world::Group& home() const {

@@ -1,5 +1,7 @@
 #include "labs/analysis/review/trials/growth.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
@@ -92,6 +94,15 @@ Inflow hottest_key_of(Inflow inflow, double share) {
     inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
   inflow.keys = 1;
   return inflow;
+}
+
+// A counter that is cleared soon enough on average still reaches its limit whenever that many writes come in a row.
+double share_over_quota(const Inflow& key) {
+  if (key.clearing == Inflow::Clearing::periodic || key.rate * kWeek <= key.quota) return 0;
+  const double writes = key.rate * key.lifetime;
+  return std::pow(
+      key.clearing == Inflow::Clearing::random ? writes / (1 + writes) : 1 - std::exp(-writes),
+      key.quota);
 }
 
 // What that read finds after a week.
@@ -260,6 +271,12 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
                                      "A `limit` of " + writer + " is used up after " +
                                          wording::time(from_seconds(hot.quota / hot.rate)) +
                                          ", before anything resets its counter."}});
+    else if (const double share = share_over_quota(hottest_key_of(all, 0));
+             share >= kMaxFailedShare)
+      causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
+                                     "In the long run, about " + wording::percent(share) +
+                                         " of the requests find a `limit` of " + writer +
+                                         " used up, since its counter is reset only by chance."}});
   }
   for (const world::Group& group : system.groups)
     if (const auto full = full_node(system, group, inflows, design.requirements);

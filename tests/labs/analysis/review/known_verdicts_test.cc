@@ -376,6 +376,8 @@ const KnownDesign kKnownDesigns[] = {
     {"many-browsers-in-two-regions", "latency", "p90"},
     {"inserts-with-a-stated-share", "", "would be full"},
     {"one-group-has-no-rate", "", "share of the load"},
+    {"quota-that-expires-when-idle", "load", "only by chance"},
+    {"cart-fills-by-chance", "load", "only by chance"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
