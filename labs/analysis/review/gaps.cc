@@ -219,6 +219,11 @@ std::string gap_in_soaks(Examination& examination, Topic topic) {
         return "But the lag of " + wording::group(rule.subscriber) +
                " varies so much that it may reach " + wording::time(lag->second) +
                " in a longer run. Give it more headroom, or allow a longer lag.";
+    if (topic == Topic::budget && examination.cost().total() + soak.further_dollars >
+                                      examination.design().requirements.budget)
+      return "But the traffic between the servers keeps growing, and may cost " +
+             wording::dollars(soak.further_dollars) +
+             " more after a week. Look for messages that grow with the data.";
     if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
     if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
     if (!includes_peak(topic)) break;

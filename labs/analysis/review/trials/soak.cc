@@ -81,6 +81,21 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
   return "";
 }
 
+// In dollars a month. Traffic that grows as fast at the end of the soak as at its start is taken to go on for a week.
+double price_of_growing_traffic(const Assumptions& prices, const std::vector<LoadResult>& windows) {
+  constexpr double kSecondsInMonth = 730 * 3600;
+  std::vector<double> dollars;
+  for (const LoadResult& window : windows)
+    dollars.push_back((window.usage.zone_bytes * prices.zone_traffic_price +
+                       window.usage.region_bytes * prices.region_traffic_price) /
+                      1e9 * kSecondsInMonth / seconds(window.usage.length));
+  const double last_step = dollars.back() - dollars.end()[-2];
+  if (!std::ranges::is_sorted(dollars) || dollars.back() < 1.25 * dollars[0] ||
+      last_step < (dollars[1] - dollars[0]) / 2)
+    return 0;
+  return last_step * kWeek / seconds(windows[0].usage.length);
+}
+
 double stored_bytes_in(const Census& census, const world::System& system, const Inflows& inflows) {
   double bytes = 0;
   for (const core::NodeId node : servers_of(system))
@@ -117,7 +132,8 @@ std::optional<LoadResult> first_breakdown(const std::vector<LoadResult>& windows
 }
 
 LoadResult keep_running(Experiment& experiment, const Design& design, core::Duration window_length,
-                        std::string& doubt) {
+                        Soak& soak) {
+  std::string& doubt = soak.doubt;
   Gauges gauges(experiment.system());
   experiment.add_listener(gauges);
   const StretchStart start(experiment);
@@ -136,6 +152,7 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
     broken->occasion += ", within " + wording::time(broken->outcome.until - start.at);
     return *broken;
   }
+  soak.further_dollars = price_of_growing_traffic(design.assumptions, windows);
   LoadResult whole = measure_since(experiment, design, start);
   whole.occasion += ", over " + wording::time(whole.usage.length);
   whole.point.holds = !whole.queue.grows();
@@ -261,7 +278,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   Census census(experiment.now() + window, experiment.now() + length);
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
-  soak.load = keep_running(experiment, design, window, soak.doubt);
+  soak.load = keep_running(experiment, design, window, soak);
   if (soak.doubt.empty()) soak.doubt = gap_in_pauses(experiment, design);
   const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);

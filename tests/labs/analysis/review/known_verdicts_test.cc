@@ -378,6 +378,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-group-has-no-rate", "", "share of the load"},
     {"quota-that-expires-when-idle", "load", "only by chance"},
     {"cart-fills-by-chance", "load", "only by chance"},
+    {"shipped-states-grow", "", "keeps growing"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
