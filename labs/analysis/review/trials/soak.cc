@@ -171,7 +171,7 @@ void await_cleanup(Experiment& experiment, core::Duration period, core::Duration
   experiment.run_for(wait);
 }
 
-std::map<std::string, Weakness> find_broken_rules(Experiment& experiment) {
+std::map<std::string, Weakness> find_broken_rules(Experiment experiment) {
   constexpr std::size_t kMaxKeysToRead = 2000;
   const auto has_few_keys = [](const auto& check) {
     return check->unread_keys().size() <= kMaxKeysToRead;
@@ -304,8 +304,14 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     for (const auto gap : {gap_in_keys, gap_in_quotas})
       if (soak.doubt.empty()) soak.doubt = gap(system, inflows, census, length - window);
   }
-  if (!is_peak && is_good(soak.load.point, design)) add_worn_stretch(experiment, design, soak.load);
-  if (!experiment.system().rules.empty()) soak.broken_rules = find_broken_rules(experiment);
+  const bool has_rules = !experiment.system().rules.empty();
+  if (has_rules) soak.broken_rules = find_broken_rules(experiment);
+  if (is_peak || !is_good(soak.load.point, design)) return soak;
+  experiment.remove_listener(census);
+  const core::Time soaked = experiment.now();
+  add_worn_stretch(experiment, design, soak.load);
+  if (has_rules && experiment.now() > soaked)
+    soak.broken_rules.merge(find_broken_rules(experiment));
   return soak;
 }
 

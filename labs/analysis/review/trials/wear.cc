@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -32,6 +33,40 @@ Pace pace_for_wear(const Experiment& experiment, const Design& design, double wr
   return {.ceiling = write_rate};
 }
 
+// These return what they have done, in words. That is empty if it would have added little to the soak.
+
+std::string hurry_writes(Experiment& experiment, const Design& design, double events) {
+  const double write_rate = highest_write_rate(experiment);
+  if (write_rate == 0 || experiment.write_rate() > experiment.rate() / 8) return "";
+  const Pace pace = pace_for_wear(experiment, design, write_rate);
+  const double longest = std::min(kWeek, seconds(time_for_new_data(design, events)));
+  experiment.set_pace(pace);
+  const LoadResult wear =
+      measure_up_to(experiment, design, from_seconds(longest / pace.factor), events);
+  experiment.set_pace({});
+  return "the writes of " + wording::time(wear.outcome.from - core::kStart +
+                                          from_seconds(pace.factor * seconds(wear.usage.length)));
+}
+
+std::string repeat_slow_jobs(Experiment& experiment, const Design& design, core::Duration soaked,
+                             double events) {
+  constexpr int kRuns = 7;
+  const auto writes_seldom = [&](const DataUse& use) {
+    return use.writes() && kRuns * use.period > soaked;
+  };
+  if (std::ranges::none_of(trace_data(design.system), writes_seldom)) return "";
+  const std::vector<Period> timers = timers_of(experiment.system());
+  for (int run = 0; run < kRuns; ++run) {
+    for (const Period& timer : timers) experiment.start_job(timer);
+    run_lightly_for(experiment, 1s + 3 * longest_work(experiment.system()));
+    warm_up(experiment, design);
+    measure_up_to(experiment, design,
+                  std::min(timers.back().length, time_for_new_data(design, events / kRuns)),
+                  events / kRuns);
+  }
+  return std::to_string(kRuns) + " more runs of each timer";
+}
+
 }  // namespace
 
 double cost_of_new_data(const world::System& system) {
@@ -49,25 +84,20 @@ core::Duration time_for_new_data(const Design& design, double events) {
                       (1 + cost_of_new_data(system_under_load(design, design.requirements.load))));
 }
 
-void add_worn_stretch(Experiment experiment, const Design& design, LoadResult& soak) {
+void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& soak) {
+  const double events = design.assumptions.soak_events * 1e6 / 3;
+  if (events == 0) return;
   experiment.set_pace({});
-  const double write_rate = highest_write_rate(experiment),
-               events = design.assumptions.soak_events * 1e6 / 3;
-  if (write_rate == 0 || events == 0 || experiment.write_rate() > experiment.rate() / 8) return;
-  const Pace pace = pace_for_wear(experiment, design, write_rate);
-  const double longest = std::min(kWeek, seconds(time_for_new_data(design, events)));
-  experiment.set_pace(pace);
-  const LoadResult wear =
-      measure_up_to(experiment, design, from_seconds(longest / pace.factor), events);
-  experiment.set_pace({});
+  std::vector occasions{hurry_writes(experiment, design, events),
+                        repeat_slow_jobs(experiment, design, soak.usage.length, events)};
+  std::erase(occasions, "");
+  if (occasions.empty()) return;
   warm_up(experiment, design);
   LoadResult worn = measure_until_stable(
       experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
   // Its caches get as long to fill again as those of the soak have had.
   if (!is_good(worn.point, design)) worn = measure_window(experiment, design, soak.usage.length);
-  worn.occasion +=
-      ", after the writes of " +
-      wording::time(soak.usage.length + from_seconds(pace.factor * seconds(wear.usage.length)));
+  worn.occasion += ", after " + strings::join_list(occasions);
   worn.point.holds = !fails_for_certain(worn);
   worn.lags = {};
   add_stretch(soak, std::move(worn), design);

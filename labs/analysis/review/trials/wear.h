@@ -1,5 +1,5 @@
 // What a system becomes after more writes than a soak can afford. Its data depends only on the writes, so
-// a run that leaves out most reads gets there sooner: keys are deleted, values grow, and counters drift.
+// a run that leaves out most reads gets there sooner: keys are deleted, values grow, and counters drift. Slow timers are started several times.
 #pragma once
 #include "labs/analysis/review/trials/load.h"
 
@@ -12,7 +12,7 @@ double cost_of_new_data(const world::System& system);
 core::Duration time_for_new_data(const Design& design, double events);
 
 // Goes on from the end of a soak, and keeps the worse stretch.
-void add_worn_stretch(Experiment experiment, const Design& design, LoadResult& soak);
+void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& soak);
 
 // A pause that grows with the data, such as that for a snapshot, passes any limit in time. Empty unless
 // such pauses also take a larger share of the time than the requirements leave.

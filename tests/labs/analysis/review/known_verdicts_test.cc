@@ -379,6 +379,8 @@ const KnownDesign kKnownDesigns[] = {
     {"quota-that-expires-when-idle", "load", "only by chance"},
     {"cart-fills-by-chance", "load", "only by chance"},
     {"shipped-states-grow", "", "keeps growing"},
+    {"versions-crowd-the-cache", "latency", "more runs of each timer"},
+    {"nightly-interest", "rules", "must be at most"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
