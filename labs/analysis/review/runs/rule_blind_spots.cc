@@ -116,6 +116,8 @@ bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule
                        : std::ranges::count(use.guards, use.key) == 0)
     return false;
   if (use.action.limit) return use.amount() < 0 || static_cast<double>(*use.action.limit) > bound;
+  // An earlier step has checked that key, but only for its own change.
+  if (!use.is_in_transaction()) return !use.action.is_conditional();
   const std::optional<double> least = least_required(use);
   double change = 0;
   for (const DataUse& other : uses)

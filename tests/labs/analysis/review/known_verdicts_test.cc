@@ -381,6 +381,7 @@ const KnownDesign kKnownDesigns[] = {
     {"shipped-states-grow", "", "keeps growing"},
     {"versions-crowd-the-cache", "latency", "more runs of each timer"},
     {"nightly-interest", "rules", "must be at most"},
+    {"fee-after-the-check", "", "pass the bound"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
