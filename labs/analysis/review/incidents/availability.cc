@@ -109,8 +109,31 @@ void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) 
       experiment.evidence(fault.title + ", and is repaired", *after.outcome.all.last_failure);
 }
 
-std::vector<Stratum> single_strata(const Design& design,
+// Of many shards, only some are tried. Each of the others is taken to do the harm of the next busier one that was.
+void weigh_by_calls(const Baseline& baseline, Stratum& stratum) {
+  const auto calls_to = [&](core::NodeId node) {
+    const outcome::NodeLoad& load = baseline.calm.outcome.nodes.at(node - 1);
+    return static_cast<double>(std::max(load.calls, load.answered));
+  };
+  const Nodes& all = stratum.hazards[0].first.alike;
+  if (all.size() <= stratum.sample.size()) return;
+  std::map<const Incident*, double> weights;
+  for (const core::NodeId node : all) {
+    const auto distance = [&](const Incident& tried) {
+      const double more = calls_to(tried.fault.victims[0]) - calls_to(node);
+      return std::tuple(tried.fault.victims[0] != node, more < -0.2 * calls_to(node),
+                        std::abs(more));
+    };
+    weights[&*std::ranges::min_element(stratum.sample, {}, distance)] +=
+        stratum.size() / static_cast<double>(all.size());
+  }
+  for (Incident& incident : stratum.sample)
+    for (auto& [name, downtime] : incident.downtimes) downtime *= weights[&incident];
+}
+
+std::vector<Stratum> single_strata(const Baseline& baseline,
                                    const std::vector<std::pair<Fault, Impact>>& singles) {
+  const Design& design = baseline.design;
   const Assumptions& assumed = design.assumptions;
   std::vector<Stratum> strata;
   for (const auto& [fault, impact] : singles) {
@@ -132,8 +155,10 @@ std::vector<Stratum> single_strata(const Design& design,
          design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
   }
   // Those trials had no repair, and all began at the same moment.
-  for (Stratum& stratum : strata)
-    if (!stratum.is_settled) stratum.sample.clear();
+  for (Stratum& stratum : strata) {
+    if (stratum.is_settled) weigh_by_calls(baseline, stratum);
+    else stratum.sample.clear();
+  }
   return strata;
 }
 
@@ -439,7 +464,7 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
       add_catch_up(baseline, fault, impact);
     return single;
   };
-  std::vector<Stratum> strata = single_strata(baseline.design, runner.map(singles, with_catch_up));
+  std::vector<Stratum> strata = single_strata(baseline, runner.map(singles, with_catch_up));
   std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
   return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
       .run();

@@ -382,6 +382,7 @@ const KnownDesign kKnownDesigns[] = {
     {"versions-crowd-the-cache", "latency", "more runs of each timer"},
     {"nightly-interest", "rules", "must be at most"},
     {"fee-after-the-check", "", "pass the bound"},
+    {"keys-on-later-shards", "availability", "`db` dies"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
