@@ -57,6 +57,8 @@ std::string scope_of_survival(const Requirements& required) {
     scope += " That is at the usual load, and not at the peak.";
   else if (required.peak > std::max(required.load, kCostlyPeak))
     scope += " The full peak was tried after the hardest failovers, and not during them.";
+  if (required.survival->disaster == Disaster::restart)
+    scope += " That is for a node that is back within a second.";
   if (required.survival->disaster == Disaster::partition)
     scope += " That is for one cut at a time: of a link, or around a node, a zone or a region.";
   return scope;

@@ -63,6 +63,17 @@ bool waits_grow(const LoadResult& load) {
          !load.over_limit.empty();
 }
 
+// A person may think of a request as a read, although it also publishes or stores something.
+std::string scope_of_latency(const LoadResult& load, const Requirements::Latency& required) {
+  std::vector<std::string> writers;
+  for (const auto& [endpoint, requests] : load.outcome.endpoints)
+    if (required.of == Requirements::Latency::Of::reads && !outcome::is_store_request(endpoint) &&
+        !is_timed(load.system, endpoint, required))
+      writers.push_back(wording::group(endpoint));
+  return writers.empty() ? ""
+                         : " The " + strings::join_list(writers) + " requests count as writes.";
+}
+
 Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   const Requirements::Latency& required = *examination.design().requirements.latency;
   const double limit_ms = core::to_ms(required.limit);
@@ -79,7 +90,8 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
                                (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) +
                                " is " + figure + (waits_grow(load) ? " and rising." : ".");
   if (tail_ms <= limit_ms && load.tail.is_certain && !waits_grow(load))
-    return {.verdict = verdict_of(Status::met, figure, sentence, load.point.run)};
+    return {.verdict = verdict_of(Status::met, figure, sentence + scope_of_latency(load, required),
+                                  load.point.run)};
   if (tail_ms <= limit_ms && !waits_grow(load))
     return {.verdict = verdict_of(Status::not_measured, figure,
                                   sentence + " But so many are over the limit that a longer run "

@@ -83,6 +83,15 @@ TEST(Survival, DoesNotDependOnWhatNoRequestOrTimerNeeds) {
                    {{"load", "20/s"}, {"survive", "one node"}})));
 }
 
+TEST(MetVerdict, SaysHowItHasReadTheRequirement) {
+  const std::string groups =
+      api("on.view = 'db.get', on.edit = 'db.put'") + "{ name = 'db', kind = 'database' }";
+  EXPECT_TRUE(ends_as(Status::met, "The `edit` requests count as writes.",
+                      small_design("", groups, {{"latency", "p99 of reads < 1 s"}})));
+  EXPECT_TRUE(ends_as(Status::met, "back within a second",
+                      small_design("", groups, {{"survive", "a restart"}})));
+}
+
 TEST(BusiestGroup, IsNotOneThatOnlyWaitsForAnother) {
   const Design design =
       small_design("", api("on.view = 'db.get'") + "{ name = 'db', kind = 'database' }", {});
