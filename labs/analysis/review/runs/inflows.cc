@@ -55,6 +55,13 @@ bool is_replaced_at_once(const DataUses& uses, const DataUse& write) {
   });
 }
 
+// Such as a reset of each counter that a scan has found.
+bool only_overwrites(const DataUses& uses, const DataUse& write) {
+  return write.function == Function::put && write.key == "{item}" && !mentions(write.value, "{") &&
+         core::full_size(write.value) == write.value.size() && write.source &&
+         uses[*write.source].searches() && uses[*write.source].has_same_store(write);
+}
+
 Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   constexpr double kLargestValue = 100e6;  // No store hands out much more for one key in time.
   Inflow inflow{.write = write,
@@ -159,7 +166,8 @@ Inflows inflows_of(const DataUses& uses) {
   for (const DataUse& use : uses) {
     const bool adds_data = use.writes() ? use.function != Function::del && use.amount() > 0
                                         : use.function == Function::send;
-    if (!adds_data || use.rate == 0 || is_replaced_at_once(uses, use)) continue;
+    if (!adds_data || use.rate == 0 || is_replaced_at_once(uses, use) || only_overwrites(uses, use))
+      continue;
     const Inflow own = inflow_of(uses, use);
     const auto same = std::ranges::find_if(inflows, [&](const Inflow& known) {
       return known.write.has_same_store(use) && known.write.key == use.key &&

@@ -383,6 +383,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-interest", "rules", "must be at most"},
     {"fee-after-the-check", "", "pass the bound"},
     {"keys-on-later-shards", "availability", "`db` dies"},
+    {"daily-quota", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
