@@ -147,6 +147,15 @@ std::string group_to_blame(const Baseline& baseline, const Fault& fault) {
   return hit.empty() ? "" : hit.front()->name;
 }
 
+// With the two times that the table of faults shows.
+std::string describe_failover(const Impact& impact) {
+  const std::string outage = wording::time(*impact.outage());
+  if (impact.recovery == core::Duration{}) return "requests wait for " + outage;
+  const std::string errors = "requests fail for " + wording::time(*impact.recovery);
+  return impact.stall == core::Duration{} ? errors
+                                          : errors + " and are back to normal after " + outage;
+}
+
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const Fault& fault = trial.fault;
@@ -338,9 +347,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
             .severity = 0.5};
   if (!impact.is_lasting())
     return {.weakness = {Type::slow_failover, is_node ? fault.target : "",
-                         fault.title + ", and requests " +
-                             (impact.recovery > impact.stall ? "fail" : "fail or wait") + " for " +
-                             wording::time(*impact.outage()) +
+                         fault.title + ", and " + describe_failover(impact) +
                              wording::because(impact.outcome.all.reason),
                          impact.run},
             .suspects = is_node ? std::vector<std::string>() : all_groups(system),
