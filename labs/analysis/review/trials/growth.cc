@@ -210,7 +210,8 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
       if (const DataUse& list = uses[*use.source];
           aged_read(list, inflows, usual.key_skew.hottest_share).entries > 1.5 * width + 2)
         return "But a step fans out over " + wording::group(list.key) +
-               ", which grows and was still short. Bound it, or give it initial data instead.";
+               ", which grows far longer in a week than it was in these runs. Add a step that "
+               "clears it, or give it initial data instead.";
     const double bytes =
         use.reads() ? aged_read(use, inflows, usual.key_skew.hottest_share).bytes : 0;
     if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) >
