@@ -145,6 +145,8 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
                         : 1;
   const double keys =
       is_users(origin) ? number_of(origin, controls_of(origin).key_count) : clients::kMaxScanRows;
+  if (mentions(pattern, "{tenant}") && is_users(origin))
+    variants *= static_cast<double>(origin.count);
   for (const char* const like_key : {"{key}", "{item}", "{result}"})
     if (mentions(pattern, like_key)) variants *= std::max(1.0, keys);
   return variants;

@@ -384,6 +384,7 @@ const KnownDesign kKnownDesigns[] = {
     {"fee-after-the-check", "", "pass the bound"},
     {"keys-on-later-shards", "availability", "`db` dies"},
     {"daily-quota", "", ""},
+    {"files-of-many-tenants", "load budget", "all that fits"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
