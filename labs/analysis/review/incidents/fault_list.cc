@@ -95,7 +95,8 @@ void add_cuts_of_node(const world::World& world, const Fault& death, std::vector
 
 // Everyone else still reaches both ends, so nobody agrees on which of them has failed (Alfatafta et al.,
 // Toward a Generic Fault Tolerance Technique for Partial Network Partitioning, 2020).
-void add_broken_links(const world::World& world, const Fault& death, std::vector<Fault>& faults) {
+void add_broken_links(const world::World& world, const outcome::Outcome& calm, const Fault& death,
+                      std::vector<Fault>& faults) {
   const core::NodeId victim = death.victims.front();
   for (const world::Group& group : world.system().groups) {
     Nodes ends = nodes_of(world.system(), group.name);
@@ -108,7 +109,8 @@ void add_broken_links(const world::World& world, const Fault& death, std::vector
     });
     if (ends.empty() || !(are_peers || is_caller)) continue;
     const core::NodeId nearest = std::ranges::max(ends, {}, [&](core::NodeId node) {
-      return world.locations().of(node).region == world.locations().of(victim).region;
+      return std::pair(world.locations().of(node).region == world.locations().of(victim).region,
+                       calm.nodes.empty() || are_peers ? 0 : calm.nodes.at(node - 1).answered);
     });
     faults.push_back({.type = FaultType::partition,
                       .target = death.target,
@@ -165,7 +167,7 @@ std::vector<Fault> partition_faults(const world::World& world, const outcome::Ou
   }
   for (const Fault& death : faults_of(world, FaultType::node_dies, calm)) {
     add_cuts_of_node(world, death, faults);
-    add_broken_links(world, death, faults);
+    add_broken_links(world, calm, death, faults);
   }
   return faults;
 }

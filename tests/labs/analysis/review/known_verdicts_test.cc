@@ -385,6 +385,7 @@ const KnownDesign kKnownDesigns[] = {
     {"keys-on-later-shards", "availability", "`db` dies"},
     {"daily-quota", "", ""},
     {"files-of-many-tenants", "load budget", "all that fits"},
+    {"link-of-the-busy-caller", "survive", "loses its link"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
