@@ -188,6 +188,9 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (required >= Consistency::linearizable && writes_back(read, write))
     return spot("may change before " + wording::group(write.service->name) + " writes it back",
                 "Read and write it in one transaction.");
+  if (write.timing == Timing::awaited && write.stores_count())
+    return spot("goes back if two requests copy their counts out of order",
+                "Read the counter itself.");
   if (write.timing != Timing::message) return std::nullopt;
   if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);
   if (write.function == Function::put && misses_deletes(uses, write))

@@ -260,6 +260,11 @@ bool DataUse::has_new_keys() const {
              [&](std::string_view placeholder) { return mentions(key, placeholder); });
 }
 
+bool DataUse::stores_count() const {
+  return function == Function::put && value == kNewNumber && !has_new_keys() && !is_guarded() &&
+         !action.fenced;
+}
+
 bool DataUse::meets(const DataUse& other) const {
   const auto pattern = [](const DataUse& use) {
     return use.searches() ? use.key + "{item}" : use.key;

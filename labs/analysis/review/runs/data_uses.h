@@ -41,6 +41,7 @@ struct DataUse {
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   bool is_guarded() const { return !guards.empty(); }
+  bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;  // Time and again, without end.
   bool has_same_store(const DataUse& other) const {
     return store == other.store && (store != nullptr || service == other.service);

@@ -165,6 +165,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
       return spot_at(use,
                      "changes " + wording::group(use.key) + " by an amount that no check covers",
                      "Let its transaction `require` that amount.");
+    if (!rule.needs_final_values() && use.stores_count())
+      return spot_at(use, "copies a counter to " + wording::group(use.key) + " without any check",
+                     "Use a transaction with `require`.");
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);

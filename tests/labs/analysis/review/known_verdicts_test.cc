@@ -386,6 +386,8 @@ const KnownDesign kKnownDesigns[] = {
     {"daily-quota", "", ""},
     {"files-of-many-tenants", "load budget", "all that fits"},
     {"link-of-the-busy-caller", "survive", "loses its link"},
+    {"bound-passed-by-a-put", "", "copies a counter"},
+    {"shown-counter-goes-back", "", "out of order"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
