@@ -3,6 +3,7 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/elections.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
@@ -279,6 +280,8 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
+  if (gap.empty() && topic != Topic::budget)
+    gap = gap_in_elections(examination.runner(), design, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   return gap.empty() ? gap_in_soaks(examination, topic) : gap;
 }

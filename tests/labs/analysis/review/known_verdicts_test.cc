@@ -388,6 +388,8 @@ const KnownDesign kKnownDesigns[] = {
     {"link-of-the-busy-caller", "survive", "loses its link"},
     {"bound-passed-by-a-put", "", "copies a counter"},
     {"shown-counter-goes-back", "", "out of order"},
+    {"lucky-leader", "", "may elect a leader in Sydney"},
+    {"unlucky-successor", "", "may elect a leader in Sydney"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
