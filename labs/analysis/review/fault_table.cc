@@ -77,8 +77,7 @@ FaultResult result_of(const LoadResult& calm, const Trial& trial) {
                      .notice = notice,
                      .detection = trial.impact.detection,
                      .recovery = trial.impact.is_lasting() ? std::nullopt : trial.impact.outage(),
-                     .run = trial.impact.run,
-                     .endangers_data = endangers_data(calm.system, trial.fault)};
+                     .run = trial.impact.run};
   if (trial.loss && trial.loss->is_measured()) {
     result.lost_writes = trial.loss->lost;
     result.loss_run = trial.loss->run;

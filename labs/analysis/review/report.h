@@ -61,7 +61,6 @@ struct FaultResult {
   std::optional<std::uint64_t>
       lost_writes{};  // Acknowledged ones, in `loss_run`. Empty: not measured.
   Evidence run{}, loss_run{};
-  bool endangers_data = true;  // Otherwise there is nothing to read back.
 };
 
 // Three faults at once are not drawn, so no review can vouch for more.
