@@ -43,10 +43,10 @@ enum class FaultType : std::uint8_t {
   two_nodes_die
 };
 constexpr auto names(FaultType) {
-  return std::array<std::string_view, 8>{"one node dies",    "it is slow",
-                                         "it is cut off",    "one node restarts",
-                                         "it is lost",       "it is lost as a whole",
-                                         "it is on its own", "two nodes die"};
+  return std::array<std::string_view, 8>{"one node dies",     "it is slow",
+                                         "it is cut off",     "one node restarts",
+                                         "it is lost",        "it is lost as a whole",
+                                         "it is partitioned", "two nodes die"};
 }
 
 struct FaultResult {
