@@ -151,10 +151,17 @@ Cause diagnose_calm_errors(const LoadResult& calm) {
                        calm.point.load_run}};
 }
 
+std::string doubt_about_availability(const std::string& unended_outage) {
+  if (unended_outage.empty())
+    return "That is too close to tell. Remove the largest cause of downtime.";
+  return unended_outage +
+         ", and requests go on failing even after the repair. Make it recover by itself.";
+}
+
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
-  const auto& [figures, worst, calm] = examination.availability();
+  const auto& [figures, worst, calm, unended_outage] = examination.availability();
   double calm_requests = static_cast<double>(calm.outcome.all.ended());
   for (const auto& [name, requests] : calm.outcome.endpoints)
     calm_requests =
@@ -195,9 +202,8 @@ Judgment judge_availability(Examination& examination) {
     excess -= figures.causes[i].downtime_seconds;
   }
   result.verdict.sentence +=
-      " " + (status == Status::missed
-                 ? result.causes.front().weakness.sentence
-                 : "That is too close to tell. Remove the largest cause of downtime.");
+      " " + (status == Status::missed ? result.causes.front().weakness.sentence
+                                      : doubt_about_availability(unended_outage));
   return result;
 }
 

@@ -5,6 +5,7 @@
 
 #include "labs/analysis/compare/student_t.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -17,12 +18,19 @@ struct Incident {
   Impact impact;
   std::map<std::string, double> downtimes{};  // In seconds, by class of requests.
 
+  std::map<std::string, Downtime> aftermath{};  // Of the repair.
+
   // What goes on failing does so until the repair.
   void add(const Impact& phase, double repair_seconds) {
     for (const auto& [name, downtime] : phase.downtimes)
       downtimes[name] +=
           downtime.seconds +
           downtime.lasting_share * std::max(0.0, repair_seconds - seconds(phase.onset));
+  }
+  // What fails even after the repair is estimated to need another one.
+  void add_aftermath(const Impact& phase, double repair_seconds) {
+    add(phase, repair_seconds);
+    aftermath = phase.downtimes;
   }
   double downtime(const std::string& name) const {
     return downtimes.contains(name) ? downtimes.at(name) : 0;
@@ -64,6 +72,14 @@ struct Stratum {
       squares += deviation * deviation;
     }
     return sample.size() < 2 ? 0 : squares / (size() - 1) / size();
+  }
+  // No run shows that an outage ends which has outlasted its repair. At worst it takes a week.
+  double unended_downtime(const std::string& name) const {
+    double share = 0;
+    for (const Incident& incident : sample)
+      if (incident.aftermath.contains(name))
+        share += incident.aftermath.at(name).lasting_share / size();
+    return per_year() * share * kWeek;
   }
   // The most that pairs which no draw has met could add. By the rule of three, n draws without an
   // outage show only that fewer than 3 in n have one.
@@ -269,9 +285,8 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
   incident.add(incident.impact, repair);
   if (number == 0) experiment.set_pace(baseline.warm->pace());
-  // What goes on failing after the repair needs another.
   experiment.give(fault.repair);
-  incident.add(wait_out(experiment, baseline, experiment.now(), {}), repair);
+  incident.add_aftermath(wait_out(experiment, baseline, experiment.now(), {}), repair);
   incident.impact.run = experiment.evidence(fault.title, began + incident.impact.onset + 1500ms);
   if (!stratum.late) return incident;
   incident.impact = *stratum.late;
@@ -340,7 +355,8 @@ class AvailabilitySurvey {
         return 2 * std::sqrt(chance_variance(stratum, so_far.requests)) +
                stratum.unseen_downtime(repair_seconds());
       });
-      if (widest.may_fail_later) break;  // More draws would not tell.
+      // More draws would not tell.
+      if (widest.may_fail_later || !unended_outage(so_far).empty()) break;
       draw_two_of({&widest});
     }
     return result();
@@ -352,6 +368,15 @@ class AvailabilitySurvey {
     return stratum.is_settled ? 0 : stratum.variance(name);
   }
 
+  // The title of a fault whose aftermath alone could overturn that estimate. Empty if there is none.
+  std::string unended_outage(const Availability& figures) const {
+    for (const Stratum& stratum : strata_)
+      if (const double lost = stratum.unended_downtime(figures.requests) / kSecondsInYear;
+          lost > 0 && figures.estimate - lost < baseline_.design.requirements.availability)
+        return stratum.title;
+    return "";
+  }
+
   // For the strata that are never drawn.
   void add_aftermaths() {
     std::vector<Incident*> lasting;
@@ -361,7 +386,8 @@ class AvailabilitySurvey {
     const std::vector<Impact> after = runner_.map(lasting, [&](const Incident* incident) {
       return aftermath_of(baseline_, incident->fault);
     });
-    for (std::size_t i = 0; i < lasting.size(); ++i) lasting[i]->add(after[i], repair_seconds());
+    for (std::size_t i = 0; i < lasting.size(); ++i)
+      lasting[i]->add_aftermath(after[i], repair_seconds());
   }
 
   void draw_two_of(const std::vector<Stratum*>& strata) {
@@ -382,7 +408,7 @@ class AvailabilitySurvey {
     double weights = variance * variance / requests;
     for (const Stratum& stratum : strata_) {
       downtime += stratum.yearly_downtime(name);
-      unseen += stratum.unseen_downtime(repair_seconds(), name);
+      unseen += stratum.unseen_downtime(repair_seconds(), name) + stratum.unended_downtime(name);
       const double own = chance_variance(stratum, name);
       variance += own;
       if (own > 0) weights += own * own / (stratum.size() - 1);
@@ -416,6 +442,7 @@ class AvailabilitySurvey {
 
   AvailabilityResult result() {
     AvailabilityResult found{.figures = lowest(), .worst = {}, .calm = calm_};
+    found.unended_outage = unended_outage(found.figures);
     const std::string name = found.figures.requests;
     if (const double failed =
             request_classes(calm_.outcome)[name].failed_share() + unmet_failures(calm_);

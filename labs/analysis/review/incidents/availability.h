@@ -14,8 +14,9 @@ inline constexpr double kSecondsInYear = 365.25 * 24 * 3600;
 struct AvailabilityResult {
   Availability figures;
   std::vector<std::pair<Fault, Impact>>
-      worst;        // For each of its causes. No victims: the calm system.
-  LoadResult calm;  // The requests that show how many fail without a fault.
+      worst;                     // For each of its causes. No victims: the calm system.
+  LoadResult calm;               // The requests that show how many fail without a fault.
+  std::string unended_outage{};  // A fault whose repair does not help, if that matters.
 };
 
 // Of each node, zone or region.

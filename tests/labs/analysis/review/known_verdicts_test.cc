@@ -390,6 +390,7 @@ const KnownDesign kKnownDesigns[] = {
     {"shown-counter-goes-back", "", "out of order"},
     {"lucky-leader", "", "may elect a leader in Sydney"},
     {"unlucky-successor", "", "may elect a leader in Sydney"},
+    {"no-failback", "", "even after the repair"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
