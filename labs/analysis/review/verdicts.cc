@@ -322,13 +322,14 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                            found.run)};
   const std::string gap =
       !rule.needs_final_values()
-          ? "No value of " + keys + " came near " + std::to_string(rule.amount) +
+          ? "Not all values of " + keys + " came near " + std::to_string(rule.amount) +
                 ". Check the keys, or use a bound that ten thousand requests can reach, in the "
                 "handler too."
           : "No numbers could be read from " + keys +
                 ". Name keys that an endpoint changes, in a store without cells that its service "
                 "calls directly.";
-  return {.verdict = verdict_of(Status::not_measured, "", gap, found.run)};
+  const std::string doubt = spot ? " Also, " + spot->clause + ". " + spot->advice : "";
+  return {.verdict = verdict_of(Status::not_measured, "", gap + doubt, found.run)};
 }
 
 const LoadResult& run_with_longest_lag(Examination& examination, const std::string& subscriber) {

@@ -125,7 +125,8 @@ void RuleCheck::check_bound(const Value& value, std::int64_t change) {
   };
   // A replica that replays its log seems to jump back, which says nothing about the bound.
   if (change != 0 && (change > 0) == is_upper && std::abs(change) <= value.step) {
-    has_met_bound_[value.store] |= is_beyond(value.latest + change);
+    const std::int64_t steps = std::abs(rule_.amount - value.initial) / value.step;
+    has_met_bound_[{value.store, std::to_string(steps).size()}] |= is_beyond(value.latest + change);
     is_exercised_ =
         std::ranges::all_of(has_met_bound_, [](const auto& store) { return store.second; });
   }

@@ -62,7 +62,9 @@ class RuleCheck final : public EffectCheck {
   std::map<std::string, Tally> tallies_;  // By the requests' key, if that matters.
   // The users' open requests, each with its tally if the rule counts it.
   std::map<std::uint64_t, std::optional<std::string>> requests_;
-  std::map<std::string, bool> has_met_bound_;  // By store, if its values move toward the bound.
+  // For the values that move toward the bound. One stands for those of its store that began about as many
+  // steps away, which is to say that this number has as many digits.
+  std::map<std::pair<std::string, std::size_t>, bool> has_met_bound_;
   std::int64_t sum_change_ = 0, largest_step_ = 0;  // Over all values.
   core::Time period_end_{};                         // Time::max() after an alert.
   bool was_balanced_ = true;  // At some moment of this period, open requests could explain the sum.
