@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/elections.h"
 #include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -283,7 +284,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && topic != Topic::budget)
     gap = gap_in_elections(examination.runner(), design, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
-  return gap.empty() ? gap_in_soaks(examination, topic) : gap;
+  if (gap.empty()) gap = gap_in_soaks(examination, topic);
+  if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
+  return gap;
 }
 
 std::string premises_of_load(const Design& design) {

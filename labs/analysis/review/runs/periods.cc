@@ -45,23 +45,10 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
 
 constexpr int kTimeDraws = 100'000;
 
-// Of links, disks, settings and steps.
 std::vector<core::Distribution> drawn_times(world::System system) {
   std::vector<core::Distribution> times;
-  const auto add_text = [&](const std::string& text) {
-    if (core::Distribution time; core::parse(text, time)) times.push_back(time);
-  };
-  add_text(system.link.distribution);
-  for (const OwnSetting& own : own_settings(system))
-    if (own.declared->type == core::SettingInfo::Type::distribution) add_text(own.value);
-  for (world::Group& group : system.groups) {
-    times.push_back(system.machine_of(group).sync);
-    times.push_back(system.machine_of(group).page_read);
-    change_actions(group, [&](const handlers::Action& action) {
-      if (action.is_work()) times.push_back(action.work_time());
-    });
-  }
-  std::erase_if(times, std::mem_fn(&core::Distribution::is_fixed));
+  change_drawn_times(system,
+                     [&](const core::Distribution& time) { return times.emplace_back(time); });
   return times;
 }
 
@@ -128,6 +115,30 @@ core::Duration longest_work(world::System system) {
     });
   }
   return longest;
+}
+
+void change_drawn_times(
+    world::System& system,
+    const std::function<core::Distribution(const core::Distribution&)>& change) {
+  const auto changed = [&](const std::string& text) {
+    core::Distribution time;
+    return core::parse(text, time) && !time.is_fixed() ? change(time).text() : text;
+  };
+  system.link.distribution = changed(system.link.distribution);
+  for (const OwnSetting& own : own_settings(system))
+    if (own.declared->type == core::SettingInfo::Type::distribution)
+      change_settings(system.groups[own.group - system.groups.data()],
+                      {{own.name, changed(own.value)}});
+  for (world::Group& group : system.groups) {
+    const world::MachineSpec machine = system.machine_of(group);
+    for (const auto& [name, time] :
+         {std::pair{"sync", machine.sync}, {"page_read", machine.page_read}})
+      if (!time.is_fixed()) group.change_machine(name, change(time).text());
+    change_actions(group, [&](handlers::Action& action) {
+      if (action.is_work() && !action.work_time().is_fixed())
+        action.arguments = {change(action.work_time()).text()};
+    });
+  }
 }
 
 double requests_to_meet_stalls(const world::System& system) {

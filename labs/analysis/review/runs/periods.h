@@ -28,6 +28,9 @@ std::vector<Period> cache_lifetimes(const world::System& system);
 Period quota_period(const world::System& system);
 // The longest mean time that one step of a request or a message is meant to take.
 core::Duration longest_work(world::System system);
+// Replaces each random time of a link, a disk, a setting or a step.
+void change_drawn_times(world::System& system,
+                        const std::function<core::Distribution(const core::Distribution&)>& change);
 // A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.
 double requests_to_meet_stalls(const world::System& system);
 // A distribution whose mean owes much to draws that are too rare even for that. Empty if there is none.

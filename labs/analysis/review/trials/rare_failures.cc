@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -39,6 +40,17 @@ bool has_long_penalty(const world::System& system) {
       [](const OwnSetting& setting) { return setting.time() > setting.default_time(); });
 }
 
+// The longest of so many draws comes far more often, and the others shrink to the median to make room for it.
+core::Distribution with_frequent_extreme(const core::Distribution& time, double draws) {
+  core::Rng rng(1);
+  core::Duration longest = time.typical();
+  for (double i = 0; i < draws; ++i) longest = std::max(longest, time.draw(rng));
+  const double share =
+      std::clamp(seconds(time.mean()) / (50 * seconds(longest) + 1e-9), 0.0005, 0.002);
+  return core::Distribution(core::text(1 - share) + "*" + core::text(time.typical()) + "+" +
+                            core::text(share) + "*" + core::text(longest));
+}
+
 }  // namespace
 
 std::vector<std::string> raise_small_chances(Experiment& experiment, double least) {
@@ -72,6 +84,30 @@ std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) 
                              : "But a rare failure may do lasting harm. With a higher " +
                                    strings::join_list(raised) + ", ") +
              harm;
+  return "";
+}
+
+std::string gap_in_slow_draws(Runner& runner, const Design& design) {
+  constexpr double kMaxDraws = 2e6, kRequests = 10'000;
+  const double rate = design.requirements.load;
+  world::System system = system_under_load(design, rate);
+  bool has_any = false;
+  change_drawn_times(system, [&](const core::Distribution& time) {
+    has_any = true;
+    return with_frequent_extreme(time, std::min(kMaxDraws, rate * kWeek));
+  });
+  if (!has_any) return "";
+  Experiment experiment(runner, system);
+  warm_up(experiment, design);
+  const check::Lags lags =
+      measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
+                    2 * kBriefEffort.events)
+          .lags;
+  for (const world::Rule& rule : design.requirements.rules)
+    if (lags.contains(rule.subscriber) && lags.at(rule.subscriber) > rule.lag)
+      return "But when a random time is as long as it gets in a week, " +
+             wording::group(rule.subscriber) + " is " + wording::time(lags.at(rule.subscriber)) +
+             " behind. Check its timeouts and retries, or allow a longer lag.";
   return "";
 }
 

@@ -10,4 +10,7 @@ std::vector<std::string> raise_small_chances(Experiment& experiment, double leas
 // What they can set off, and what to do. Empty if they stay harmless.
 std::string gap_in_rare_failures(const Design& design, const LoadResult& usual);
 
+// The same for the longest draws of random times, which may pass a timeout. Only rules about lag are judged.
+std::string gap_in_slow_draws(Runner& runner, const Design& design);
+
 }  // namespace review

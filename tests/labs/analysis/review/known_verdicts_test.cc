@@ -392,6 +392,7 @@ const KnownDesign kKnownDesigns[] = {
     {"unlucky-successor", "", "may elect a leader in Sydney"},
     {"no-failback", "", "even after the repair"},
     {"distant-key-has-a-race", "", "came near"},
+    {"slow-call-delays-a-message", "", "as long as it gets"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
