@@ -153,14 +153,38 @@ std::string doubt_about_locks(const Design& design) {
   return "";
 }
 
+// Few requests meet a fault, and those of a trial are seldom the ones that would have been slow anyway.
+std::string doubt_about_deadline(Examination& examination, const Trial& trial) {
+  const Design& design = examination.design();
+  const double deadline_ms = core::to_ms(longest_deadline(design.system));
+  if (design.requirements.survival->within > core::Duration{} || deadline_ms == 0 ||
+      examination.soaks().empty())
+    return "";
+  RequestClasses calm = request_classes(examination.soaks().front().load.outcome);
+  for (const auto& [endpoint, requests] : trial.impact.outcome.endpoints) {
+    const outcome::Requests& usual = calm[class_name(endpoint)];
+    const double slow_ms = usual.percentile_ms(0.9999).value_or(0),
+                 longest_ms = requests.percentile_ms(1).value_or(0),
+                 delay_ms = longest_ms - usual.percentile_ms(0.5).value_or(0);
+    if (longest_ms > 1.1 * slow_ms && delay_ms + slow_ms > deadline_ms)
+      return "a fault delays some " + class_name(endpoint) + " by " +
+             wording::milliseconds(delay_ms) + ", and some take " + wording::milliseconds(slow_ms) +
+             " anyway. Together, that passes the users' deadline. Shorten the timeouts, or raise "
+             "the deadline.";
+  }
+  return "";
+}
+
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
   for (const FaultType type : types)
-    for (const Trial& trial : examination.trials(type))
+    for (const Trial& trial : examination.trials(type)) {
+      if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
+        return doubt;
       if (!trial.impact.unmissed.empty())
         return "one fault takes all of " + wording::group(trial.impact.unmissed) +
                " or a whole shard of it, which others need. That may show only after the run. Give "
-               "it a spare, or its "
-               "callers a fallback.";
+               "it a spare, or its callers a fallback.";
+    }
   const Design& design = examination.design();
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   return design.requirements.survival->may_lose_writes ? ""

@@ -393,6 +393,7 @@ const KnownDesign kKnownDesigns[] = {
     {"no-failback", "", "even after the repair"},
     {"distant-key-has-a-race", "", "came near"},
     {"slow-call-delays-a-message", "", "as long as it gets"},
+    {"retry-has-no-time", "", "passes the users' deadline"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
