@@ -229,6 +229,28 @@ std::string spread_over_data(const Design& design, world::System& system) {
   return gap;
 }
 
+// Stores are preloaded, which stands for the writes of the past. But a cache cannot keep a key that nothing writes.
+std::string remove_unwritten_keys(const Design& design, world::System& system) {
+  if (design.requirements.data_bytes > 0 || cache_lifetimes(system).empty()) return "";
+  const world::System filled = system_under_load(design, design.requirements.load);
+  std::map<std::string, double> writes;  // In a week, by store.
+  for (const DataUse& use : trace_data(filled))
+    if (use.store != nullptr && can_be_same_key(use.key, "{key}"))
+      writes[use.store->name] +=
+          use.writes() && use.function != core::Function::del ? use.rate * kWeek : 0;
+  std::string gap;
+  for (world::Group& store : system.groups) {
+    if (store.preload > 0 || store.data > 0 || !writes.contains(store.name) ||
+        writes[store.name] >= static_cast<double>(filled.find(store.name)->preload))
+      continue;
+    store.preload = 1 + static_cast<std::uint64_t>(writes[store.name] / 2);
+    gap = "But a week of writes would not create the keys that are read from " +
+          wording::group(store.name) +
+          ". Without them, this is no longer met. If they exist, give it a `preload`.";
+  }
+  return gap;
+}
+
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -262,10 +284,12 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   std::vector<WorstCase> cases;
   world::System busier = design.system;
   std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
-                   hasten_deferred_work(busier), spend_reserves(design, busier),
+                   hasten_deferred_work(busier),
+                   spend_reserves(design, busier),
                    lengthen_jobs(busier),
 
-                   spread_over_data(design, busier)};
+                   spread_over_data(design, busier),
+                   remove_unwritten_keys(design, busier)};
   std::erase(gaps, "");
   if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});
 

@@ -193,12 +193,13 @@ TEST(HiddenFlaw, AJobTakesLongerThanItsPeriod) {
 
 TEST(HiddenFlaw, ExpiredValuesMissTooOften) {
   const auto cached_for = [](const std::string& time) {
-    return small_design("keys.count = 200, keys.skew = 0",
-                        api("on.view = 'db.get via hot'") +
-                            "{ name = 'db', kind = 'database', settings.time = '60ms' }, { name = "
-                            "'hot', kind = 'cache', count = 1, settings.ttl = '" +
-                            time + "' }",
-                        {{"latency", "99 % under 30 ms"}});
+    return small_design(
+        "keys.count = 200, keys.skew = 0",
+        api("on.view = 'db.get via hot'") +
+            "{ name = 'db', preload = 200, kind = 'database', settings.time = '60ms' }, { name = "
+            "'hot', kind = 'cache', count = 1, settings.ttl = '" +
+            time + "' }",
+        {{"latency", "99 % under 30 ms"}});
   };
   EXPECT_TRUE(ends_as(Status::missed, "expire", cached_for("120s")));
   EXPECT_TRUE(ends_as(Status::met, "", cached_for("600s")));
