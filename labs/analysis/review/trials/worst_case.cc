@@ -44,6 +44,18 @@ bool has_drifting_counter(const Design& design, const ActionCounts& measured) {
   });
 }
 
+// Such as a thumbnail that the first view renders. That is never more frequent than in a new system.
+bool runs_once_per_key(const DataUses& uses, const ActionId& where,
+                       const handlers::Action& action) {
+  const auto count = std::ranges::find(
+      uses, ActionId{where.group, where.handler, where.position - 1}, &DataUse::step);
+  return action.when == "{result}=1" && count != uses.end() &&
+         count->function == core::Function::add && count->value == "1" && !count->is_volatile() &&
+         !count->action.varies() && std::ranges::none_of(uses, [&](const DataUse& other) {
+           return other.writes() && other.step != count->step && other.meets(*count);
+         });
+}
+
 using Branches = std::map<ActionId, handlers::Action>;
 
 Branches unsettled_branches(Runner& runner, const Design& design, const ActionCounts& measured) {
@@ -54,7 +66,7 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   for (const auto& [where, action] : varying_actions(design.system)) {
     const ActionCount count = measured.of(where);
     if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1 ||
-        action.unless == kAlways)
+        action.unless == kAlways || runs_once_per_key(trace_data(design.system), where, action))
       continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
                       !tests(action, id) &&

@@ -395,6 +395,7 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-call-delays-a-message", "", "as long as it gets"},
     {"retry-has-no-time", "", "passes the users' deadline"},
     {"keys-that-nothing-writes", "", "give it a `preload`"},
+    {"first-view-renders", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
