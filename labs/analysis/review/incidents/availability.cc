@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "labs/analysis/compare/student_t.h"
+#include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
@@ -99,30 +100,6 @@ bool prepares_for_requests(const world::System& system, const std::string& timer
              return use.timing == DataUse::Timing::awaited && use.meets(write);
            });
   });
-}
-
-// A subscriber that catches up may crowd out the users. That takes time in proportion to its outage.
-void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) {
-  constexpr double kEvents = 500'000;
-  const core::Duration repair_time = baseline.design.assumptions.repair_time;
-  Experiment experiment = *baseline.warm;
-  experiment.set_pace({});
-  experiment.give(fault.command);
-  const core::Duration outage =
-      measure_up_to(experiment, baseline.design, repair_time / 10, kEvents).usage.length;
-  experiment.give(fault.repair);
-  const LoadResult after = measure_up_to(experiment, baseline.design, 2 * outage, 3 * kEvents);
-  // A blip as the node returns does not grow with its outage.
-  if (!is_worse(experiment.account().between(after.outcome.from + 3s, after.outcome.until),
-                baseline.calm.outcome))
-    return;
-  RequestClasses usual = request_classes(baseline.calm.outcome);
-  for (const auto& [name, requests] : request_classes(after.outcome))
-    impact.late_seconds[name] +=
-        std::max(0.0, requests.failed_share() - usual[name].failed_share()) *
-        seconds(after.usage.length) * seconds(repair_time) / seconds(outage);
-  impact.run =
-      experiment.evidence(fault.title + ", and is repaired", *after.outcome.all.last_failure);
 }
 
 // Of many shards, only some are tried. Each of the others is taken to do the harm of the next busier one that was.

@@ -5,7 +5,6 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
-#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 
@@ -19,15 +18,6 @@ std::optional<core::Duration> detection_time(const Experiment& experiment, const
   const std::optional<core::Time> noticed = experiment.detections().first_after(
       began, [&](core::NodeId node) { return std::ranges::count(fault.victims, node) == 0; });
   return noticed ? std::optional(*noticed - began) : std::nullopt;
-}
-
-std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
-                                              const Baseline& baseline) {
-  RequestClasses usual = request_classes(baseline.calm.outcome);
-  std::map<std::string, double> shares;
-  for (const auto& [name, requests] : request_classes(outcome))
-    shares[name] = std::max(0.0, requests.failed_share() - usual[name].failed_share());
-  return shares;
 }
 
 void set_lasting(Impact& impact, const Baseline& baseline, const outcome::Outcome& end) {
@@ -73,17 +63,6 @@ Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
   return impact;
 }
 
-// A load holds with a few failures, but users have not recovered while the fault goes on causing some.
-void check_trickle(Experiment experiment, const Baseline& baseline, core::Time began,
-                   Impact& impact) {
-  constexpr double kRequests = 6000;
-  experiment.run_for(std::max(began + baseline.patience - experiment.now(), core::Duration{}));
-  const LoadResult later = measure_window(
-      experiment, baseline.design, from_seconds(std::min(kRequests / experiment.rate(), 300.0)));
-  if (later.outcome.all.failed >= 10 && is_worse(later.outcome, baseline.calm.outcome))
-    set_lasting(impact, baseline, later.outcome);
-}
-
 // Subscribers get as long as the users to find out what has happened.
 void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time began,
                     Impact& impact) {
@@ -99,11 +78,6 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   add_timers(experiment, baseline.design, baseline.patience, load);
   add_job_backlogs(experiment, baseline.design, load);
   impact.fallback = failing_action(load.system, load.actions, 0.1);
-  const bool is_strained =
-      load.busiest.utilization > std::max(0.5, 1.2 * baseline.calm.busiest.utilization);
-  if (load.point.holds && baseline.surge == 1 &&
-      (is_strained || is_worse(load.outcome, baseline.calm.outcome)))
-    check_trickle(experiment, baseline, began, impact);
   if (load.point.holds && load.worst_job.all.failed > 10 + 3 * baseline.job_failures &&
       is_worse(load.worst_job, baseline.calm.outcome))
     set_lasting(impact, baseline, load.worst_job);
@@ -182,36 +156,6 @@ void follow_partial_outage(Experiment& experiment, const Baseline& baseline, cor
   impact.outcome = end;
   for (const auto& [name, share] : excess_failures(end, baseline))
     impact.downtimes[name].lasting_share = std::max(impact.downtimes[name].lasting_share, share);
-}
-
-// A caller that learns of a fault only from its own failures takes longer at the real rate, and tries
-// the dead node again when an ejection or an open breaker ends.
-void check_relapse(const Baseline& baseline, const Fault& fault, Impact& impact) {
-  const auto changes_detection = [&](const OwnSetting& own) {
-    return own.callee != nullptr && own.callee->name == fault.target &&
-           own.declared->type == core::SettingInfo::Type::toggle;
-  };
-  if (std::ranges::none_of(own_settings(baseline.design.system), changes_detection)) return;
-  Experiment experiment = *baseline.warm;
-  experiment.set_pace({.ceiling = 20});
-  const core::Time began = experiment.now();
-  experiment.give(fault.command);
-  core::Duration penalty{};
-  for (const OwnSetting& own : own_settings(baseline.design.system, core::LateEffect::penalty))
-    penalty = std::max(penalty, own.time());
-  const Assumptions& assumed = baseline.design.assumptions;
-  const auto last_event =
-      experiment.world().event_count() + static_cast<std::uint64_t>(assumed.soak_events * 1e5);
-  experiment.run_for(baseline.patience + 70s + std::min(penalty, assumed.longest_run));
-  // Retries may hide the dead node until their budget is spent.
-  while (experiment.world().event_count() < last_event &&
-         experiment.now() < began + assumed.repair_time)
-    experiment.run_for(10s);
-  const outcome::Outcome later =
-      experiment.account().between(began + baseline.patience, experiment.now());
-  if (later.all.failed < 2 || !is_worse(later, baseline.calm.outcome)) return;
-  add_late_failures(later, baseline, began, impact);
-  impact.run = experiment.evidence(fault.title, *later.all.last_failure);
 }
 
 bool takes_locks(const world::Group& group) {
@@ -303,14 +247,13 @@ bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
   return false;
 }
 
-void add_late_failures(const outcome::Outcome& late, const Baseline& baseline, core::Time began,
-                       Impact& impact) {
-  const core::Duration watched = late.until - late.from;
-  const bool goes_on = *late.all.last_failure > late.from + watched / 2;
-  for (const auto& [name, share] : excess_failures(late, baseline))
-    impact.late_seconds[name] =
-        share * seconds(goes_on ? baseline.design.assumptions.repair_time : watched);
-  impact.recovery = *late.all.last_failure - began;
+std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
+                                              const Baseline& baseline) {
+  RequestClasses usual = request_classes(baseline.calm.outcome);
+  std::map<std::string, double> shares;
+  for (const auto& [name, requests] : request_classes(outcome))
+    shares[name] = std::max(0.0, requests.failed_share() - usual[name].failed_share());
+  return shares;
 }
 
 core::Duration time_to_resume(const Design& design) {
@@ -420,12 +363,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
     impact.detection = detection_time(experiment, fault, began);
   }
   impact.run = experiment.evidence(fault.title, began + impact.onset + 1500ms);
-  if (!impact.is_lasting() && fault.type == FaultType::node_dies)
-    check_relapse(baseline, fault, impact);
-  const Requirements& required = baseline.design.requirements;
-  if ((required.survival || required.availability) && !is_whole_group &&
-      fault.type != FaultType::restart && !fault.repair.empty() &&
-      !impact.exceeds(time_to_resume(baseline.design)))
+  if (!is_whole_group && fault.type != FaultType::restart && !fault.repair.empty() &&
+      !impact.is_lasting())
     check_long_outage(experiment, baseline, fault, began, impact);
   return impact;
 }

@@ -72,9 +72,9 @@ struct Impact {
 
 // More failures than the calm system has, beyond what chance explains.
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);
-// For a stretch long after the fault at `began`, in which requests have failed again.
-void add_late_failures(const outcome::Outcome& late, const Baseline& baseline, core::Time began,
-                       Impact& impact);
+// By class of requests: the share that fails beyond that of the calm system.
+std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
+                                              const Baseline& baseline);
 
 // "Without errors" says nothing about subscribers, so they have the usual time.
 core::Duration time_to_resume(const Design& design);

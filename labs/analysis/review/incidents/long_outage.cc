@@ -10,9 +10,26 @@ using namespace std::chrono_literals;
 
 double events_for_outage(const Design& design) { return design.assumptions.soak_events * 1e6 / 6; }
 
+// Without health checks, a caller tries a dead node again when its ejection or its breaker ends. This is how
+// long that can take, or 0 if the callers of that fault's victims detect failures as they do by default.
+core::Duration time_to_relapse(const Design& design, const world::System& system,
+                               const Fault& fault) {
+  const auto changes_detection = [&](const OwnSetting& own) {
+    return own.callee != nullptr && own.declared->type == core::SettingInfo::Type::toggle &&
+           std::ranges::any_of(fault.victims, [&](core::NodeId node) {
+             return group_of(system, node).name == own.callee->name;
+           });
+  };
+  if (std::ranges::none_of(own_settings(design.system), changes_detection)) return 0s;
+  core::Duration penalty{};
+  for (const OwnSetting& own : own_settings(design.system, core::LateEffect::penalty))
+    penalty = std::max(penalty, own.time());
+  return 70s + std::min(penalty, design.assumptions.longest_run);
+}
+
 // The baseline is too short to know rare failures that need no fault, so a run of the same length tells.
 bool is_due_to_fault(const outcome::Outcome& outcome, const Baseline& baseline, const Pace& pace) {
-  if (outcome.all.failed < 3 || !is_worse(outcome, baseline.calm.outcome)) return false;
+  if (outcome.all.failed < 2 || !is_worse(outcome, baseline.calm.outcome)) return false;
   Experiment control = *baseline.warm;
   control.set_pace(pace);
   if (const core::Duration wait = outcome.from - control.now() - 15s; wait > 0s) {
@@ -26,6 +43,22 @@ bool is_due_to_fault(const outcome::Outcome& outcome, const Baseline& baseline, 
   const bool is_chancy =
       usual.all.failed > 0 || !own_settings(control.system(), core::LateEffect::chance).empty();
   return is_worse(outcome, usual) && (!is_chancy || outcome.all.failed > 2 * usual.all.failed + 10);
+}
+
+// A load holds with a few failures, but users have not recovered while the fault goes on causing some.
+// Returns whether it does in that stretch.
+bool add_late_failures(Experiment& experiment, const outcome::Outcome& late,
+                       const Baseline& baseline, core::Time began, Impact& impact) {
+  if (!is_due_to_fault(late, baseline, experiment.pace())) return false;
+  const core::Duration watched = late.until - late.from;
+  const bool goes_on = *late.all.last_failure > late.from + watched / 2;
+  for (const auto& [name, share] : excess_failures(late, baseline))
+    impact.late_seconds[name] =
+        share * seconds(goes_on ? baseline.design.assumptions.repair_time : watched);
+  impact.recovery = *late.all.last_failure - began;
+  impact.outcome = late;
+  impact.run = experiment.evidence(impact.run.title, *late.all.last_failure);
+  return true;
 }
 
 // Callers may trust the node again only after several probes, and it may take its old role back even later.
@@ -51,21 +84,39 @@ std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline
 void check_long_outage(Experiment experiment, const Baseline& baseline, const Fault& fault,
                        core::Time began, Impact& impact) {
   const Design& design = baseline.design;
-  if (events_for_outage(design) == 0) return;
+  const bool is_decisive =
+      design.requirements.availability ||
+      (design.requirements.survival && !impact.exceeds(time_to_resume(design)));
+  const bool is_strained =
+      impact.busiest.utilization > std::max(0.4, 1.2 * baseline.calm.busiest.utilization);
+  const bool has_failed_again = is_worse(
+      experiment.account().between(began + *impact.recovery + outcome::kTick, experiment.now()),
+      baseline.calm.outcome);
+  const core::Duration relapse = time_to_relapse(design, experiment.system(), fault);
+  const double events = std::max(is_decisive ? events_for_outage(design) : 0,
+                                 is_strained || has_failed_again || relapse > 0s ? 200'000.0 : 0);
+  if (events == 0) return;
   experiment.set_pace({});
+  if (const core::Duration wait = began + baseline.patience - experiment.now(); wait > 0s)
+    run_lightly_for(experiment, wait);
   warm_up(experiment, design);
-  const core::Time from = std::max(experiment.now(), began + baseline.patience);
-  const core::Time until =
-      measure_up_to(experiment, design,
-                    std::min(design.assumptions.repair_time,
-                             time_for_new_data(design, events_for_outage(design))),
-                    events_for_outage(design))
-          .outcome.until;
-  if (const outcome::Outcome late = experiment.account().between(std::min(from, until), until);
-      is_due_to_fault(late, baseline, experiment.pace())) {
-    add_late_failures(late, baseline, began, impact);
-    impact.run = experiment.evidence(fault.title, *late.all.last_failure);
+  const core::Duration length =
+      std::min(design.assumptions.repair_time, time_for_new_data(design, events));
+  const StretchStart start(experiment);
+  // However large the system is, it takes thousands of requests to show a trickle of failures.
+  if (has_failed_again || is_strained)
+    experiment.run_for(from_seconds(std::min(6000 / experiment.rate(), 300.0)));
+  measure_up_to(experiment, design, length, events);
+  if (add_late_failures(experiment, measure_since(experiment, design, start).outcome, baseline,
+                        began, impact))
     return;
+  if (const core::Duration wait = began + baseline.patience + relapse - experiment.now();
+      wait > 0s) {
+    Experiment light = experiment;
+    light.set_pace({.ceiling = 20});
+    if (add_late_failures(light, measure_window(light, design, wait).outcome, baseline, began,
+                          impact))
+      return;
   }
   experiment.give(fault.repair);
   const core::Time repaired = experiment.now();
@@ -79,6 +130,27 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
     impact.late_seconds[name] += downtime.seconds;
   if (!again->recovery) impact.downtimes = again->downtimes;
   impact.run = experiment.evidence(fault.title + ", and is repaired", repaired + 1500ms);
+}
+
+void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) {
+  constexpr double kEvents = 500'000;
+  const core::Duration repair_time = baseline.design.assumptions.repair_time;
+  Experiment experiment = *baseline.warm;
+  experiment.set_pace({});
+  experiment.give(fault.command);
+  const core::Duration outage =
+      measure_up_to(experiment, baseline.design, repair_time / 10, kEvents).usage.length;
+  experiment.give(fault.repair);
+  const LoadResult after = measure_up_to(experiment, baseline.design, 2 * outage, 3 * kEvents);
+  // A blip as the node returns does not grow with its outage.
+  if (!is_worse(experiment.account().between(after.outcome.from + 3s, after.outcome.until),
+                baseline.calm.outcome))
+    return;
+  for (const auto& [name, share] : excess_failures(after.outcome, baseline))
+    impact.late_seconds[name] +=
+        share * seconds(after.usage.length) * seconds(repair_time) / seconds(outage);
+  impact.run =
+      experiment.evidence(fault.title + ", and is repaired", *after.outcome.all.last_failure);
 }
 
 }  // namespace review

@@ -10,4 +10,8 @@ namespace review {
 void check_long_outage(Experiment experiment, const Baseline& baseline, const Fault& fault,
                        core::Time began, Impact& impact);
 
+// For a fault that only leaves a backlog. A subscriber that catches up may crowd out the users, for a time in
+// proportion to its outage.
+void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact);
+
 }  // namespace review
