@@ -54,6 +54,27 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
 // A log keeps what has been processed, and a queue does not.
 bool is_log(const world::Group& group) { return !group.kind->descriptor.data.max_age.empty(); }
 
+// Of all messages of a log, the share that an average node holds. Its controller says how many copies there are.
+double mean_share_of_log(const world::System& system, const world::Group& log) {
+  for (const world::Group& other : system.groups)
+    if (other.kind->name == log.kind->descriptor.companion.kind &&
+        std::ranges::count(other.to, log.name) > 0 && copies_wanted(other) > 0)
+      return std::min(1.0, static_cast<double>(copies_wanted(other)) / log.copies());
+  return 1;
+}
+
+// Few partitions or a hot key give some nodes more than the average.
+double fullest_share_of_log(const world::Group& log, const LoadResult& usual) {
+  if (usual.settled == nullptr) return 1;
+  double fullest = 1, mean = 0;
+  for (const core::NodeId node : nodes_of(usual.system, log.name)) {
+    const auto bytes = static_cast<double>(usual.settled->world().disk(node).size() + 1);
+    fullest = std::max(fullest, bytes);
+    mean += bytes / static_cast<double>(log.count);
+  }
+  return std::min(1.0, fullest / mean * mean_share_of_log(usual.system, log));
+}
+
 bool keeps_data_on_disk(const world::Group& group) {
   return group.contract.memory_store_bytes == 0 &&
          (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
@@ -70,12 +91,15 @@ Cause outgrown(const world::Group& group, const std::string& what, double capaci
 }
 
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
-                               const Inflows& inflows, const Requirements& required) {
+                               const Inflows& inflows, const Requirements& required,
+                               const LoadResult& usual) {
   const bool is_disk = keeps_data_on_disk(group);
   const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
   // A peak can last for an hour, and so be all that a log holds.
   const double factor =
-      is_log(group) ? 1 + (required.peak / required.load - 1) * std::min(1.0, 3600 / length) : 1;
+      is_log(group) ? fullest_share_of_log(group, usual) *
+                          (1 + (required.peak / required.load - 1) * std::min(1.0, 3600 / length))
+                    : 1;
   const double total = factor * bytes_per_node(group, inflows, length);
   const double capacity = free_bytes(system, group);
   if (capacity <= 0 || total <= capacity) return std::nullopt;
@@ -280,7 +304,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
                                          " used up, since its counter is reset only by chance."}});
   }
   for (const world::Group& group : system.groups)
-    if (const auto full = full_node(system, group, inflows, design.requirements);
+    if (const auto full = full_node(system, group, inflows, design.requirements, usual);
         full && (!is_log(group) || age_limit(group)))
       causes.push_back(*full);
   return causes;
@@ -292,7 +316,7 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
   const Inflows inflows = inflows_of(trace_data(system, usual.actions));
   for (const world::Group& group : system.groups)
-    if (is_log(group) && full_node(system, group, inflows, design.requirements))
+    if (is_log(group) && full_node(system, group, inflows, design.requirements, usual))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
   return gap_in_reads(design, trace_data(system, usual.actions), usual);
@@ -332,6 +356,7 @@ double bytes_added(const Design& design, const LoadResult& usual, double length)
     if (group.kind->has_local_store || is_log(group))
       bytes += copies_with_backups(system, group) / group.copies() *
                static_cast<double>(group.count) *
+               (is_log(group) ? mean_share_of_log(system, group) : 1) *
                bytes_per_node(
                    group, inflows,
                    is_log(group) ? std::min(length, age_limit(group).value_or(length)) : length);

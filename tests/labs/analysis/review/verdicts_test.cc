@@ -219,6 +219,22 @@ TEST(BusinessRule, AnEffectIsNeitherDoubledNorDropped) {
                       billing("db.txn expect done:{id} \"\" put done:{id} 1 add charged:{key} 1")));
 }
 
+// Three hours of messages are 21 GB, and each of their three copies is on one of nine disks.
+TEST(WideLog, DividesItsCopiesAmongItsBrokers) {
+  const auto with_partitions = [](const std::string& count) {
+    return small_design("value_bytes = '20kB', keys.count = 10000, keys.skew = 0",
+                        api("on.up = 'log.publish t'") +
+                            "{ name = 'log', kind = 'broker', count = 9, machine.disk = '15GB', "
+                            "settings.retention_age = '3h' }, "
+                            "{ name = 'w', kind = 'service', on.'log.t' = 'work 1ms' }, "
+                            "{ kind = 'controller', to = ['log'], settings.partitions = " +
+                            count + " }",
+                        {});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "", with_partitions("9")));
+  EXPECT_TRUE(ends_as(Status::missed, "each disk", with_partitions("1")));
+}
+
 TEST(LatencyText, CarriesItsPercentileToTheNextTarget) {
   const Requirements read = parse_requirements(
       {{"load", "1/s"}, {"latency", "p99.9 under 50 ms for reads and 150 ms for writes"}});
