@@ -50,8 +50,8 @@ class Narrator {
       if (&outage == &told.front()) tell_cause();
     }
     if (outages_.size() > told.size())
-      say("There were " + strings::format_integer(outages_.size() - told.size(), "smaller outage") +
-          " too.");
+      say("The run also had " +
+          strings::format_integer(outages_.size() - told.size(), "smaller outage") + ".");
     tell_totals();
     if (const std::uint64_t overdue = account_.recent(end_).all.overdue; overdue >= kFewOverdue)
       say("At the end, " + strings::format_integer(overdue, "request") +
