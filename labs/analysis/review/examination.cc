@@ -164,6 +164,12 @@ const std::vector<Soak>& Examination::soaks() {
   return soaks_.emplace(run_soaks(runner_, design_, loads));
 }
 
+const std::vector<OtherLeader>& Examination::other_leaders(double rate) {
+  if (!other_leaders_.contains(rate))
+    other_leaders_.emplace(rate, try_other_leaders(runner_, design_, rate));
+  return other_leaders_.at(rate);
+}
+
 Cost Examination::cost() {
   Cost cost = cost_of(design_, usual());
   if (cost.total() <= design_.requirements.budget && !soaks().empty())

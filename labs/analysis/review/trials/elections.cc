@@ -1,49 +1,54 @@
 #include "labs/analysis/review/trials/elections.h"
 
 #include "labs/analysis/review/runs/reaction.h"
-#include "labs/analysis/review/wording.h"
 
 namespace review {
 namespace {
 
-// By group, for those that have one leader and nodes in other regions.
-std::map<std::string, core::Region> regions_of_leaders(const world::World& world) {
-  std::map<std::string, core::Region> regions;
+using Seat = std::tuple<std::string, std::size_t,
+                        core::Region>;  // A group, one of its shards, and a region.
+
+// Of the leaders whose shard also has nodes in another region.
+std::set<Seat> seats_of_leaders(const world::World& world) {
+  std::set<Seat> seats;
   for (const world::Group& group : world.system().groups) {
-    const Nodes nodes = nodes_of(world.system(), group.name), leaders = leaders_among(world, nodes);
-    if (leaders.size() != 1) continue;
-    const core::Region region = world.locations().of(leaders[0]).region;
-    if (std::ranges::any_of(
-            nodes, [&](core::NodeId node) { return world.locations().of(node).region != region; }))
-      regions[group.name] = region;
+    const Nodes nodes = nodes_of(world.system(), group.name);
+    for (std::size_t shard = 0; shard < group.cluster_count(); ++shard) {
+      const auto members = std::span(nodes).subspan(shard * group.shard_size(), group.shard_size());
+      const Nodes leaders = leaders_among(world, {members.begin(), members.end()});
+      if (leaders.size() != 1) continue;
+      const core::Region region = world.locations().of(leaders[0]).region;
+      if (std::ranges::any_of(members, [&](core::NodeId node) {
+            return world.locations().of(node).region != region;
+          }))
+        seats.emplace(group.name, shard, region);
+    }
   }
-  return regions;
+  return seats;
 }
 
 }  // namespace
 
-std::string gap_in_elections(Runner& runner, const Design& design, Topic topic) {
-  constexpr std::uint64_t kElections = 60, kMaxEvents = 500'000;
-  const world::System system = system_under_load(design, design.requirements.load);
-  if (!spans_regions(system)) return "";
-  std::set<std::pair<std::string, core::Region>> tried;
-  for (std::uint64_t seed = 1, events = 0; seed <= kElections && events < kMaxEvents; ++seed) {
-    const Experiment elected(runner, system, seed);
-    events += elected.world().event_count();
-    for (const auto& [group, region] : regions_of_leaders(elected.world())) {
-      if (!tried.emplace(group, region).second || seed == 1) continue;
-      Experiment experiment = elected;
-      warm_up(experiment, design);
-      const LoadResult load = measure_until_stable(experiment, design, kBriefEffort);
-      if (fails_for_certain(load) ||
-          (topic == Topic::latency && load.tail.is_certain && !is_good(load.point, design)))
-        return "But " + wording::group(group) + " may elect a leader in " +
-               std::string(core::title_of(region)) +
-               ", and then this is no longer met. Keep its leader near its callers.";
-    }
-    if (tried.empty()) break;
+std::vector<OtherLeader> try_other_leaders(Runner& runner, const Design& design, double rate) {
+  constexpr std::uint64_t kElections = 60, kMaxEvents = 500'000, kMaxLoadRuns = 8;
+  const world::System system = system_under_load(design, rate);
+  if (!spans_regions(system)) return {};
+  std::set<Seat> tried = seats_of_leaders(Experiment(runner, system).world());
+  std::vector<OtherLeader> others;
+  for (std::uint64_t seed = 2, events = 0;
+       !tried.empty() && seed <= kElections && events < kMaxEvents && others.size() < kMaxLoadRuns;
+       ++seed) {
+    Experiment experiment(runner, system, seed);
+    events += experiment.world().event_count();
+    std::optional<Seat> untried;
+    for (const Seat& seat : seats_of_leaders(experiment.world()))
+      if (tried.insert(seat).second) untried = seat;
+    if (!untried) continue;
+    warm_up(experiment, design);
+    const auto& [group, shard, region] = *untried;
+    others.push_back({group, region, measure_until_stable(experiment, design, kBriefEffort)});
   }
-  return "";
+  return others;
 }
 
 }  // namespace review

@@ -5,7 +5,12 @@
 
 namespace review {
 
-// Empty unless a leader in another region would overturn that verdict at the usual load.
-std::string gap_in_elections(Runner& runner, const Design& design, Topic topic);
+struct OtherLeader {
+  std::string group;
+  core::Region region{};
+  LoadResult load{};
+};
+// One for each election that puts some shard's leader in a new region, as far as that is affordable.
+std::vector<OtherLeader> try_other_leaders(Runner& runner, const Design& design, double rate);
 
 }  // namespace review

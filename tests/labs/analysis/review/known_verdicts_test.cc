@@ -396,6 +396,9 @@ const KnownDesign kKnownDesigns[] = {
     {"retry-has-no-time", "", "passes the users' deadline"},
     {"keys-that-nothing-writes", "", "give it a `preload`"},
     {"first-view-renders", "", ""},
+    {"distant-leader-at-the-peak", "", "may elect a leader in Ireland"},
+    {"distant-leader-costs-more", "", "may elect a leader"},
+    {"distant-leader-lags", "", "may elect a leader"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
