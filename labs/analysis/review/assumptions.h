@@ -16,12 +16,13 @@ struct Assumptions {
   core::Duration warm_up = std::chrono::seconds(1);
   double simulated_rate = 200'000;
   core::Duration longest_run = std::chrono::hours(2);
-  std::uint32_t search_runs = 24;
+  std::uint32_t search_runs = 24, seed = 1;
   double soak_events = 3;
   core::Duration clock_error = std::chrono::milliseconds(1);
   FIELDS(Assumptions, node_price, storage_price, zone_traffic_price, region_traffic_price,
          user_traffic_price, failed_request_price, node_failures, zone_failures, region_failures,
-         repair_time, warm_up, simulated_rate, longest_run, search_runs, soak_events, clock_error)
+         repair_time, warm_up, simulated_rate, longest_run, search_runs, soak_events, clock_error,
+         seed)
   static constexpr auto kDeclared = std::array{
       core::Setting{"node_price", "0", "1000000", "$/month",
                     "The price of a medium machine. Other sizes cost more or less, in proportion."},
@@ -49,7 +50,10 @@ struct Assumptions {
       core::Setting{"soak_events", "0", "1000", "million",
                     "How long the design is simply left running. A million take about a second."},
       core::Setting{"clock_error", "0", "1h", "",
-                    "How far a server's clock may be off, in the search for anomalies."}};
+                    "How far a server's clock may be off, in the search for anomalies."},
+      core::Setting{
+          "seed", "1", "1000000", "",
+          "Decides who leads and where connections land. Some other seeds are tried briefly."}};
 };
 
 }  // namespace review

@@ -164,10 +164,10 @@ const std::vector<Soak>& Examination::soaks() {
   return soaks_.emplace(run_soaks(runner_, design_, loads));
 }
 
-const std::vector<OtherLeader>& Examination::other_leaders(double rate) {
-  if (!other_leaders_.contains(rate))
-    other_leaders_.emplace(rate, try_other_leaders(runner_, design_, rate));
-  return other_leaders_.at(rate);
+const std::vector<OtherSeed>& Examination::other_seeds(double rate) {
+  if (!other_seeds_.contains(rate))
+    other_seeds_.emplace(rate, try_other_seeds(runner_, design_, rate));
+  return other_seeds_.at(rate);
 }
 
 Cost Examination::cost() {

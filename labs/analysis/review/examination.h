@@ -3,7 +3,7 @@
 #pragma once
 #include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/incidents/availability.h"
-#include "labs/analysis/review/trials/elections.h"
+#include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/soak.h"
 
 namespace review {
@@ -32,7 +32,7 @@ class Examination {
   Cost cost();
   // At the usual load and at the peak, as far as they hold in their own trials.
   const std::vector<Soak>& soaks();
-  const std::vector<OtherLeader>& other_leaders(double rate);
+  const std::vector<OtherSeed>& other_seeds(double rate);
   // Of trials/worst_case.h.
   struct Variant {
     std::unique_ptr<Examination> examination{};
@@ -57,7 +57,7 @@ class Examination {
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<std::vector<Variant>> worst_cases_;
-  std::map<double, std::vector<OtherLeader>> other_leaders_;  // By rate.
+  std::map<double, std::vector<OtherSeed>> other_seeds_;  // By rate.
   std::optional<std::vector<Soak>> soaks_;
 };
 

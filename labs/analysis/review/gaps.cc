@@ -3,9 +3,8 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/cost.h"
-#include "labs/analysis/review/trials/elections.h"
 #include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
@@ -246,28 +245,19 @@ std::string gap_in_subscribers(const world::System& system) {
   return "";
 }
 
-// Whether that run, which has had no fault, misses this requirement.
-bool overturns(const LoadResult& load, const Design& design, Topic topic) {
-  const auto is_broken = [&](const world::Rule& rule) {
-    return load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag;
-  };
-  if (topic == Topic::budget) return cost_of(design, load).total() > design.requirements.budget;
-  return fails_for_certain(load) ||
-         (topic == Topic::latency && load.tail.is_certain && !is_good(load.point, design)) ||
-         (topic == Topic::rules && std::ranges::any_of(design.requirements.rules, is_broken));
-}
-
-std::string gap_in_elections(Examination& examination, Topic topic) {
+std::string gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
       includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak());
-  for (const OtherLeader& other :
-       examination.other_leaders(is_at_peak ? required.peak : required.load))
-    if (overturns(other.load, examination.design(), topic))
-      return "But " + wording::group(other.group) + " may elect a leader in " +
-             std::string(core::title_of(other.region)) +
-             ", and then this is no longer met. Keep its leader near its callers.";
-  return "";
+  std::optional<OtherSeed> bad;
+  for (const OtherSeed& other : examination.other_seeds(is_at_peak ? required.peak : required.load))
+    if (!bad && other.overturned.contains(topic)) bad = other;
+  if (!bad && topic == Topic::survival)
+    bad = lose_leaders_together(examination.runner(), examination.design(), examination.usual());
+  if (!bad) return "";
+  return "But " + bad->difference +
+         ", and then this is no longer met. Set the assumption `seed` to " +
+         std::to_string(bad->seed) + " to see why.";
 }
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
@@ -306,9 +296,9 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
-  if (gap.empty()) gap = gap_in_elections(examination, topic);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
+  if (gap.empty()) gap = gap_in_seeds(examination, topic);
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
   return gap;
 }

@@ -210,7 +210,7 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
                             const Fault& fault, const Impact& impact) {
   world::System system = with_telling_writes(with_visible_accesses(design, baseline.rate));
   shorten_long_work(system);
-  Experiment experiment(runner, system);
+  Experiment experiment(runner, system, design.assumptions.seed);
   experiment.set_pace({.floor = baseline.warm->pace().floor, .ceiling = kMaxWriteRate});
   const WriteLoss together = strike_and_read_back(experiment, baseline, fault, impact);
   if (fault.type != FaultType::two_nodes_die || together.lost > 0) return together;

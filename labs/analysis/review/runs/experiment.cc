@@ -80,7 +80,8 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
 }
 
 Experiment::Experiment(Runner& runner, const Design& design, double rate)
-    : Experiment(runner, aged_system(design, std::min(rate, design.assumptions.simulated_rate))) {
+    : Experiment(runner, aged_system(design, std::min(rate, design.assumptions.simulated_rate)),
+                 design.assumptions.seed) {
   evidence_.scale = std::max(1.0, rate / design.assumptions.simulated_rate);
 }
 

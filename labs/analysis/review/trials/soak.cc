@@ -343,7 +343,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
   for (const world::Rule& rule : design.requirements.rules)
     if (rule.type != world::Rule::Type::max_lag) system.rules.push_back(rule);
   system.judge = !system.rules.empty();
-  Experiment warm(runner, system);
+  Experiment warm(runner, system, design.assumptions.seed);
   warm_up(warm, design);
   const core::Time began = warm.now();
   const std::uint64_t first_event = warm.world().event_count();

@@ -74,7 +74,7 @@ inline Design design_in(const std::string& name) {
       Design design = read_design("known", program::text_of(file.path()));
       // The other flaws must be found even where they would show only after the soak.
       if (const auto folder = file.path().parent_path().filename();
-          folder != "soak" && folder != "sound")
+          folder != "soak" && folder != "sound" && folder != "chance")
         design.assumptions.soak_events = 0;
       return design;
     }

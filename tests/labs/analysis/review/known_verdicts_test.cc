@@ -399,6 +399,9 @@ const KnownDesign kKnownDesigns[] = {
     {"distant-leader-at-the-peak", "", "may elect a leader in Ireland"},
     {"distant-leader-costs-more", "", "may elect a leader"},
     {"distant-leader-lags", "", "may elect a leader"},
+    {"leader-in-another-zone", "", "assumption `seed`"},
+    {"connections-land-unevenly", "", "assumption `seed`"},
+    {"monitor-dies-with-primary", "", "their leaders in"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

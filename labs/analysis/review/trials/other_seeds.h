@@ -1,0 +1,21 @@
+// Chance decides some things once and for all, such as who wins an election and where a connection
+// lands. However long the other trials are, they see only one such start.
+#pragma once
+#include "labs/analysis/review/trials/load.h"
+
+namespace review {
+
+struct OtherSeed {
+  std::uint32_t seed = 0;
+  std::string difference{};  // As a clause: "`db` may elect a leader in Sydney".
+  std::set<Topic> overturned{};
+};
+// Those that put some shard's leader in a new place, and as many more as are cheap.
+std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate);
+
+// A zone or a region is lost while it has leaders that are apart in the other trials, such as a primary
+// and the leader of its monitors. Nullopt if the design survives that.
+std::optional<OtherSeed> lose_leaders_together(Runner& runner, const Design& design,
+                                               const LoadResult& usual);
+
+}  // namespace review
