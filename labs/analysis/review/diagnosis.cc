@@ -326,7 +326,7 @@ std::string describe_harm(const Impact& impact) {
 
 std::string describe_repair(const Impact& impact) {
   return "When that is repaired after " + wording::time(*impact.repaired_after) +
-         ", requests fail for " +
+         (impact.recovery == core::Duration{} ? ", requests wait for " : ", requests fail for ") +
          (impact.recovery ? wording::time(*impact.outage()) : "as long as the run lasts") +
          wording::because(impact.outcome.all.reason);
 }

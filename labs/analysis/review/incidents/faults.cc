@@ -256,6 +256,24 @@ std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
   return shares;
 }
 
+std::optional<core::Duration> excessive_wait(const Experiment& experiment, const Baseline& baseline,
+                                             core::Time since) {
+  const auto& required = baseline.design.requirements.survival;
+  const outcome::Requests& calm = baseline.calm.outcome.all;
+  const core::Duration wait = stall_of(experiment.requests(since, experiment.now()), calm);
+  if (!required || required->within == 0s || wait <= required->within) return std::nullopt;
+  // A wait that goes on is not that of a failover. Nor is one that needs no fault, as behind a timer.
+  Experiment later = experiment, control = *baseline.warm;
+  later.set_pace(control.pace());
+  if (stall_of(measure_window(later, baseline.design, baseline.quiet).outcome.all, calm) > wait / 2)
+    return std::nullopt;
+  control.start_rare_jobs();
+  run_lightly_for(control, experiment.now() - control.now());
+  if (stall_of(control.requests(baseline.warm->now(), control.now()), calm) > wait / 2)
+    return std::nullopt;
+  return wait;
+}
+
 core::Duration time_to_resume(const Design& design) {
   const Requirements::Survival usual{}, required = design.requirements.survival.value_or(usual);
   return required.within > 0s ? required.within : usual.within;
@@ -347,6 +365,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
                       : wait_out(experiment, baseline, began,
                                  fault.type == FaultType::restart ? Nodes{} : fault.victims);
   if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
+  if (!is_whole_group && !impact.exceeds(time_to_resume(baseline.design)))
+    impact.stall = excessive_wait(experiment, baseline, began).value_or(impact.stall);
   check_relays(experiment, baseline, began, impact);
   check_subscribers(experiment, baseline, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);

@@ -76,6 +76,10 @@ bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);
 std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
                                               const Baseline& baseline);
 
+// Users who wait longer than an outage may last have no service either, even if they get an answer in the end.
+std::optional<core::Duration> excessive_wait(const Experiment& experiment, const Baseline& baseline,
+                                             core::Time since);
+
 // "Without errors" says nothing about subscribers, so they have the usual time.
 core::Duration time_to_resume(const Design& design);
 

@@ -65,8 +65,8 @@ bool add_late_failures(Experiment& experiment, const outcome::Outcome& late,
 std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline& baseline) {
   const core::Duration within =
       baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
-  const core::Time until =
-      experiment.now() + baseline.patience + 3 * longest_cycle(baseline.design.system);
+  const core::Time repaired = experiment.now(),
+                   until = repaired + baseline.patience + 3 * longest_cycle(baseline.design.system);
   const auto last_event = experiment.world().event_count() +
                           static_cast<std::uint64_t>(events_for_outage(baseline.design));
   while (experiment.now() < until && experiment.world().event_count() < last_event) {
@@ -76,6 +76,10 @@ std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline
     if (impact.exceeds(within) && is_due_to_fault(impact.outcome, baseline, experiment.pace()))
       return impact;
   }
+  if (const auto wait = excessive_wait(experiment, baseline, repaired))
+    return Impact{.outcome = experiment.account().between(repaired, experiment.now()),
+                  .recovery = 0s,
+                  .stall = *wait};
   return std::nullopt;
 }
 
@@ -121,7 +125,9 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   experiment.give(fault.repair);
   const core::Time repaired = experiment.now();
   const std::optional<Impact> again = outage_after_repair(experiment, baseline);
-  if (!again || (again->recovery && again->recovery <= impact.recovery)) return;
+  if (!again ||
+      (again->recovery && again->recovery <= impact.recovery && again->outage() <= impact.outage()))
+    return;
   impact.repaired_after = repaired - began;
   impact.outcome = again->outcome;
   impact.recovery = again->recovery;

@@ -402,6 +402,7 @@ const KnownDesign kKnownDesigns[] = {
     {"leader-in-another-zone", "", "assumption `seed`"},
     {"connections-land-unevenly", "", "assumption `seed`"},
     {"monitor-dies-with-primary", "", "their leaders in"},
+    {"cache-hides-a-long-wait", "survive", "wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
