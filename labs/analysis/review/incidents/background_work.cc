@@ -84,6 +84,37 @@ std::vector<std::size_t> stalled_subscriptions(const Experiment& experiment, cor
   return stalled;
 }
 
+// One partition among many gets few messages, but they go on piling up when the time is over.
+bool piles_up_after(const Baseline& baseline, const Fault& fault, std::size_t index,
+                    core::Duration within) {
+  constexpr int kLooks = 10, kTicksPerLook = 4;
+  Experiment experiment = *baseline.warm;
+  experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 200});
+  const core::Time began = experiment.now();
+  inject(experiment, fault);
+  experiment.run_for(2 * within + 1s);
+  if (index >= experiment.account().subscriptions().size()) return false;
+  const auto open_at = [&](core::Time at) {
+    std::uint64_t fewest = UINT64_MAX;
+    for (int tick = 0; tick < kTicksPerLook; ++tick) {
+      const outcome::Subscription then =
+          experiment.account().subscriptions(core::kStart, at - tick * outcome::kTick)[index];
+      fewest = std::min(fewest, then.waiting + then.lost);
+    }
+    return static_cast<double>(fewest);
+  };
+  const outcome::Subscription all =
+      experiment.account().subscriptions(began, experiment.now())[index];
+  const double in_progress =
+      open_at(began) + static_cast<double>(all.published) *
+                           seconds(work_for_message(experiment.system(), all)) /
+                           seconds(2 * within);
+  const double by_chance = open_at(began + within) + 1 + 6 * std::sqrt(in_progress);
+  for (int look = 1; look <= kLooks; ++look)
+    if (open_at(began + within + within * look / kLooks) > by_chance) return true;
+  return false;
+}
+
 }  // namespace
 
 // Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.
@@ -124,8 +155,8 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   }
 }
 
-void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
-                       Impact& impact) {
+void check_subscribers(Experiment& experiment, const Baseline& baseline, const Fault& fault,
+                       core::Time began, Impact& impact) {
   const core::Duration within = time_to_resume(baseline.design);
   if (impact.is_lasting()) return;
   const outcome::Account& account = experiment.account();
@@ -139,6 +170,12 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, core::T
     experiment.run_for(1s);
   if (experiment.now() < limit) return;
   std::vector<std::size_t> stalled = stalled_subscriptions(experiment, began, within);
+  const std::vector<outcome::Subscription> at_limit = account.subscriptions(began, limit);
+  for (std::size_t i = 0;
+       i < at_limit.size() && stalled.empty() && baseline.design.requirements.survival; ++i)
+    if ((at_limit[i].lost > 0 || at_limit[i].oldest_age > within / 2) &&
+        piles_up_after(baseline, fault, i, within))
+      stalled.push_back(i);
   // A timer's messages come all at once, so they may wait as long without any fault.
   if (!stalled.empty() && !baseline.jobs.empty()) {
     Experiment control = *baseline.warm;

@@ -7,8 +7,8 @@ namespace review {
 // These go on from a fault at `began`, and add what they find to its impact.
 void check_relays(const Experiment& experiment, const Baseline& baseline, core::Time began,
                   Impact& impact);
-void check_subscribers(Experiment& experiment, const Baseline& baseline, core::Time began,
-                       Impact& impact);
+void check_subscribers(Experiment& experiment, const Baseline& baseline, const Fault& fault,
+                       core::Time began, Impact& impact);
 void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time began, Impact& impact);
 void check_last_messages(Experiment experiment, core::Time began, Impact& impact);
 

@@ -368,7 +368,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (!is_whole_group && !impact.exceeds(time_to_resume(baseline.design)))
     impact.stall = excessive_wait(experiment, baseline, began).value_or(impact.stall);
   check_relays(experiment, baseline, began, impact);
-  check_subscribers(experiment, baseline, began, impact);
+  check_subscribers(experiment, baseline, fault, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
     check_last_messages(experiment, began, impact);

@@ -403,6 +403,7 @@ const KnownDesign kKnownDesigns[] = {
     {"connections-land-unevenly", "", "assumption `seed`"},
     {"monitor-dies-with-primary", "", "their leaders in"},
     {"cache-hides-a-long-wait", "survive", "wait"},
+    {"one-of-many-consumers", "survive", "messages wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
