@@ -3,6 +3,7 @@
 #include "labs/analysis/check/durability.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/runs/workload.h"
@@ -134,6 +135,18 @@ std::size_t parts_around(const world::System& system, const Nodes& victims) {
   return static_cast<std::size_t>(most);
 }
 
+// A large value holds up the writes behind it, so its copies can be that much further behind without any fault.
+core::Duration time_to_copy_largest_value(const world::System& system, const Nodes& victims) {
+  constexpr double kBytesPerSecond = 100e6;
+  const DataUses uses = trace_data(system);
+  double bytes = 0;
+  for (const DataUse& use : uses)
+    for (const core::NodeId victim : victims)
+      if (!use.reads() && use.store == &group_of(system, victim))
+        bytes = std::max(bytes, value_bytes(uses, use));
+  return std::chrono::milliseconds(std::lround(1000 * bytes / kBytesPerSecond));
+}
+
 // Returns when the users stopped.
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
@@ -150,7 +163,8 @@ core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
   if (patience > 1s) run_lightly_for(experiment, patience);
-  experiment.run_for(is_cut ? 1500ms : 200ms);
+  experiment.run_for(
+      is_cut ? 1500ms : 200ms + time_to_copy_largest_value(experiment.system(), fault.victims));
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::no_more_writes);
   const core::Time stopped = experiment.now();
   experiment.give("load off");
@@ -173,7 +187,9 @@ WriteLoss strike_and_read_back(Experiment experiment, const Baseline& baseline, 
   // Each kind of write must reach the victim's part of the keys in its last moments.
   const std::size_t parts = parts_around(experiment.system(), strike.victims);
   const double floor = 30 * static_cast<double>(parts);
-  experiment.set_pace({.floor = floor, .ceiling = std::max(floor, kMaxWriteRate)});
+  // So many large values would only keep all other writes from being acknowledged.
+  if (time_to_copy_largest_value(experiment.system(), strike.victims) < 200ms)
+    experiment.set_pace({.floor = floor, .ceiling = std::max(floor, kMaxWriteRate)});
   const core::Time struck = strike_during_writes(experiment, strike, baseline.write_rate < 100);
   if (!impact.recovery || strike.type == FaultType::restart) experiment.give(strike.repair);
   experiment.run_for(2s + impact.recovery.value_or(3s));

@@ -404,6 +404,7 @@ const KnownDesign kKnownDesigns[] = {
     {"monitor-dies-with-primary", "", "their leaders in"},
     {"cache-hides-a-long-wait", "survive", "wait"},
     {"one-of-many-consumers", "survive", "messages wait"},
+    {"import-turns-sync-off", "survive", "lost"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
