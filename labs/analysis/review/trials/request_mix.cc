@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 
 namespace review {
@@ -11,9 +12,17 @@ using namespace std::chrono_literals;
 
 constexpr std::array kTraffic{&Usage::zone_bytes, &Usage::region_bytes, &Usage::user_bytes};
 
+// Requests that are far apart find their cached values expired, and so must those of a sample.
+double rate_for_sample(const world::System& system, const std::string& endpoint, double own_rate) {
+  const std::vector<Period> ttls = cache_lifetimes(system);
+  const auto is_cached = [](const CallGraph::Call& call) { return call.is_cached; };
+  if (ttls.empty() || !trace_calls(system).requests_with(is_cached).contains(endpoint)) return 1;
+  return std::min(1.0, std::max({own_rate, 0.1 / seconds(ttls.back().length), 1 / 600.0}));
+}
+
 // Adds the bytes of that many requests, as measured while the users send nothing else.
-void add_traffic_of(Experiment experiment, const std::string& endpoint, double requests,
-                    Usage& usage) {
+void add_traffic_of(Experiment experiment, const std::string& endpoint, double rate,
+                    double requests, Usage& usage) {
   experiment.give("load off");
   experiment.run_for(2s);
   const Usage stopped = experiment.usage();
@@ -25,12 +34,18 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
     const auto set = [&](std::string_view setting, const std::string& value) {
       experiment.give("set " + users.name + " " + std::string(setting) + "=" + value);
     };
-    for (const auto& [other, rate] : request_rates(users))
-      if (other != endpoint) set(std::string(controls_of(users).weights) + other, "0");
-    set(users.kind->descriptor.load.rate, "1");
+    for (const auto& other : request_rates(users))
+      if (other.first != endpoint) set(std::string(controls_of(users).weights) + other.first, "0");
+    if (outcome::is_store_request(endpoint))
+      set(controls_of(users).read_share, endpoint == outcome::kReads ? "1" : "0");
+    set(users.kind->descriptor.load.rate, core::text(rate / static_cast<double>(users.count)));
     set(users.kind->descriptor.load.active, "true");
   }
-  experiment.run_for(15s);
+  const std::uint64_t last_event = experiment.world().event_count() + 500'000;
+  do experiment.run_for(15s);
+  while (seconds(experiment.now() - began) * rate < 15 &&
+         (experiment.world().event_count() < last_event ||
+          experiment.requests(began, experiment.now()).ended() == 0));
   experiment.give("load off");
   experiment.run_for(3s);
   const Usage busy = experiment.usage().since(before);
@@ -83,8 +98,10 @@ void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window
     seen[endpoint] = static_cast<double>(requests.ended());
   if (window.until - window.from != usage.length) return;
   for (const auto& [endpoint, count] : expected)
-    if (count < kPlenty && endpoint != outcome::kReads && endpoint != outcome::kWrites)
-      add_traffic_of(warm, endpoint, count - seen[endpoint], usage);
+    if (count < (outcome::is_store_request(endpoint) ? kPlenty / 10 : kPlenty))
+      add_traffic_of(warm, endpoint,
+                     rate_for_sample(warm.system(), endpoint, count / seconds(usage.length)),
+                     count - seen[endpoint], usage);
 }
 
 void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady) {

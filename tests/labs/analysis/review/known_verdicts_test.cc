@@ -405,6 +405,8 @@ const KnownDesign kKnownDesigns[] = {
     {"cache-hides-a-long-wait", "survive", "wait"},
     {"one-of-many-consumers", "survive", "messages wait"},
     {"import-turns-sync-off", "survive", "lost"},
+    {"rare-report-always-misses", "budget", "for traffic"},
+    {"rare-put-is-billed", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
