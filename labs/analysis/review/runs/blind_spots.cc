@@ -311,6 +311,17 @@ bool renews_cached_value(const DataUses& uses, const DataUse& read) {
          });
 }
 
+std::optional<BlindSpot> doubt_about_renewal(const world::System& system, const DataUses& uses,
+                                             const DataUse& use) {
+  if (renews_cached_value(uses, use) && is_written(system, uses, *use.store))
+    return spot_at(
+        use,
+        "reads " + wording::group(use.key) +
+            ", which each read puts back in its cache, so that an old value never expires",
+        "Remove that put.");
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> doubt_about_read(const world::System& system, const DataUses& uses,
                                           const DataUse& use, Consistency required) {
   const std::string store = wording::group(use.action.group);
@@ -326,12 +337,7 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
                        ", which nothing fills, while those keys are written to " +
                        wording::group(home->name),
                    "Read them there, or give " + store + " initial data.", true);
-  if (renews_cached_value(uses, use) && is_written(system, uses, *use.store))
-    return spot_at(
-        use,
-        "reads " + wording::group(use.key) +
-            ", which each read puts back in its cache, so that an old value never expires",
-        "Remove that put.");
+  if (const auto renewal = doubt_about_renewal(system, uses, use)) return renewal;
   if (!use.is_volatile() && use.timing == Timing::awaited)
     if (const auto derived = doubt_about_writers(system, uses, use, required)) return derived;
   const auto asks_store = [&](const DataUse& other) {
@@ -431,9 +437,14 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
 }
 
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required) {
-  if (auto routed = routes_for_some_keys(system); !routed.empty() || !has_named_endpoints(system))
-    return routed;
+  if (auto routed = routes_for_some_keys(system); !routed.empty()) return routed;
   const DataUses uses = handlers_uses(system);
+  // The users' own gets and puts are checked as they are, but the last reads are made with empty caches.
+  if (!has_named_endpoints(system)) {
+    for (const DataUse& use : uses)
+      if (const auto renewal = doubt_about_renewal(system, uses, use)) return {*renewal};
+    return {};
+  }
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::linearizable, spots);
   for (const DataUse& use : uses) {

@@ -407,6 +407,7 @@ const KnownDesign kKnownDesigns[] = {
     {"import-turns-sync-off", "survive", "lost"},
     {"rare-report-always-misses", "budget", "for traffic"},
     {"rare-put-is-billed", "budget", "for traffic"},
+    {"gets-renew-a-stale-value", "", "never expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
