@@ -187,6 +187,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
     }
   const Design& design = examination.design();
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
+  if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
+    return timeout->clause + ". " + timeout->advice;
   return design.requirements.survival->may_lose_writes ? ""
                                                        : doubt_about_rare_messages(design.system);
 }

@@ -217,12 +217,9 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
           {use.service->name,
            "each node of " + wording::group(use.service->name) + " answers from its own memory",
            "Read from a store."});
-  for (const OwnSetting& own : own_settings(design.system))
-    if (design.requirements.consistency != Consistency::eventual && own.is_of_protocol() &&
-        own.time() > kLongestPatience)
-      doubts.push_back({own.group->name,
-                        "no fault has outlasted " + wording::group(own.full_name()),
-                        "Try it with at most " + wording::time(kLongestPatience) + "."});
+  if (const auto timeout = untried_timeout(design.system);
+      timeout && design.requirements.consistency != Consistency::eventual)
+    doubts.push_back(*timeout);
   if (design.requirements.consistency != Consistency::linearizable) return doubts;
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)
@@ -309,6 +306,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
   if (!spot) spot = rule_blind_spot(design.system, rule, found.actions);
+  if (!spot) spot = untried_timeout(design.system);
   if (is_exercised && spot)
     return {.verdict = verdict_of(Status::not_measured, "",
                                   "No run breaks the rule for " + keys + ", but " + spot->clause +

@@ -2,6 +2,8 @@
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/strings.h"
@@ -499,6 +501,19 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system) {
                          " behind if its node dies before it gives that back, and later requests "
                          "are then declined",
                      "Use a lock, which expires.");
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> untried_timeout(const world::System& system) {
+  for (const OwnSetting& own : own_settings(system)) {
+    const bool is_of_store = own.callee == nullptr && own.group->kind->has_local_store &&
+                             own.group->shard_size() > 1 &&
+                             own.declared->late_effect == core::LateEffect::none &&
+                             own.name != own.group->kind->descriptor.data.history;
+    if ((own.is_of_protocol() || is_of_store) && own.time() > kLongestPatience)
+      return BlindSpot{own.group->name, "no fault has outlasted " + wording::group(own.full_name()),
+                       "Try it with at most " + wording::time(kLongestPatience) + "."};
   }
   return std::nullopt;
 }

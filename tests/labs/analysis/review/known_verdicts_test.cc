@@ -408,6 +408,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-report-always-misses", "budget", "for traffic"},
     {"rare-put-is-billed", "budget", "for traffic"},
     {"gets-renew-a-stale-value", "", "never expires"},
+    {"sync-ends-after-a-quarter-hour", "", "no fault has outlasted"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
