@@ -53,6 +53,20 @@ bool has_refilled_guard(const DataUses& uses, const DataUse& use) {
   });
 }
 
+// A write of another request to the same key or its guard, whose own check has stopped it in all runs. May be null.
+const DataUse* untried_write(const DataUses& uses, const DataUse& use, const ActionCounts& counts) {
+  for (const DataUse& other : uses) {
+    const auto is_written = [&](const std::string& guard) {
+      return can_be_same_key(guard, other.key);
+    };
+    if (other.writes() && other.request != use.request && other.has_same_store(use) &&
+        (other.meets(use) || std::ranges::any_of(use.guards, is_written)) &&
+        counts.reach_of({other.step.group, other.step.handler, other.step.position + 1}) == 0)
+      return &other;
+  }
+  return nullptr;
+}
+
 // A timer cannot tell a new mark from an old one, so a message that comes again just then counts twice.
 bool has_swept_guard(const DataUses& uses, const DataUse& use) {
   for (const DataUse& sweep : uses) {
@@ -180,6 +194,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
          has_too_much_stock(uses, use, rule)))
       return spot_at(use, "has a check that lets " + wording::group(use.key) + " pass the bound",
                      "Make that check stricter.");
+    if (const DataUse* const untried = untried_write(uses, use, counts))
+      return spot_at(*untried, "has never got to change " + wording::group(untried->key),
+                     "Give the store initial data that passes its check.");
   }
   return std::nullopt;
 }

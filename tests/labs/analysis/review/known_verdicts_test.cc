@@ -409,6 +409,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-put-is-billed", "budget", "for traffic"},
     {"gets-renew-a-stale-value", "", "never expires"},
     {"sync-ends-after-a-quarter-hour", "", "no fault has outlasted"},
+    {"quota-is-reset-next-month", "load", "has never got to change"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
