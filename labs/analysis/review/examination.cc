@@ -1,6 +1,7 @@
 #include "labs/analysis/review/examination.h"
 
 #include "labs/analysis/review/incidents/fault_timing.h"
+#include "labs/analysis/review/incidents/screening.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/worst_case.h"
@@ -111,7 +112,9 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
     add_lost_messages(trial);
     return trial;
   };
-  return trials_[type] = worst_of_each_first(runner_.map(faults_to_try(start, type), run_trial));
+  std::vector<Fault> faults = faults_to_try(start, type);
+  if (design_.requirements.survival) add_worst_victims(runner_, start, type, faults);
+  return trials_[type] = worst_of_each_first(runner_.map(faults, run_trial));
 }
 
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {

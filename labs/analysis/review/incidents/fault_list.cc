@@ -96,7 +96,7 @@ void add_cuts_of_node(const world::World& world, const Fault& death, std::vector
 // Everyone else still reaches both ends, so nobody agrees on which of them has failed (Alfatafta et al.,
 // Toward a Generic Fault Tolerance Technique for Partial Network Partitioning, 2020).
 void add_broken_links(const world::World& world, const outcome::Outcome& calm, const Fault& death,
-                      std::vector<Fault>& faults) {
+                      std::vector<Fault>& faults, bool to_every_node = false) {
   const core::NodeId victim = death.victims.front();
   for (const world::Group& group : world.system().groups) {
     Nodes ends = nodes_of(world.system(), group.name);
@@ -112,15 +112,16 @@ void add_broken_links(const world::World& world, const outcome::Outcome& calm, c
       return std::pair(world.locations().of(node).region == world.locations().of(victim).region,
                        calm.nodes.empty() || are_peers ? 0 : calm.nodes.at(node - 1).answered);
     });
-    faults.push_back({.type = FaultType::partition,
-                      .target = death.target,
-                      .title = death.title.substr(0, death.title.rfind(' ')) +
-                               " loses its link to one node of " + wording::group(group.name),
-                      .victims = death.victims,
-                      .command = "partition " + selector_of(world, {victim}) + " | " +
-                                 selector_of(world, {nearest}),
-                      .repair = "heal",
-                      .alike = death.alike});
+    for (const core::NodeId end : to_every_node ? ends : Nodes{nearest})
+      faults.push_back({.type = FaultType::partition,
+                        .target = death.target,
+                        .title = death.title.substr(0, death.title.rfind(' ')) +
+                                 " loses its link to one node of " + wording::group(group.name),
+                        .victims = death.victims,
+                        .command = "partition " + selector_of(world, {victim}) + " | " +
+                                   selector_of(world, {end}),
+                        .repair = "heal",
+                        .alike = death.alike});
   }
 }
 
@@ -297,6 +298,25 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
     add_pair_in_shard(world, *first, faults);
     if (!has_tied_callers(world.system(), *world.system().find(first->target))) continue;
     for (auto second = first + 1; second != singles.end(); ++second)
+      if (second->target == first->target) faults.push_back(overlap(world, *first, *second));
+  }
+  return faults;
+}
+
+std::vector<Fault> every_fault(const world::World& world, FaultType type) {
+  constexpr std::size_t kMaxFaults = 5000;
+  std::vector<Fault> deaths, faults;
+  for (const Fault& role :
+       faults_of(world, type == FaultType::restart ? type : FaultType::node_dies))
+    for (const core::NodeId node : role.alike) deaths.push_back(with_victim(world, role, node));
+  if (type == FaultType::node_dies || type == FaultType::restart) return deaths;
+  for (auto first = deaths.begin(); first != deaths.end() && faults.size() < kMaxFaults; ++first) {
+    if (type == FaultType::partition) {
+      add_cuts_of_node(world, *first, faults);
+      add_broken_links(world, {}, *first, faults, /*to_every_node=*/true);
+    }
+    for (auto second = first + 1; type == FaultType::two_nodes_die && second != deaths.end();
+         ++second)
       if (second->target == first->target) faults.push_back(overlap(world, *first, *second));
   }
   return faults;

@@ -410,6 +410,7 @@ const KnownDesign kKnownDesigns[] = {
     {"gets-renew-a-stale-value", "", "never expires"},
     {"sync-ends-after-a-quarter-hour", "", "no fault has outlasted"},
     {"quota-is-reset-next-month", "load", "has never got to change"},
+    {"two-copies-of-one-key", "survive", "Two nodes of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
