@@ -114,7 +114,11 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
   };
   std::vector<Fault> faults = faults_to_try(start, type);
   if (design_.requirements.survival) add_worst_victims(runner_, start, type, faults);
-  return trials_[type] = worst_of_each_first(runner_.map(faults, run_trial));
+  std::vector<Trial> tried = runner_.map(faults, run_trial);
+  if (design_.requirements.survival &&
+      (type == FaultType::zone_lost || type == FaultType::region_lost))
+    lose_leaders_together(runner_, start, tried);
+  return trials_[type] = worst_of_each_first(std::move(tried));
 }
 
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {

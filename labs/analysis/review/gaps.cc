@@ -249,15 +249,12 @@ std::string gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
       includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak());
-  std::optional<OtherSeed> bad;
   for (const OtherSeed& other : examination.other_seeds(is_at_peak ? required.peak : required.load))
-    if (!bad && other.overturned.contains(topic)) bad = other;
-  if (!bad && topic == Topic::survival)
-    bad = lose_leaders_together(examination.runner(), examination.design(), examination.usual());
-  if (!bad) return "";
-  return "But " + bad->difference +
-         ", and then this is no longer met. Set the assumption `seed` to " +
-         std::to_string(bad->seed) + " to see why.";
+    if (other.overturned.contains(topic))
+      return "But " + other.difference +
+             ", and then this is no longer met. Set the assumption `seed` to " +
+             std::to_string(other.seed) + " to see why.";
+  return "";
 }
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {

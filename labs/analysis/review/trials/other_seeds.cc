@@ -48,8 +48,8 @@ std::set<Topic> topics_missed_in(const LoadResult& load, const Design& design) {
   if (fails_for_certain(load))
     return {Topic::load, Topic::latency, Topic::availability, Topic::survival, Topic::rules};
   std::set<Topic> topics;
-  if (required.latency && load.tail.is_certain &&
-      load.tail.ms > core::to_ms(required.latency->limit))
+  if (required.latency &&
+      load.tail.ms > (load.tail.is_certain ? 1 : 1.2) * core::to_ms(required.latency->limit))
     topics.insert(Topic::latency);
   for (const world::Rule& rule : required.rules)
     if (load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag)
@@ -60,9 +60,14 @@ std::set<Topic> topics_missed_in(const LoadResult& load, const Design& design) {
   return topics;
 }
 
-// One of many short windows may be bad by chance, so a longer one has to agree.
+// One of many short windows may be bad by chance, so two longer ones have to agree.
 std::set<Topic> topics_missed_for_good(Experiment& experiment, const Design& design) {
   warm_up(experiment, design);
+  const LoadResult glance = measure_window(
+      experiment, design, from_seconds(std::clamp(300 / experiment.rate(), 2.0, 60.0)));
+  if (is_good(glance.point, design) && glance.point.utilization < 0.85 &&
+      topics_missed_in(glance, design).empty())
+    return {};
   const LoadResult first = measure_until_stable(
       experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
   std::set<Topic> topics = topics_missed_in(first, design);
@@ -78,7 +83,17 @@ using GroupPairs = std::set<std::pair<std::string, std::string>>;
 // Only those in which one group watches the other, so that one failover has to wait for the other.
 GroupPairs leaders_lost_together(const world::World& world, const Fault& fault) {
   GroupPairs pairs;
-  const Nodes leaders = leaders_among(world, fault.victims);
+  Nodes leaders = leaders_among(world, fault.victims);
+  // A group may declare no leader, and yet have one node whose role no other has.
+  for (const world::Group& group : world.system().groups) {
+    std::map<std::string_view, Nodes> roles;
+    for (const core::NodeId node : nodes_of(world.system(), group.name))
+      if (world.node(node) != nullptr) roles[world.node(node)->role_info().role].push_back(node);
+    for (const auto& [role, nodes] : roles)
+      if (group.count > 2 && !group.kind->calls_interfaces() && nodes.size() == 1 &&
+          std::ranges::count(fault.victims, nodes[0]) > 0)
+        leaders.push_back(nodes[0]);
+  }
   for (const core::NodeId one : leaders)
     for (const core::NodeId other : leaders)
       if (const world::Group& a = group_of(world.system(), one),
@@ -88,20 +103,10 @@ GroupPairs leaders_lost_together(const world::World& world, const Fault& fault) 
   return pairs;
 }
 
-bool survives_with_seed(Runner& runner, Design design, std::uint32_t seed, const LoadResult& usual,
-                        const Fault& fault) {
-  design.assumptions.seed = seed;
-  const Baseline baseline(runner, design, usual);
-  Experiment experiment = *baseline.warm;
-  inject(experiment, fault);
-  return !wait_out(experiment, baseline, experiment.now(), fault.victims)
-              .exceeds(design.requirements.survival->within);
-}
-
 }  // namespace
 
 std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate) {
-  constexpr std::size_t kMaxRuns = 12, kMaxNewSeats = 8;
+  constexpr std::size_t kMaxRuns = 24, kMaxNewSeats = 8;
   const world::System system = aged_system(design, rate);
   std::set<Seat> tried =
       seats_of_leaders(Experiment(runner, system, design.assumptions.seed).world());
@@ -125,31 +130,37 @@ std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, dou
   return others;
 }
 
-std::optional<OtherSeed> lose_leaders_together(Runner& runner, const Design& design,
-                                               const LoadResult& usual) {
-  const Disaster disaster = design.requirements.survival->disaster;
-  if (disaster < Disaster::zone) return std::nullopt;
-  const world::World& own = usual.settled->world();
-  const std::vector<Fault> faults =
-      faults_of(own, disaster == Disaster::region ? FaultType::region_lost : FaultType::zone_lost);
+void lose_leaders_together(Runner& runner, const Baseline& baseline, std::vector<Trial>& trials) {
+  const Design& design = baseline.design;
+  const core::Duration within = design.requirements.survival->within;
+  const world::World& own = baseline.warm->world();
   GroupPairs untried = leaders_lost_together(own, {.victims = servers_of(own.system())});
-  const auto has_untried_pair = [&](const world::World& world, const Fault& fault) {
+  const auto takes_untried_pair = [&](const world::World& world, const Fault& fault) {
     const GroupPairs pairs = leaders_lost_together(world, fault);
     return std::erase_if(untried, [&](const auto& pair) { return pairs.contains(pair); }) > 0;
   };
-  for (const Fault& fault : faults) has_untried_pair(own, fault);
-  std::optional<OtherSeed> found;
+  for (const Trial& trial : trials) takes_untried_pair(own, trial.fault);
+  if (untried.empty()) return;
   for_other_seeds(
-      runner, aged_system(design, design.requirements.load), design.assumptions.seed,
-      [&](std::uint32_t seed, Experiment& experiment) {
-        if (!untried.empty()) experiment.run_for(2 * longest_cycle(design.system));
-        for (const Fault& fault : faults)
-          if (!found && has_untried_pair(experiment.world(), fault) &&
-              !survives_with_seed(runner, design, seed, usual, fault))
-            found = OtherSeed{seed, "several groups may have their leaders in " + fault.target};
-        return !found && !untried.empty();
+      runner, aged_system(design, baseline.rate), design.assumptions.seed,
+      [&](std::uint32_t, Experiment& start) {
+        start.run_for(2 * longest_cycle(design.system));
+        for (Trial& trial : trials) {
+          if (!takes_untried_pair(start.world(), trial.fault) || trial.impact.exceeds(within))
+            continue;
+          Experiment experiment = start;
+          experiment.set_pace(baseline.warm->pace());
+          warm_up(experiment, design);
+          experiment.run_for(baseline.calm.usage.length);
+          const core::Time began = experiment.now();
+          inject(experiment, trial.fault);
+          Impact impact = wait_out(experiment, baseline, began, trial.fault.victims);
+          impact.run =
+              experiment.evidence(trial.fault.title, began + std::chrono::milliseconds(1500));
+          if (impact.exceeds(within)) trial.impact = impact;
+        }
+        return !untried.empty();
       });
-  return found;
 }
 
 }  // namespace review

@@ -1,7 +1,7 @@
 // Chance decides some things once and for all, such as who wins an election and where a connection
 // lands. However long the other trials are, they see only one such start.
 #pragma once
-#include "labs/analysis/review/trials/load.h"
+#include "labs/analysis/review/diagnosis.h"
 
 namespace review {
 
@@ -14,8 +14,7 @@ struct OtherSeed {
 std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate);
 
 // A zone or a region is lost while it has leaders that are apart in the other trials, such as a primary
-// and the leader of its monitors. Nullopt if the design survives that.
-std::optional<OtherSeed> lose_leaders_together(Runner& runner, const Design& design,
-                                               const LoadResult& usual);
+// and the leader of its monitors. That replaces a trial's impact if the design does not survive it.
+void lose_leaders_together(Runner& runner, const Baseline& baseline, std::vector<Trial>& trials);
 
 }  // namespace review

@@ -401,7 +401,7 @@ const KnownDesign kKnownDesigns[] = {
     {"distant-leader-lags", "", "may elect a leader"},
     {"leader-in-another-zone", "", "assumption `seed`"},
     {"connections-land-unevenly", "", "assumption `seed`"},
-    {"monitor-dies-with-primary", "", "their leaders in"},
+    {"monitor-dies-with-primary", "survive", "us-east-1a is lost"},
     {"cache-hides-a-long-wait", "survive", "wait"},
     {"one-of-many-consumers", "survive", "messages wait"},
     {"import-turns-sync-off", "survive", "lost"},
