@@ -289,8 +289,9 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
       causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
                                 hot.max_value, hot.bytes_after(1), 1));
     // A peak can last for an hour.
-    if (hot.lifetime <= 3600 && is_users(*hot.write.origin))
-      hot.rate *= design.requirements.peak / design.requirements.load;
+    if (is_users(*hot.write.origin))
+      hot.rate *= 1 + (design.requirements.peak / design.requirements.load - 1) *
+                          std::min(1.0, 3600 / hot.lifetime);
     if (hot.writes_after(kWeek) > hot.quota)
       causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
                                      "A `limit` of " + writer + " is used up after " +

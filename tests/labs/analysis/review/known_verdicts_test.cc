@@ -411,6 +411,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-ends-after-a-quarter-hour", "", "no fault has outlasted"},
     {"quota-is-reset-next-month", "load", "has never got to change"},
     {"two-copies-of-one-key", "survive", "Two nodes of `db`"},
+    {"peak-uses-up-a-long-quota", "load", "used up"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
