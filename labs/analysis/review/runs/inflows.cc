@@ -119,6 +119,10 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
   if (!clears || comes_too_early) return;
+  // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
+  if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
+      inflow.keys > clients::kMaxScanRows * variants_of(sweep->key, *sweep->origin))
+    return;
   const double period = core::to_ms(other.period) / 1000;
   const double rate = sweep == nullptr ? other.rate
                                        : static_cast<double>(clients::kMaxScanRows) *

@@ -412,6 +412,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quota-is-reset-next-month", "load", "has never got to change"},
     {"two-copies-of-one-key", "survive", "Two nodes of `db`"},
     {"peak-uses-up-a-long-quota", "load", "used up"},
+    {"reset-reaches-a-thousand-keys", "load", "used up"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
