@@ -101,7 +101,8 @@ class DataTracer {
   // A request on its way. Its function, key and value are those that the current group has received.
   struct Flow : DataUse {
     std::string result{};
-    std::string counter{};  // The key that was last added to.
+    std::string counter{};                      // The key that was last added to.
+    std::optional<std::size_t> value_source{};  // The read that the received value comes from.
 
     std::string resolve(const std::string& text) const {
       constexpr std::size_t kLongest = 1000;  // Each call could double it.
@@ -141,6 +142,7 @@ class DataTracer {
     flow.step = {flow.service->name, visit.request};
     flow.action = {};
     flow.result.clear();
+    flow.value_source = flow.source;
     for (std::size_t step = 0; step < visit.handler.size(); ++step)
       for (const handlers::Action& action : visit.handler[step]) {
         ++flow.step.position;
@@ -185,6 +187,8 @@ class DataTracer {
       own.function = operation.function;
       own.key = before.resolve(operation.key);
       own.value = before.resolve(operation.value);
+      if (mentions(own.value, "{result}") && !action.uses_result() && !action.each)
+        own.source = before.value_source;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function == Function::add)
         std::tie(flow.result, flow.counter) = std::pair(kNewNumber, own.key);

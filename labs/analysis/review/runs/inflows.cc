@@ -72,10 +72,7 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
     inflow.entries =
         mentions(write.value, "{second}") ? kCountless : variants_of(write.value, *write.origin);
   if (write.function == Function::append || rebuilds(uses, write)) inflow.entries = kCountless;
-  if (inflow.entries > 1)
-    inflow.max_value = rebuilds(uses, write)
-                           ? static_cast<double>(write.service->contract.max_built_value)
-                           : kLargestValue;
+  if (inflow.entries > 1) inflow.max_value = kLargestValue;
   else if (write.has_new_keys() && write.function != Function::send)
     inflow.rate = std::min(inflow.rate, variants_of(write.key, *write.origin) /
                                             std::max(core::to_ms(write.period) / 1000,
@@ -133,9 +130,47 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   else if (write.has_new_keys()) inflow.rate -= got_there * rate;
   else if (sweep != nullptr || variants_of(other.key, *other.origin) >= inflow.keys)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
-  if (inflow.lifetime < before)
-    inflow.clearing = period == 0 && other.request != write.request ? Inflow::Clearing::random
-                                                                    : Inflow::Clearing::periodic;
+  if (inflow.lifetime == before) return;
+  inflow.is_cleared_by_key = period == 0 && other.origin == write.origin && other.key == write.key;
+  inflow.clearing = period == 0 && other.request != write.request ? Inflow::Clearing::random
+                                                                  : Inflow::Clearing::periodic;
+}
+
+// A copy is as large as its original has become after a week of the `originals`.
+Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double key_share) {
+  Inflows inflows;
+  for (const DataUse& use : uses) {
+    const bool adds_data = use.writes() ? use.function != Function::del && use.amount() > 0
+                                        : use.function == Function::send;
+    if (!adds_data || use.rate == 0 || is_replaced_at_once(uses, use) || only_overwrites(uses, use))
+      continue;
+    Inflow own = inflow_of(uses, use);
+    if (!originals.empty() && !rebuilds(uses, use))
+      own.bytes +=
+          grown_bytes(uses, originals, use, own.keys * own.entries == kCountless ? key_share : 0);
+    const auto same = std::ranges::find_if(inflows, [&](const Inflow& known) {
+      return known.write.has_same_store(use) && known.write.key == use.key &&
+             known.write.meets(use) &&
+             (known.write.origin == use.origin || !mentions(use.key, "{tenant}")) &&
+             known.entries == own.entries && known.write.function == use.function;
+    });
+    if (same == inflows.end()) {
+      inflows.push_back(own);
+      continue;
+    }
+    same->bytes = (same->bytes * same->rate + own.bytes * own.rate) / (same->rate + own.rate);
+    // To a quota, adding 3 is three times adding 1.
+    const double weight = use.has_new_keys() ? 1 : use.amount() / same->write.amount();
+    same->rate += weight * own.rate;
+    same->quota = std::min(same->quota, weight * own.quota);
+    same->keys = std::max(same->keys, own.keys);
+  }
+  for (Inflow& inflow : inflows) {
+    inflow.gross_rate = inflow.rate;
+    for (const DataUse& use : uses) subtract_clearing(uses, use, inflow);
+    if (inflow.rate < 1e-6 * inflow.gross_rate) inflow.rate = 0;
+  }
+  return inflows;
 }
 
 }  // namespace
@@ -167,37 +202,59 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
   return own_bytes(write) + occurrences(write.value, "{result}") * found;
 }
 
-Inflows inflows_of(const DataUses& uses) {
-  Inflows inflows;
-  for (const DataUse& use : uses) {
-    const bool adds_data = use.writes() ? use.function != Function::del && use.amount() > 0
-                                        : use.function == Function::send;
-    if (!adds_data || use.rate == 0 || is_replaced_at_once(uses, use) || only_overwrites(uses, use))
-      continue;
-    const Inflow own = inflow_of(uses, use);
-    const auto same = std::ranges::find_if(inflows, [&](const Inflow& known) {
-      return known.write.has_same_store(use) && known.write.key == use.key &&
-             known.write.meets(use) &&
-             (known.write.origin == use.origin || !mentions(use.key, "{tenant}")) &&
-             known.entries == own.entries && known.write.function == use.function;
-    });
-    if (same == inflows.end()) {
-      inflows.push_back(own);
-      continue;
+Inflow hottest_key_of(Inflow inflow, double key_share) {
+  const double skew = mentions(inflow.write.key, "{key}")
+                          ? std::max(1.0, key_share * variants_of("{key}", *inflow.write.origin))
+                          : 1;
+  inflow.rate *= skew / inflow.keys;
+  if (inflow.is_cleared_by_key) inflow.lifetime /= skew;
+  if (inflow.write.store == nullptr)
+    inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
+  inflow.keys = 1;
+  return inflow;
+}
+
+AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share) {
+  AgedRead found;
+  for (const Inflow& inflow : inflows) {
+    if (!inflow.write.meets(read) || (!read.searches() && inflow.entries <= 1)) continue;
+    const double all = inflow.entries_after(kWeek);
+    double entries = hottest_key_of(inflow, key_share).entries_after(kWeek);
+    if (read.function == core::Function::find)
+      entries = all / variants_of(inflow.write.value, *inflow.write.origin);
+    if (read.function == core::Function::scan)
+      entries = std::min(all, inflow.keys) / variants_of(read.key, *read.origin);
+    if (read.searches()) entries = std::min(entries, static_cast<double>(clients::kMaxScanRows));
+    found.entries += entries;
+    found.bytes += entries * inflow.bytes;
+  }
+  return found;
+}
+
+double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& use,
+                   double key_share) {
+  std::map<const DataUse*, double>
+      sizes;  // A use that is being followed has 0, which ends a cycle.
+  const std::function<double(const DataUse&)> follow = [&](const DataUse& current) {
+    if (!sizes.emplace(&current, 0).second) return sizes[&current];
+    double bytes = 0;
+    if (current.searches()) {
+      bytes = aged_read(current, inflows, 0).entries * static_cast<double>(current.key.size() + 8);
+    } else if (current.reads()) {
+      bytes = aged_read(current, inflows, key_share).bytes;
+      for (const DataUse& copy : uses)
+        if (copy.writes() && mentions(copy.value, "{result}") && copy.meets(current))
+          bytes = std::max(bytes, follow(copy));
+    } else if (current.source && current.function != Function::del) {
+      bytes = occurrences(current.value, "{result}") * follow(uses[*current.source]);
     }
-    same->bytes = (same->bytes * same->rate + own.bytes * own.rate) / (same->rate + own.rate);
-    // To a quota, adding 3 is three times adding 1.
-    const double weight = use.has_new_keys() ? 1 : use.amount() / same->write.amount();
-    same->rate += weight * own.rate;
-    same->quota = std::min(same->quota, weight * own.quota);
-    same->keys = std::max(same->keys, own.keys);
-  }
-  for (Inflow& inflow : inflows) {
-    inflow.gross_rate = inflow.rate;
-    for (const DataUse& use : uses) subtract_clearing(uses, use, inflow);
-    if (inflow.rate < 1e-6 * inflow.gross_rate) inflow.rate = 0;
-  }
-  return inflows;
+    return sizes[&current] = bytes;
+  };
+  return follow(use);
+}
+
+Inflows inflows_of(const DataUses& uses, double key_share) {
+  return collect_inflows(uses, collect_inflows(uses, {}, key_share), key_share);
 }
 
 }  // namespace review

@@ -19,6 +19,7 @@ struct Inflow {
   double lifetime = kCountless;  // In seconds, until a step clears them all.
   // Whether that time is fixed, is the mean until some other request comes, or begins anew with each write.
   enum class Clearing : std::uint8_t { periodic, random, when_idle } clearing{};
+  bool is_cleared_by_key = false;  // By the same users, so that a hot key is also cleared sooner.
   double max_value = kCountless, quota = kCountless;  // For each key: in bytes, and in writes.
 
   const world::Group& home() const {
@@ -32,7 +33,20 @@ struct Inflow {
 };
 using Inflows = std::vector<Inflow>;
 
-Inflows inflows_of(const DataUses& uses);
+// In these, `key_share` is the share of the users' requests that go to the key in question. 0: an average key.
+Inflows inflows_of(const DataUses& uses, double key_share = 0);
+Inflow hottest_key_of(Inflow inflow, double key_share);
+
+// What that read goes through after a week: the entries of a value that is extended, or the rows of a search.
+struct AgedRead {
+  double entries = 0, bytes = 0;
+};
+AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share);
+// How much more a step carries after a week, because its value has grown or is a copy of one that has.
+// That is the result of a read, and the argument of a write, a message or a call.
+double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& use,
+                   double key_share);
+
 double value_bytes(const DataUses& uses, const DataUse& write);
 // How many texts that pattern can stand for, within one second or one period.
 double variants_of(const std::string& pattern, const world::Group& origin);

@@ -7,7 +7,6 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
-#include "mechanisms/interfaces/store/scan.h"
 
 namespace review {
 namespace {
@@ -109,15 +108,23 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
                   capacity, factor * bytes_per_node(group, inflows, 1), total / capacity);
 }
 
-Inflow hottest_key_of(Inflow inflow, double share) {
-  const double skew = mentions(inflow.write.key, "{key}")
-                          ? std::max(1.0, share * variants_of("{key}", *inflow.write.origin))
-                          : 1;
-  inflow.rate *= skew / inflow.keys;
-  if (inflow.write.store == nullptr)
-    inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
-  inflow.keys = 1;
-  return inflow;
+// A handler fails if it puts together too large a value, wherever it then sends that.
+std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, double key_share) {
+  // If chance decides when a value is cleared, one request in a hundred finds it this much older.
+  for (Inflow& inflow : inflows)
+    if (inflow.clearing == Inflow::Clearing::random) inflow.lifetime *= -std::log(kMaxFailedShare);
+  for (const DataUse& use : uses) {
+    if (use.reads() || use.rate == 0 || !use.action.uses_result()) continue;
+    const auto limit = static_cast<double>(use.service->contract.max_built_value);
+    if (const double bytes = grown_bytes(uses, inflows, use, key_share); bytes > limit)
+      return Cause{.weakness = {Weakness::Type::too_much_data, use.service->name,
+                                "Each write extends the value in " +
+                                    describe_action(use.step, use.action) + ", to " +
+                                    strings::format_bytes(bytes) +
+                                    " within a week. A handler can build at most " +
+                                    strings::format_bytes(limit) + "."}};
+  }
+  return std::nullopt;
 }
 
 // A counter that is cleared soon enough on average still reaches its limit whenever that many writes come in a row.
@@ -129,33 +136,10 @@ double share_over_quota(const Inflow& key) {
       key.quota);
 }
 
-// What that read finds after a week.
-struct AgedRead {
-  double entries = 0, bytes = 0;
-};
-AgedRead aged_read(const DataUse& read, const Inflows& inflows, double hottest_share) {
-  AgedRead found;
-  for (const Inflow& inflow : inflows) {
-    if (!inflow.write.meets(read) || (!read.searches() && inflow.entries <= 1)) continue;
-    const double all = inflow.entries_after(kWeek);
-    double entries = hottest_key_of(inflow, hottest_share).entries_after(kWeek);
-    if (read.function == core::Function::find)
-      entries = all / variants_of(inflow.write.value, *inflow.write.origin);
-    if (read.function == core::Function::scan)
-      entries = std::min(all, inflow.keys) / variants_of(read.key, *read.origin);
-    if (read.searches()) entries = std::min(entries, static_cast<double>(clients::kMaxScanRows));
-    found.entries += entries;
-    found.bytes += entries * inflow.bytes;
-  }
-  return found;
-}
-
 // The mean size of what a read finds after a week. The keys that are read most have also grown most.
-double aged_value_bytes(const DataUse& read, const Inflows& inflows, const KeySkew& skew) {
-  // A search returns keys.
-  if (read.searches())
-    return aged_read(read, inflows, 0).entries * static_cast<double>(read.key.size() + 8);
-  double bytes = 0;
+double aged_value_bytes(const DataUses& uses, const DataUse& read, const Inflows& inflows,
+                        const KeySkew& skew) {
+  double bytes = grown_bytes(uses, inflows, read, skew.same_key_chance);
   for (const Inflow& inflow : inflows)
     if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
       bytes =
@@ -188,7 +172,7 @@ double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
   for (const DataUse& read : uses)
     if (read.is_answer)
       bytes += read.rate * share_sent_by(*read.origin, usual.outcome) *
-               aged_value_bytes(read, inflows, usual.key_skew);
+               aged_value_bytes(uses, read, inflows, usual.key_skew);
   return bytes;
 }
 
@@ -236,15 +220,18 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
         return "But a step fans out over " + wording::group(list.key) +
                ", which grows far longer in a week than it was in these runs. Add a step that "
                "clears it, or give it initial data instead.";
-    const double bytes =
-        use.reads() ? aged_read(use, inflows, usual.key_skew.hottest_share).bytes : 0;
+    const double bytes = use.searches()
+                             ? aged_read(use, inflows, 0).bytes
+                             : grown_bytes(uses, inflows, use, usual.key_skew.hottest_share);
+    if (use.step.position == 0 && !use.reads()) continue;
     if (bytes * std::max(use.timing == DataUse::Timing::timer ? 1.0 : 10.0, use.rate) >
             kNoticeable ||
         (use.timing == DataUse::Timing::awaited && spare_ms > 0 &&
          is_timed(usual.system, graph.visits[use.request].request, *latency) &&
          bytes > spare_ms * kBytesPerMs))
-      return "But what " + describe_action(use.step, use.action) + " reads grows to " +
-             strings::format_bytes(bytes) +
+      return "But what " +
+             (use.step.position > 0 ? describe_action(use.step, use.action) : "a get") +
+             (use.reads() ? " reads" : " sends") + " grows to " + strings::format_bytes(bytes) +
              " in a week, and was still small. Add a step that clears it, or read less of it.";
   }
   const double answers = aged_answer_bytes(uses, usual) / usual.point.load_run.scale;
@@ -280,8 +267,11 @@ double free_bytes(const world::System& system, const world::Group& group) {
 
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(trace_data(system, usual.actions));
+  const DataUses uses = trace_data(system, usual.actions);
+  const Inflows inflows = inflows_of(uses, usual.key_skew.same_key_chance);
   Causes causes;
+  if (const auto oversized = oversized_argument(uses, inflows, usual.key_skew.hottest_share))
+    causes.push_back(*oversized);
   for (const Inflow& all : inflows) {
     Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
@@ -315,7 +305,8 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   if (!diagnose_growth(design, usual).empty())
     return "But that is before the data has outgrown the system. Make it hold the load first.";
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(trace_data(system, usual.actions));
+  const Inflows inflows =
+      inflows_of(trace_data(system, usual.actions), usual.key_skew.same_key_chance);
   for (const world::Group& group : system.groups)
     if (is_log(group) && full_node(system, group, inflows, design.requirements, usual))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
@@ -336,7 +327,7 @@ double distant_read_bytes(const Design& design, const LoadResult& usual) {
   for (const DataUse& read : uses)
     if (read.reads() && !read.is_answer && read.store != nullptr &&
         aged_read(read, inflows, 0).entries > 0 && is_far_from(*read.service, *read.store))
-      bytes += read.rate * aged_value_bytes(read, inflows, usual.key_skew);
+      bytes += read.rate * aged_value_bytes(uses, read, inflows, usual.key_skew);
   return bytes;
 }
 
@@ -350,7 +341,8 @@ double copies_with_backups(const world::System& system, const world::Group& stor
 
 double bytes_added(const Design& design, const LoadResult& usual, double length) {
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows = inflows_of(trace_data(system, usual.actions));
+  const Inflows inflows =
+      inflows_of(trace_data(system, usual.actions), usual.key_skew.same_key_chance);
   double bytes = 0;
   for (const world::Group& group : system.groups) bytes += logged_bytes(group, inflows, length);
   for (const world::Group& group : system.groups)

@@ -413,6 +413,10 @@ const KnownDesign kKnownDesigns[] = {
     {"two-copies-of-one-key", "survive", "Two nodes of `db`"},
     {"peak-uses-up-a-long-quota", "load", "used up"},
     {"reset-reaches-a-thousand-keys", "load", "used up"},
+    {"copy-outgrows-its-handler", "load", "can build at most"},
+    {"snapshots-of-a-growing-value", "budget", "for storage"},
+    {"answers-from-a-growing-copy", "budget", "for traffic"},
+    {"cart-is-copied-and-emptied", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
