@@ -162,7 +162,7 @@ class DataTracer {
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
         own.function = Function::send;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
-      if (own.function != Function::call) uses_.push_back(own);
+      if (own.function != Function::call || !is_users(*own.service)) uses_.push_back(own);
       make_call(call, own, flow);
     }
   }
@@ -221,8 +221,11 @@ class DataTracer {
     if (!call.is_awaited && sent.timing == DataUse::Timing::awaited)
       sent.timing = DataUse::Timing::message;
     sent.is_cached |= call.is_cached;
+    const std::size_t traced = uses_.size();
     const Flow answer = follow(graph_.visits[call.visit], sent);
     if (!call.is_awaited || (sent.function != Function::call && !sent.reads())) return;
+    if (sent.function == Function::call && answer.result == "{result}" && !is_users(*sent.service))
+      uses_[traced - 1].returns = answer.source;
     if (!call.action.is_conditional()) caller.guards = answer.guards;
     if (!answer.result.empty())
       std::tie(caller.result, caller.source) = std::tie(answer.result, answer.source);

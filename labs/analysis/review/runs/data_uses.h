@@ -32,6 +32,8 @@ struct DataUse {
   core::Function function{};
   std::string key{}, value{};           // Their placeholders are those of the origin.
   std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
+  std::optional<std::size_t>
+      returns{};  // For a call: the index of the read that its answer comes from.
 
   bool is_answer = false;  // The user gets what it reads.
 

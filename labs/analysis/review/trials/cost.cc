@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/cost.h"
 
+#include "labs/analysis/review/trials/grown_traffic.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
@@ -69,12 +70,14 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
     return bytes * runs_in_month +
            (aged - answers) * std::min(1.0, bytes * runs_in_month / (answers + 1));
   };
+  const Usage grown = grown_traffic(design, usual);
+  cost.traffic += add_bytes("Traffic between zones",
+                            with_age(usage.zone_bytes) + grown.zone_bytes * kHoursInMonth * 3600,
+                            prices.zone_traffic_price);
   cost.traffic +=
-      add_bytes("Traffic between zones", with_age(usage.zone_bytes), prices.zone_traffic_price);
-  cost.traffic += add_bytes(
-      "Traffic between regions",
-      with_age(usage.region_bytes) + distant_read_bytes(design, usual) * kHoursInMonth * 3600,
-      prices.region_traffic_price);
+      add_bytes("Traffic between regions",
+                with_age(usage.region_bytes) + grown.region_bytes * kHoursInMonth * 3600,
+                prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;
 }

@@ -149,13 +149,6 @@ double aged_value_bytes(const DataUses& uses, const DataUse& read, const Inflows
   return bytes;
 }
 
-bool is_far_from(const world::Group& service, const world::Group& store) {
-  return !store.place.empty() &&
-         std::ranges::any_of(service.place, [&](const core::Location& place) {
-           return std::ranges::count(store.place, place.region, &core::Location::region) == 0;
-         });
-}
-
 // The share of their requests that their own cache does not answer.
 double share_sent_by(const world::Group& users, const outcome::Outcome& outcome) {
   if (!users.contract.has_cache) return 1;
@@ -317,18 +310,6 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 double answer_bytes(const Design& design, const LoadResult& usual) {
   return aged_answer_bytes(
       trace_data(system_under_load(design, design.requirements.load), usual.actions), usual);
-}
-
-double distant_read_bytes(const Design& design, const LoadResult& usual) {
-  const world::System system = system_under_load(design, design.requirements.load);
-  const DataUses uses = trace_data(system, usual.actions);
-  const Inflows inflows = inflows_of(uses);
-  double bytes = 0;
-  for (const DataUse& read : uses)
-    if (read.reads() && !read.is_answer && read.store != nullptr &&
-        aged_read(read, inflows, 0).entries > 0 && is_far_from(*read.service, *read.store))
-      bytes += read.rate * aged_value_bytes(uses, read, inflows, usual.key_skew);
-  return bytes;
 }
 
 double copies_with_backups(const world::System& system, const world::Group& store) {

@@ -16,8 +16,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual);
 std::string gap_in_growth(const Design& design, const LoadResult& usual);
 // The bytes of stored values that named endpoints return each second, once the stores have filled for a week.
 double answer_bytes(const Design& design, const LoadResult& usual);
-// The same for the growing values that handlers read for themselves, from another region.
-double distant_read_bytes(const Design& design, const LoadResult& usual);
+
 double copies_with_backups(const world::System& system, const world::Group& store);
 // What the stores gain in that many seconds, with all copies.
 double bytes_added(const Design& design, const LoadResult& usual, double length);

@@ -417,6 +417,8 @@ const KnownDesign kKnownDesigns[] = {
     {"snapshots-of-a-growing-value", "budget", "for storage"},
     {"answers-from-a-growing-copy", "budget", "for traffic"},
     {"cart-is-copied-and-emptied", "", ""},
+    {"growing-value-is-sent-abroad", "budget", "for traffic"},
+    {"growing-answer-crosses-zones", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

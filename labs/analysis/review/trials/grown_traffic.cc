@@ -1,0 +1,62 @@
+#include "labs/analysis/review/trials/grown_traffic.h"
+
+#include "labs/analysis/review/runs/inflows.h"
+#include "labs/engine/world/regions/deployment.h"
+
+namespace review {
+namespace {
+
+using NodePlaces = std::vector<core::Location>;
+
+NodePlaces places_of_nodes(const world::System& system, const world::Group& group) {
+  const core::Locations locations = world::locate_nodes(system);
+  NodePlaces places;
+  for (const core::NodeId node : nodes_of(system, group.name)) places.push_back(locations.of(node));
+  return places;
+}
+
+// The bytes are spread evenly over the receivers.
+void add_transfer(core::Location sender, const NodePlaces& receivers, double bytes, Usage& usage) {
+  for (const core::Location receiver : receivers) {
+    const double share = bytes / static_cast<double>(receivers.size());
+    if (receiver.region != sender.region) usage.region_bytes += share;
+    else if (receiver.zone != sender.zone) usage.zone_bytes += share;
+  }
+}
+
+// A call stays in its region only if the run has shown that calls do.
+void add_calls(const NodePlaces& callers, const NodePlaces& callees, bool stays_near, double bytes,
+               Usage& usage) {
+  for (const core::Location caller : callers) {
+    NodePlaces near = callees;
+    std::erase_if(near, [&](core::Location callee) { return callee.region != caller.region; });
+    add_transfer(caller, stays_near && !near.empty() ? near : callees,
+                 bytes / static_cast<double>(callers.size()), usage);
+  }
+}
+
+}  // namespace
+
+Usage grown_traffic(const Design& design, const LoadResult& usual) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, usual.actions);
+  const double key_share = usual.key_skew.same_key_chance;
+  const Inflows inflows = inflows_of(uses, key_share);
+  const auto size_of = [&](const DataUse& use) {
+    return use.is_answer ? 0 : grown_bytes(uses, inflows, use, key_share);
+  };
+  Usage usage{.length = std::chrono::seconds(1)};
+  for (const DataUse& use : uses) {
+    const double bytes =
+        use.rate * (size_of(use) + (use.returns ? size_of(uses[*use.returns]) : 0));
+    if (use.store == nullptr || bytes == 0 || is_users(*use.service)) continue;
+    const NodePlaces callees = places_of_nodes(system, *use.store);
+    add_calls(places_of_nodes(system, *use.service), callees, usual.usage.region_bytes == 0, bytes,
+              usage);
+    if (!use.reads() && !use.store->kind->calls_interfaces() && use.store->copies() > 1)
+      add_calls(callees, callees, /*stays_near=*/false, bytes * use.store->copies(), usage);
+  }
+  return usage;
+}
+
+}  // namespace review
