@@ -23,6 +23,19 @@ core::Operations operations_of(const workload::MixSettings& mix) {
   return used;
 }
 
+std::map<Function, double> write_shares_of(const workload::MixSettings& mix) {
+  const bool is_own = mix.mix == workload::MixPreset::own;
+  const double appends = is_own ? mix.appends : 0, writes = is_own ? 1 - mix.scans : 1;
+  const double single = 1 - mix.transactions, plain = single * (1 - mix.counters) * (1 - mix.sets);
+  std::map<Function, double> shares{
+      {Function::put, mix.transactions + plain * (writes - appends)},
+      {Function::append, plain * appends},
+      {Function::add, single * writes * mix.counters},
+      {Function::insert, single * writes * (1 - mix.counters) * mix.sets}};
+  std::erase_if(shares, [](const auto& entry) { return entry.second < 1e-12; });
+  return shares;
+}
+
 std::string mix_error(const UsersSettings& settings, const core::Offer& offer) {
   const std::vector<std::string> served = request_names(offer);
   for (const auto& [name, weight] : settings.request)
@@ -72,6 +85,7 @@ core::Contract UsersSettings::contract(const core::GroupContext& group) const {
   allow_one_identity_provider(result, group);
   result.has_cache = own.on;
   result.read_share = mix.read_share();
+  result.write_shares = write_shares_of(mix);
   if (own.on)
     revoke_guarantee(result.offer, core::Property::linearizable,
                      "`" + group.name + "` cache what they read");

@@ -90,8 +90,10 @@ class DataTracer {
     for (std::size_t i = 0; i < graph_.visits.size(); ++i) {
       const CallGraph::Visit& visit = graph_.visits[i];
       if (!visit.is_from_users && visit.offered_rate == 0) continue;
-      const Flow end = follow(visit, first_flow(i));
-      if (visit.is_from_users && end.result == "{result}") uses_[*end.source].is_answer = true;
+      for (const Flow& start : by_operation(first_flow(i))) {
+        const Flow end = follow(visit, start);
+        if (visit.is_from_users && end.result == "{result}") uses_[*end.source].is_answer = true;
+      }
     }
     return std::move(uses_);
   }
@@ -133,6 +135,24 @@ class DataTracer {
     flow.rate = visit.offered_rate * static_cast<double>(origin.count);
     flow.key = flow.value = visit.request;
     return flow;
+  }
+
+  // The users of a store may also append, count and insert. Their sets have keys that no put replaces.
+  static std::vector<Flow> by_operation(const Flow& all) {
+    const std::map<Function, double>& shares = all.origin->contract.write_shares;
+    if (!core::is_store_function(all.function) || shares.empty()) return {all};
+    std::vector<Flow> flows;
+    if (all.reads()) flows.push_back(all);
+    for (const auto& [function, share] : shares) {
+      if (all.reads() && function != Function::insert) continue;
+      Flow part = all;
+      part.rate *= share;
+      if (function == Function::insert) part.key = "set:{key}";
+      if (all.reads()) flows.front().rate -= part.rate;
+      else part.function = function;
+      flows.push_back(part);
+    }
+    return flows;
   }
 
   // Returns the flow as it is after the last step.

@@ -132,8 +132,9 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
   if (inflow.lifetime == before) return;
   inflow.is_cleared_by_key = period == 0 && other.origin == write.origin && other.key == write.key;
-  inflow.clearing = period == 0 && other.request != write.request ? Inflow::Clearing::random
-                                                                  : Inflow::Clearing::periodic;
+  inflow.clearing = period == 0 && (other.request != write.request || other.step == write.step)
+                        ? Inflow::Clearing::random
+                        : Inflow::Clearing::periodic;
 }
 
 // A copy is as large as its original has become after a week of the `originals`.

@@ -77,7 +77,8 @@ KeySkew measure_key_skew(const Experiment& warm) {
   double most = 0, all = 1;
   for (const auto& [event, body] : calls.all()) {
     if (!is_users(group_of(warm.system(), event.node))) continue;
-    most = std::max(most, ++counts[core::decode<core::Invocation>(body).key]);
+    // The first letter only tells a set or a counter from a plain value.
+    most = std::max(most, ++counts[core::decode<core::Invocation>(body).key.erase(0, 1)]);
     ++all;
   }
   double pairs = 0;

@@ -419,6 +419,9 @@ const KnownDesign kKnownDesigns[] = {
     {"cart-is-copied-and-emptied", "", ""},
     {"growing-value-is-sent-abroad", "budget", "for traffic"},
     {"growing-answer-crosses-zones", "budget", "for traffic"},
+    {"users-append-for-ever", "budget", "for traffic"},
+    {"users-fill-their-sets", "budget", "for traffic"},
+    {"users-append-and-replace", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
