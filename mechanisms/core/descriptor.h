@@ -72,6 +72,7 @@ struct DataSettings {
       max_bytes{};  // Of the rows that are written to one node, however large its disk.
   std::string_view
       replicas{};  // How many more copies a driver makes of the store that it is connected to.
+  std::string_view cache_bytes{}, cache_entries{};  // The limits of each node's cache; 0: none.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.

@@ -39,6 +39,7 @@ inline constexpr core::Descriptor kUsers{
          .no_contention = "keys.count=1000 keys.skew=0 think=20ms",
          .statements = "txn.lists=1 txn.transfers=0 txn.audits=0",
          .transactions = "mix.transactions=1 keys.count=8"},
+    .data = {.cache_bytes = "own.bytes", .cache_entries = "own.entries"},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::topic,
              core::Interface::membership, core::Interface::telemetry, core::Interface::identity},
     .library_defaults = "timeout=1h",  // The library retries until their deadline.

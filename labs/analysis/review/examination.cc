@@ -158,7 +158,7 @@ const Causes& Examination::wrong_effects(core::Weakness hazard) {
 const std::vector<Examination::Variant>& Examination::worst_cases() {
   if (worst_cases_) return *worst_cases_;
   std::vector<Variant> variants;
-  for (const WorstCase& worst : worst_cases_of(runner_, design_, usual().actions))
+  for (const WorstCase& worst : worst_cases_of(runner_, design_, usual()))
     variants.push_back({std::make_unique<Examination>(runner_, worst.design), worst.gap});
   return worst_cases_.emplace(std::move(variants));
 }

@@ -34,6 +34,7 @@ inline constexpr core::Descriptor kCache{
                       .limit = 50,
                       .aggregation = core::KeyMetric::Aggregation::mean}}},
     .workers = {.count = "workers", .time = "time"},
+    .data = {.cache_bytes = "bytes", .cache_entries = "entries"},
     .provides = {core::Interface::store},
     .uses = {core::Interface::store, core::Interface::endpoint, core::Interface::membership},
     .operations = core::kAtomicOperations,

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
+#include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
@@ -241,6 +242,41 @@ std::string spread_over_data(const Design& design, world::System& system) {
   return gap;
 }
 
+// Values that have grown for a week leave room for fewer entries.
+std::string crowd_caches(const Design& design, const LoadResult& usual, world::System& system) {
+  const world::System loaded = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(loaded, usual.actions);
+  const Inflows inflows = inflows_of(uses);
+  std::string gap;
+  for (world::Group& cache : system.groups) {
+    const core::DataSettings& names = cache.kind->descriptor.data;
+    if (!cache.contract.has_cache || names.cache_bytes.empty()) continue;
+    double size = 0, total = 0;
+    for (const DataUse& read : uses) {
+      if (!read.reads() || !(read.is_cached || read.service->name == cache.name ||
+                             read.action.via == cache.name || read.action.group == cache.name))
+        continue;
+      size = std::max(size, grown_bytes(uses, inflows, read, usual.key_skew.same_key_chance));
+      if (!read.has_new_keys())
+        total += grown_bytes(uses, inflows, read, 0) * variants_of(read.key, *read.origin);
+    }
+    const double limit = number_of(cache, names.cache_bytes),
+                 entries = number_of(cache, names.cache_entries);
+    const double room =
+        limit > 0 ? limit : static_cast<double>(loaded.machine_of(*loaded.find(cache.name)).memory);
+    if (room <= 1 || total <= room || (entries > 0 && entries * size < 1.1 * room)) continue;
+    const auto fitting = static_cast<std::uint64_t>(room / size);
+    // No entries would mean no limit, so a cache in which nothing fits gets a single byte.
+    if (fitting == 0) change_settings(cache, {{std::string(names.cache_bytes), "1"}});
+    else change_settings(cache, {{std::string(names.cache_entries), std::to_string(fitting)}});
+    gap = "But values grow to " + strings::format_bytes(size) + " in a week. Each node of " +
+          wording::group(cache.name) + " then has room for " +
+          strings::format_integer(fitting, "value") +
+          ", and this is no longer met. Give it more room, or keep the values short.";
+  }
+  return gap;
+}
+
 // Stores are preloaded, which stands for the writes of the past. But a cache cannot keep a key that nothing writes.
 std::string remove_unwritten_keys(const Design& design, world::System& system) {
   if (design.requirements.data_bytes > 0 || cache_lifetimes(system).empty()) return "";
@@ -292,7 +328,8 @@ std::string skip_fading_branches(const Design& design, const ActionCounts& measu
 }  // namespace
 
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
-                                      const ActionCounts& measured) {
+                                      const LoadResult& usual) {
+  const ActionCounts& measured = usual.actions;
   std::vector<WorstCase> cases;
   world::System busier = design.system;
   std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
@@ -301,6 +338,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                    lengthen_jobs(busier),
 
                    spread_over_data(design, busier),
+                   crowd_caches(design, usual, busier),
                    remove_unwritten_keys(design, busier)};
   std::erase(gaps, "");
   if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});

@@ -2,7 +2,7 @@
 // spent, the work that it has put off is due, and its timers have had their slow runs. A verdict stands
 // only if it is the same for the designs in which all that has already happened.
 #pragma once
-#include "labs/analysis/review/runs/experiment.h"
+#include "labs/analysis/review/trials/load.h"
 
 namespace review {
 
@@ -12,6 +12,6 @@ struct WorstCase {
 };
 // Empty if the trial has seen the design as it will always be.
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
-                                      const ActionCounts& measured);
+                                      const LoadResult& usual);
 
 }  // namespace review

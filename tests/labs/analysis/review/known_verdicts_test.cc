@@ -422,6 +422,8 @@ const KnownDesign kKnownDesigns[] = {
     {"users-append-for-ever", "budget", "for traffic"},
     {"users-fill-their-sets", "budget", "for traffic"},
     {"users-append-and-replace", "", ""},
+    {"grown-values-crowd-the-cache", "", "then has room for"},
+    {"grown-values-fit-the-cache", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
