@@ -51,6 +51,7 @@ struct WorkloadControls {
   std::string_view uncached{};
   std::array<std::string_view, 3> contention{};  // Ways for a few users to meet on a few keys.
   std::string_view no_contention{};
+  std::string_view hot_key{};  // Half of the requests are for the key that is appended to this.
   std::string_view statements{}, transactions{};  // For a database, and for any other store.
 };
 

@@ -37,6 +37,7 @@ inline constexpr core::Descriptor kUsers{
                         "read_back=true",
                         "keys.hot= keys.trace= sessions=3 think=5ms keys.count=4 mix.reads=0.7"},
          .no_contention = "keys.count=1000 keys.skew=0 think=20ms",
+         .hot_key = "keys.hot_share=0.5 keys.hot=",
          .statements = "txn.lists=1 txn.transfers=0 txn.audits=0",
          .transactions = "mix.transactions=1 keys.count=8"},
     .data = {.cache_bytes = "own.bytes", .cache_entries = "own.entries"},

@@ -304,7 +304,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       .judge = judge,
       .runs = runs,
       .shrinks = shrinks,
-      .assumed = design.assumptions};
+      .design = design};
   const Finding found = run_search(runner, search);
   if (found.is_broken || design.assumptions.soak_events == 0) return found;
   // So many transactions are too much for their checker. But named endpoints must also be linearizable.

@@ -60,7 +60,7 @@ Finding search_hazard(Runner& runner, const Design& design, core::Weakness hazar
                      .prefers_stores = false,
                      .runs = design.assumptions.search_runs,
                      .shrinks = shrinks,
-                     .assumed = design.assumptions});
+                     .design = design});
 }
 
 Finding search_broken_rule(Runner& runner, const Design& design, const world::Rule& rule,
@@ -94,7 +94,7 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
                 .has_long_outages = rule.needs_final_values(),
                 .runs = 2 * design.assumptions.search_runs,
                 .shrinks = shrinks,
-                .assumed = design.assumptions};
+                .design = design};
   const Finding young = run_search(runner, search);
   if (young.is_broken || rule.needs_final_values() ||
       2 * young.runs > design.assumptions.search_runs)

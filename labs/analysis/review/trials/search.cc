@@ -1,11 +1,11 @@
 #include "labs/analysis/review/trials/search.h"
 
+#include <cctype>
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/ledger.h"
-#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/trials/rare_failures.h"
@@ -35,12 +35,37 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                    rng);
 }
 
-// A search uses only the first few keys. So a setting for one particular key is given the first.
-void move_named_keys(world::System& system) {
-  for (const OwnSetting& own : own_settings(system))
-    if (!is_users(*own.group) && own.value.starts_with('k') &&
-        can_be_same_key(own.value.substr(0, own.value.find(',')), "{key}"))
-      change_settings(system.groups[own.group - system.groups.data()], {{own.name, "k0"}});
+// Those of the users' keys that a handler, a route or another setting spells out, such as `k500`.
+std::vector<std::string> named_keys(const world::System& system, const world::Group& users) {
+  std::set<std::string> keys;
+  for (const world::Group& group : system.groups)
+    for (auto [name, text] : group.settings) {
+      std::ranges::replace_if(
+          text, [](unsigned char c) { return std::isalnum(c) == 0; }, ' ');
+      for (const std::string& word : core::split_words(text))
+        if (double number = 0; !is_users(group) && can_be_same_key(word, "{key}") &&
+                               core::parse(word.substr(1), number) &&
+                               number < number_of(users, controls_of(users).key_count))
+          keys.insert(word);
+    }
+  for (const char* const always_used : {"k0", "k1"}) keys.erase(always_used);
+  return {keys.begin(), keys.end()};
+}
+
+// Users who contend have only the first few keys. In every second run they get one of the named ones too.
+world::System with_named_key(world::System system, const Design& design, std::uint64_t seed) {
+  for (world::Group& users : system.groups) {
+    const core::WorkloadControls& controls = controls_of(users);
+    if (seed % 2 != 0 || !is_active(users) || offered_rate(users) > 0 || controls.hot_key.empty())
+      continue;
+    const world::Group& drawn = *design.system.find(users.name);
+    const std::vector<std::string> keys = named_keys(design.system, drawn);
+    if (keys.empty()) continue;
+    change_settings(users,
+                    {{std::string(controls.key_count), setting_of(drawn, controls.key_count)}});
+    apply_setting_list(users, std::string(controls.hot_key) + keys[seed / 2 % keys.size()]);
+  }
+  return system;
 }
 
 constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
@@ -78,16 +103,19 @@ void skew_clocks(Experiment& experiment, core::Duration error, std::uint64_t see
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   Experiment start =
-      search.past != nullptr ? *search.past : Experiment(runner, search.system(seed), seed);
+      search.past != nullptr
+          ? *search.past
+          : Experiment(runner, with_named_key(search.system(seed), search.design, seed), seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
-  const core::Duration skew = seed % kRunsPerSkewedRun == 0 ? search.assumed.clock_error : 0s;
+  const core::Duration skew =
+      seed % kRunsPerSkewedRun == 0 ? search.design.assumptions.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = awaited_timers(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {
     const core::Duration period = timers[seed % timers.size()].length;
     const core::Time middle = start.now() + search_length(start.system()) / 2;
-    if (period <= search.assumed.longest_run)
+    if (period <= search.design.assumptions.longest_run)
       start.run_for(period - (middle - core::kStart) % period);
   }
   const auto judge = [&](const Episodes& episodes) {
@@ -146,7 +174,7 @@ world::System contended_system(const Design& design, std::uint64_t seed) {
   world::System system = with_visible_accesses(design, 1);
   system.judge = design.system.judge;
   check::add_contention(system, seed);
-  if (seed % 2 == 0) move_named_keys(system);
+
   if (seed % 5 == 3) shorten_long_work(system);
   return system;
 }

@@ -27,7 +27,7 @@ struct Search {
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
-  Assumptions assumed{};
+  const Design& design;
   // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.
   core::Duration reaction{};
   const Experiment* past =

@@ -214,7 +214,7 @@ const KnownDesign kKnownDesigns[] = {
     {"limit-per-user-is-no-total", "load", "without any check"},
     {"guard-on-the-wrong-key", "rules", "reaches -1"},
     {"crash-in-mid-job", "", "Use a lock"},
-    {"route-caches-one-page", "", "some keys"},
+    {"route-caches-one-page", "consistency", "an old k12"},
     {"certificates-expire-first", "survive", "`authority`"},
     {"users-refetch-their-copies", "budget", "for traffic"},
     {"route-cache-stampede", "latency", "p99.5"},
@@ -424,6 +424,7 @@ const KnownDesign kKnownDesigns[] = {
     {"users-append-and-replace", "", ""},
     {"grown-values-crowd-the-cache", "", "then has room for"},
     {"grown-values-fit-the-cache", "", ""},
+    {"one-account-is-reset", "rules", "`paid:k50000`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
