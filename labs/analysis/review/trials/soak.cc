@@ -177,7 +177,11 @@ std::map<std::string, Weakness> find_broken_rules(Experiment experiment) {
     return check->unread_keys().size() <= kMaxKeysToRead;
   };
   experiment.give("load off");
-  if (std::ranges::all_of(experiment.world().effect_checks(), has_few_keys) &&
+  const auto has_alert = [&](const world::Rule& rule) {
+    return experiment.reports().find(record::EventKind::note, rule.text()) != nullptr;
+  };
+  if ((std::ranges::all_of(experiment.world().effect_checks(), has_few_keys) ||
+       std::ranges::any_of(experiment.system().rules, has_alert)) &&
       check::wait_for_quiet(experiment))
     check::read_final_values(experiment);
   std::map<std::string, Weakness> broken;
