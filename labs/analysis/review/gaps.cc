@@ -1,5 +1,6 @@
 #include "labs/analysis/review/gaps.h"
 
+#include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -212,6 +213,27 @@ std::string gap_in_calm_failures(Examination& examination, const LoadResult& soa
          wording::because(soak.failures.requests.reason) + " Fix that first.";
 }
 
+// The estimate takes the users to be served until the repair, if they are in the first minute.
+std::string gap_in_outage_quotas(Examination& examination) {
+  const Design& design = examination.design();
+  double spare =
+      (examination.availability().figures.low - *design.requirements.availability) * kSecondsInYear;
+  for (const FaultType type :
+       {FaultType::node_dies, FaultType::zone_lost, FaultType::region_lost}) {
+    const double per_year = failures_per_year(design.assumptions, type);
+    if (per_year == 0) continue;
+    std::set<std::string> counted;  // By title.
+    for (const auto& [fault, impact, loss] : examination.trials(type)) {
+      const auto full = find_full_quota(examination.baseline(), fault, impact);
+      if (!full || !counted.insert(fault.title).second) continue;
+      spare -= per_year * static_cast<double>(std::max<std::size_t>(fault.alike.size(), 1)) *
+               (seconds(design.assumptions.repair_time) - full->seconds);
+      if (spare < 0) return "But " + describe_full_quota(fault, *full);
+    }
+  }
+  return "";
+}
+
 std::string gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
@@ -293,6 +315,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
+  if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
   if (gap.empty()) gap = gap_in_seeds(examination, topic);

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
@@ -180,6 +181,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
     for (const Trial& trial : examination.trials(type)) {
       if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
         return doubt;
+      if (const auto full = find_full_quota(examination.baseline(), trial.fault, trial.impact))
+        return describe_full_quota(trial.fault, *full);
       if (!trial.impact.unmissed.empty())
         return "one fault takes all of " + wording::group(trial.impact.unmissed) +
                " or a whole shard of it, which others need. That may show only after the run. Give "

@@ -159,4 +159,34 @@ void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) 
       experiment.evidence(fault.title + ", and is repaired", *after.outcome.all.last_failure);
 }
 
+std::optional<Census::FullQuota> find_full_quota(const Baseline& baseline, const Fault& fault,
+                                                 const Impact& impact) {
+  constexpr double kRequests = 6000;
+  const Design& design = baseline.design;
+  const auto has_quota = [](const DataUse& use) { return use.action.limit && !use.has_new_keys(); };
+  if (impact.outcome.all.served == 0 || std::ranges::none_of(trace_data(design.system), has_quota))
+    return std::nullopt;
+  Experiment experiment = *baseline.warm;
+  experiment.set_pace({});
+  const core::Duration length = from_seconds(std::clamp(kRequests / experiment.rate(), 5.0, 600.0));
+  const core::Time settled = experiment.now() + baseline.patience;
+  Census census(settled, settled + length);
+  experiment.add_listener(census);
+  inject(experiment, fault);
+  experiment.run_for(settled - experiment.now());
+  const ActionCounts actions = measure_window(experiment, design, length).actions;
+
+  const world::System system = system_under_load(design, design.requirements.load);
+  Inflows inflows = inflows_of(trace_data(system, actions));
+  // What has stopped may be the step that resets the counter.
+  if (impact.is_lasting() || !failing_action(system, actions, 0.5).empty())
+    for (Inflow& inflow : inflows) inflow.lifetime = kCountless;
+  return census.find_full_quota(system, inflows, seconds(design.assumptions.repair_time));
+}
+
+std::string describe_full_quota(const Fault& fault, const Census::FullQuota& full) {
+  return "a quota may run out before the repair. " + fault.title + ", and " + full.clause +
+         ". Give whatever resets it a spare.";
+}
+
 }  // namespace review

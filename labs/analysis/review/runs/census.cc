@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/experiment.h"
+#include "labs/analysis/review/wording.h"
 #include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/core/key_fact.h"
 
@@ -56,6 +58,24 @@ double Census::kept_bytes(core::NodeId node, const world::Group& group,
     squares += own * own;
   }
   return std::max(bytes / 2, bytes - 2 * std::sqrt(squares));
+}
+
+std::optional<Census::FullQuota> Census::find_full_quota(const world::System& system,
+                                                         const Inflows& inflows,
+                                                         double horizon) const {
+  for (const Inflow& inflow : inflows) {
+    if (!inflow.write.action.limit || mentions(inflow.write.key, "{second}")) continue;
+    for (const core::NodeId node : nodes_of(system, inflow.home().name)) {
+      const double writes = largest_gain(node, inflow.write) / inflow.write.amount();
+      const double rate = (writes - 4 * std::sqrt(writes)) / seconds(until_ - from_);
+      if (rate * std::min(horizon, inflow.lifetime) > inflow.quota)
+        return FullQuota{
+            inflow.quota / rate,
+            "one counter of " + describe_action(inflow.write.step, inflow.write.action) +
+                " would reach its limit after " + wording::time(from_seconds(inflow.quota / rate))};
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace review

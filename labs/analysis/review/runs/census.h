@@ -16,8 +16,13 @@ class Census final : public record::Listener {
   // Without the keys of which there can only be so many, and less what may be chance.
   double kept_bytes(core::NodeId node, const world::Group& group, const Inflows& known) const;
 
-  // Of all counters that such a write may have reached: how much the fastest has gained.
-  double largest_gain(core::NodeId node, const DataUse& write) const;
+  struct FullQuota {
+    double seconds = 0;  // From an empty counter.
+    std::string clause;
+  };
+  // A counter with a limit that it would reach within that many seconds, at the rate that it has gained.
+  std::optional<FullQuota> find_full_quota(const world::System& system, const Inflows& inflows,
+                                           double horizon) const;
 
  private:
   struct Row {
@@ -25,6 +30,9 @@ class Census final : public record::Listener {
     double bytes = 0;
     double first_number = 0, number = 0;  // If it is a counter: at `from`, and by `until`.
   };
+  // Of all counters that such a write may have reached: how much the fastest has gained.
+  double largest_gain(core::NodeId node, const DataUse& write) const;
+
   core::Time from_, until_;
   std::map<core::NodeId, std::map<std::string, Row>> rows_;
 };

@@ -48,20 +48,10 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
 }
 
 // The handlers do not tell how many requests end up at the same counter.
-std::string gap_in_quotas(const world::System& system, const Inflows& inflows, const Census& census,
-                          core::Duration length) {
-  for (const Inflow& inflow : inflows) {
-    if (!inflow.write.action.limit || mentions(inflow.write.key, "{second}")) continue;
-    for (const core::NodeId node : nodes_of(system, inflow.home().name)) {
-      const double writes = census.largest_gain(node, inflow.write) / inflow.write.amount();
-      const double rate = (writes - 4 * std::sqrt(writes)) / seconds(length);
-      if (rate * std::min(kWeek, inflow.lifetime) > inflow.quota)
-        return "But one counter of " + describe_action(inflow.write.step, inflow.write.action) +
-               " would reach its limit after " + wording::time(from_seconds(inflow.quota / rate)) +
-               ". Add a step that resets it.";
-    }
-  }
-  return "";
+std::string gap_in_quotas(const world::System& system, const Inflows& inflows,
+                          const Census& census) {
+  const auto full = census.find_full_quota(system, inflows, kWeek);
+  return full ? "But " + full->clause + ". Add a step that resets it." : "";
 }
 
 std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& windows) {
@@ -305,8 +295,8 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     if (could_fill_a_node(system, inflows) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
-    for (const auto gap : {gap_in_keys, gap_in_quotas})
-      if (soak.doubt.empty()) soak.doubt = gap(system, inflows, census, length - window);
+    if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
+    if (soak.doubt.empty()) soak.doubt = gap_in_quotas(system, inflows, census);
   }
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);

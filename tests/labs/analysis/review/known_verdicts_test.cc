@@ -425,6 +425,9 @@ const KnownDesign kKnownDesigns[] = {
     {"grown-values-crowd-the-cache", "", "then has room for"},
     {"grown-values-fit-the-cache", "", ""},
     {"one-account-is-reset", "rules", "`paid:k50000`"},
+    {"nobody-resets-the-quota", "", "quota may run out"},
+    {"optional-call-frees-a-slot", "", "quota may run out"},
+    {"spare-resets-the-quota", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
