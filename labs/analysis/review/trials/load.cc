@@ -110,6 +110,17 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
   }
 }
 
+// Timers that are first due together after the longest run are started together by a command.
+void add_late_coincidence(Experiment& experiment, const Design& design, LoadResult& all) {
+  const std::vector<Period> timers = awaited_timers(experiment.system());
+  if (timers.empty()) return;
+  Period together = timers.back();
+  together.length = common_period(timers, std::chrono::years(1));
+  if (together.length <= std::max(design.assumptions.longest_run, timers.back().length)) return;
+  for (const Period& timer : timers) experiment.start_job(timer);
+  add_job(experiment, design, together, all);
+}
+
 // In the long run each cached value misses once in its lifetime, and many may expire at once.
 void add_expiry_under_load(Experiment experiment, const Design& design, core::Duration length,
                            LoadResult& all) {
@@ -393,6 +404,7 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
     experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
     add_job(experiment, design, timer, all);
   }
+  add_late_coincidence(experiment, design, all);
   const core::Time midnight = experiment.now();
   experiment.start_rare_jobs();
   for (const Period& timer : timers_of(experiment.system()))

@@ -428,6 +428,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nobody-resets-the-quota", "", "quota may run out"},
     {"optional-call-frees-a-slot", "", "quota may run out"},
     {"spare-resets-the-quota", "", ""},
+    {"timers-meet-after-days", "load", "`api`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
