@@ -304,6 +304,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   experiment.remove_listener(census);
   const core::Time soaked = experiment.now();
   add_worn_stretch(experiment, design, soak.load);
+  if (has_rules) run_week_of_jobs(experiment, design);
   if (has_rules && experiment.now() > soaked)
     soak.broken_rules.merge(find_broken_rules(experiment));
   return soak;

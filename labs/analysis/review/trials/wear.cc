@@ -130,4 +130,25 @@ std::string gap_in_pauses(const Experiment& experiment, const Design& design) {
          ". Look for a store that pauses for its snapshots.";
 }
 
+void run_week_of_jobs(Experiment& experiment, const Design& design) {
+  const core::Duration pause = 1s + 3 * longest_work(experiment.system());
+  const auto writes_seldom = [&](const DataUse& use) {
+    return use.writes() && use.period > 10 * pause;
+  };
+  if (std::ranges::none_of(trace_data(design.system), writes_seldom)) return;
+  std::multimap<core::Duration, Period> due;
+  for (const Period& timer : timers_of(experiment.system()))
+    if (timer.length > 10 * pause) due.emplace(timer.length, timer);
+  const auto last_event = experiment.world().event_count() +
+                          static_cast<std::uint64_t>(design.assumptions.soak_events * 1e6 / 3);
+  experiment.set_pace({.floor = 1, .ceiling = 10});
+  while (seconds(due.begin()->first) <= kWeek && experiment.world().event_count() < last_event) {
+    auto next = due.extract(due.begin());
+    experiment.start_job(next.mapped());
+    experiment.run_for(pause);
+    next.key() += next.mapped().length;
+    due.insert(std::move(next));
+  }
+}
+
 }  // namespace review

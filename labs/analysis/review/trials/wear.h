@@ -18,4 +18,8 @@ void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& 
 // such pauses also take a larger share of the time than the requirements leave.
 std::string gap_in_pauses(const Experiment& experiment, const Design& design);
 
+// Starts each slow timer that writes as often as it runs in a week, as far as that is affordable. The load is
+// light, so this suits only rules about stored values.
+void run_week_of_jobs(Experiment& experiment, const Design& design);
+
 }  // namespace review

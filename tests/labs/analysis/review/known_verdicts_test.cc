@@ -429,6 +429,7 @@ const KnownDesign kKnownDesigns[] = {
     {"optional-call-frees-a-slot", "", "quota may run out"},
     {"spare-resets-the-quota", "", ""},
     {"timers-meet-after-days", "load", "`api`"},
+    {"hourly-job-restocks", "rules", "must be at most"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
