@@ -304,23 +304,34 @@ bool may_miss_a_cause(const world::System& system, const DataUses& uses, const D
          });
 }
 
-bool renews_cached_value(const DataUses& uses, const DataUse& read) {
-  return !read.action.via.empty() &&
-         std::any_of(&read, uses.data() + uses.size(), [&](const DataUse& copy) {
-           return copy.request == read.request && copy.function == Function::put &&
-                  copy.action.group == read.action.via && copy.key == read.key &&
-                  copy.value == "{result}";
-         });
+// What this read finds in its cache is put back there, perhaps by way of other caches.
+bool renews_cached_value(const world::System& system, const DataUse& read) {
+  if (read.action.via.empty() || !read.reads()) return false;
+  using Entry = std::pair<std::string, std::string>;  // A cache and a key.
+  const auto entry_of = [](const DataUse& use) {
+    return Entry(use.action.via.empty() ? use.action.group : use.action.via, use.key);
+  };
+  const DataUses uses = trace_data(system);
+  std::set<Entry> reached;
+  for (std::vector open{entry_of(read)}; !open.empty();) {
+    const Entry from = open.back();
+    open.pop_back();
+    for (const DataUse& copy : uses)
+      if (copy.function == Function::put && copy.is_volatile() && copy.value == "{result}" &&
+          copy.source && entry_of(uses[*copy.source]) == from &&
+          reached.insert(entry_of(copy)).second)
+        open.push_back(entry_of(copy));
+  }
+  return reached.contains(entry_of(read));
 }
 
 std::optional<BlindSpot> doubt_about_renewal(const world::System& system, const DataUses& uses,
                                              const DataUse& use) {
-  if (renews_cached_value(uses, use) && is_written(system, uses, *use.store))
-    return spot_at(
-        use,
-        "reads " + wording::group(use.key) +
-            ", which each read puts back in its cache, so that an old value never expires",
-        "Remove that put.");
+  if (renews_cached_value(system, use) && is_written(system, uses, *use.store))
+    return spot_at(use,
+                   "reads " + wording::group(use.key) +
+                       ", which is put back in its cache, so that an old value never expires",
+                   "Remove that put.");
   return std::nullopt;
 }
 

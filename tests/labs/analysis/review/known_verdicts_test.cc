@@ -430,6 +430,7 @@ const KnownDesign kKnownDesigns[] = {
     {"spare-resets-the-quota", "", ""},
     {"timers-meet-after-days", "load", "`api`"},
     {"hourly-job-restocks", "rules", "must be at most"},
+    {"two-caches-renew-each-other", "", "never expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
