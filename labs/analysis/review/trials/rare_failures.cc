@@ -97,7 +97,7 @@ std::string gap_in_slow_draws(Runner& runner, const Design& design) {
     return with_frequent_extreme(time, std::min(kMaxDraws, rate * kWeek));
   });
   if (!has_any) return "";
-  Experiment experiment(runner, system);
+  Experiment experiment(runner, system, design.assumptions.seed);
   warm_up(experiment, design);
   const check::Lags lags =
       measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
@@ -105,7 +105,7 @@ std::string gap_in_slow_draws(Runner& runner, const Design& design) {
           .lags;
   for (const world::Rule& rule : design.requirements.rules)
     if (lags.contains(rule.subscriber) && lags.at(rule.subscriber) > rule.lag)
-      return "But when a random time is as long as it gets in a week, " +
+      return "But when a random time is as long as it gets in a long run,  " +
              wording::group(rule.subscriber) + " is " + wording::time(lags.at(rule.subscriber)) +
              " behind. Check its timeouts and retries, or allow a longer lag.";
   return "";
