@@ -17,6 +17,7 @@
 #include "app/cli/text/table.h"
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
+#include "labs/analysis/review/runs/kept_events.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/run_file.h"
@@ -310,6 +311,14 @@ int print_attempt(const guide::Challenge& challenge, std::uint64_t seed,
   return result.stopped ? kInterrupted : kInvalid;
 }
 
+// Of the business rules, and of the checks for doubled effects, lost updates and dual writes.
+void print_alerts(const world::World& world, const review::KeptEvents& alerts) {
+  for (const auto& check : world.effect_checks())
+    if (const auto* const alert = alerts.find(record::EventKind::note, check->name()))
+      std::cout << "\nalert at " << strings::format_seconds(alert->event.at.time_since_epoch())
+                << ": " << escape_line(alert->text()) << "\n";
+}
+
 int execute_lab(const RunArguments& given) {
   RunArguments a = given;
   guide::Lab lab = catalog::load_lab(a.lab);
@@ -345,6 +354,10 @@ int execute_lab(const RunArguments& given) {
   guide::LabState facts(world.nodes());
   facts.limit_retention(guide::retention_for(lab, challenge));
   world.add_listener(&facts);
+  review::KeptEvents alerts([](const record::Event& event) {
+    return event.kind == record::EventKind::note && event.value == 1;
+  });
+  if (!world.effect_checks().empty()) world.add_listener(&alerts);
   std::uint64_t memory = 0;
   core::parse(a.memory, memory);
   record::Recording recording(make_run_header(a, lab, world, seed), memory);
@@ -379,6 +392,7 @@ int execute_lab(const RunArguments& given) {
   if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
   std::cout << format_summary(facts) << (result.steps.empty() ? "" : "\n");
   print_steps(result);
+  print_alerts(world, alerts);
   if (!result.violation.empty())
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";

@@ -38,6 +38,24 @@ TEST_F(ReviewCommand, TheExitCodeTellsMetFromMissedFromNotMeasured) {
   EXPECT_TRUE(has(unknown.out, "3 not measured")) << unknown.out;
 }
 
+TEST_F(ReviewCommand, APlainRunPrintsTheAlertOfARule) {
+  const std::string design = folder_.file("leak.md", R"(# A leak
+```requirements
+load = "20/s"
+rules = "the sum of balance:* is constant"
+```
+```system
+group = [
+  { kind = "users", to = ["api"], settings.rate = 20 },
+  { name = "api", kind = "service", on.pay = "db.add balance:{key} -1" },
+  { name = "db", kind = "database", count = 1 },
+]
+```
+)");
+  const Ran ran = faultline({"run", design, "--for", "20s"});
+  EXPECT_TRUE(has(ran.out, "The sum of `balance:*` has changed")) << ran.out << ran.err;
+}
+
 TEST_F(ReviewCommand, BadInputGetsOneSentence) {
   const std::vector<program::Words> mistakes{
       {"--latency", "250 MB"}, {"--load", ""},    {"--assume", "node_prize=1"},
