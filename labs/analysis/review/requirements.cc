@@ -93,8 +93,8 @@ std::optional<double> take_percentile(Phrase& phrase) {
   return std::nullopt;
 }
 
-// Its percentile, its requests and its limit may come in any order. Without a percentile, it has
-// that of the target before it.
+// Its percentile, its requests and its limit may come in any order. Without a percentile, a target for
+// other requests has that of the target before it.
 Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share) {
   using Of = Requirements::Latency::Of;
   Requirements::Latency latency;
@@ -112,7 +112,8 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share)
     else if (phrase.take(kWriteWords)) latency.of = Of::writes;
     else if (latency.endpoint = phrase.name(); latency.endpoint.empty()) break;
   }
-  latency.share = share.value_or(earlier_share);
+  if (latency.of != Of::requests || !latency.endpoint.empty()) latency.share = earlier_share;
+  if (share) latency.share = *share;
   latency.limit = limit ? *limit : phrase.duration();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
@@ -122,11 +123,14 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share)
 
 void parse_latency(Phrase& phrase, Requirements& into) {
   using Of = Requirements::Latency::Of;
+  std::set<std::tuple<Of, std::string, double>> subjects;
   for (Requirements::Latency target; !phrase.at_end();) {
     phrase.take("and");
     target = parse_latency_target(phrase, target.share);
     if (target.of != Of::requests && into.write_share == (target.of == Of::reads ? 1.0 : 0.0))
       phrase.refuse("the load has no such requests");
+    if (!subjects.emplace(target.of, target.endpoint, target.share).second)
+      phrase.refuse("two limits are for the same percentile, so give each its own, up to p99.9");
     if (into.latency) into.further_latencies.push_back(target);
     else into.latency = target;
   }

@@ -114,6 +114,12 @@ TEST(Requirements, ALatencyMayHaveSeveralTargets) {
   }
 }
 
+TEST(Requirements, ABareLimitIsNeverASecondMedian) {
+  EXPECT_EQ(read_one("latency", "median under 50 ms, max 200 ms").further_latencies.at(0).share,
+            0.99);
+  EXPECT_THROW(read_one("latency", "p99 under 50 ms, max 200 ms"), BadRequirement);
+}
+
 TEST(Requirements, EveryExampleIsValid) {
   for (const RequirementField& field : requirement_fields())
     for (const std::string_view example : field.examples)
