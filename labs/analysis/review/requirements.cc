@@ -205,6 +205,7 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   std::set<core::Duration> times;
   while (take_term_of_survival(phrase, survival, times)) {}
   if (!times.empty()) survival.within = *times.begin();
+  if (times.erase(core::Duration{}) > 0 && !times.empty()) survival.longest_wait = *times.begin();
 }
 
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }

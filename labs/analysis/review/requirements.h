@@ -63,6 +63,7 @@ struct Requirements {
     bool may_lose_writes = false;                      // `, may lose writes`
     bool is_of_two_nodes = false;                      // With Disaster::node.
     bool includes_peak = true;                         // Unless it says `at the usual load`.
+    core::Duration longest_wait{};  // The time that is given beside `without errors`, if any.
   };
 
   double load = 0, peak = 0;            // Requests per second, of all users together.

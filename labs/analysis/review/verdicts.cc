@@ -1,6 +1,7 @@
 #include "labs/analysis/review/verdicts.h"
 
 #include <cmath>
+#include <utility>
 
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/gaps.h"
@@ -374,6 +375,19 @@ Judgment judge_rules(Examination& examination) {
   return each[0];
 }
 
+// "Without errors" lets users wait, so a time beside it is a requirement of its own.
+Judgment judge_errors_and_waits(Examination& examination, const Judgment& before) {
+  const Judgment first = judge_survival(examination, before.disasters_survived);
+  Design timed = examination.written_design();
+  Requirements::Survival& required = *timed.requirements.survival;
+  if (first.verdict.status == Status::missed || required.longest_wait == core::Duration{})
+    return first;
+  required.within = std::exchange(required.longest_wait, {});
+  Examination waits(examination.runner(), timed);
+  const Judgment second = judge_survival(waits, 0);
+  return second.verdict.status == Status::met ? first : second;
+}
+
 Judgment judge_budget(Examination& examination) {
   const Cost cost = examination.cost();
   const double excess = cost.total() - *examination.design().requirements.budget;
@@ -399,7 +413,7 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
     case Topic::consistency:
       return judge_consistency(examination);
     case Topic::survival:
-      return judge_survival(examination, before.disasters_survived);
+      return judge_errors_and_waits(examination, before);
     case Topic::rules:
       return judge_rules(examination);
     case Topic::budget:

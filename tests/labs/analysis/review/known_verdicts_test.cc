@@ -431,6 +431,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timers-meet-after-days", "load", "`api`"},
     {"hourly-job-restocks", "rules", "must be at most"},
     {"two-caches-renew-each-other", "", "never expires"},
+    {"no-errors-but-a-long-wait", "survive", "wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
