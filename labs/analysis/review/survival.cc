@@ -86,10 +86,13 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   }
   const std::string time = wording::time(*slowest.outage());
   const std::string figure = is_seamless ? "no errors" : "back in " + time;
+  const std::string no_errors = examination.baseline().calm.outcome.all.failed > 0
+                                    ? "No more requests fail than usual"
+                                    : "No request fails";
   const std::string recovery = !is_seamless ? "Service resumes within " + time + "."
                                : slowest.stall > core::Duration{}
-                                   ? "No request fails, but some wait " + time + "."
-                                   : "No request fails.";
+                                   ? no_errors + ", but some wait " + time + "."
+                                   : no_errors + ".";
   const std::vector<BlindSpot> unseen = durability_blind_spots(examination.design().system);
   if (!unseen.empty() && unseen[0].is_certain && !required.may_lose_writes)
     return missed_for(unseen[0], Weakness::Type::lost_writes, slowest.run);
@@ -189,6 +192,10 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
                "it a spare, or its callers a fallback.";
     }
   const Design& design = examination.design();
+  if (design.requirements.survival->within == core::Duration{} &&
+      examination.baseline().calm.outcome.all.failed > 0)
+    return examination.baseline().calm.failures.clause() +
+           " even without a fault, which hides a few more errors. Fix that first.";
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;

@@ -432,6 +432,7 @@ const KnownDesign kKnownDesigns[] = {
     {"hourly-job-restocks", "rules", "must be at most"},
     {"two-caches-renew-each-other", "", "never expires"},
     {"no-errors-but-a-long-wait", "survive", "wait"},
+    {"flaky-endpoint-hides-errors", "", "hides a few more errors"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
