@@ -60,7 +60,7 @@ outcome::Account make_account(const world::World& world) {
 }
 
 // The world is built from the text, as it will be when the run is shown.
-Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_t seed)
+Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_t seed, Start start)
     : runner_(runner),
       evidence_{.system = text_with_users_off(system), .rules = system.rules, .seed = seed},
       world_(system_of(evidence_), seed),
@@ -76,7 +76,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
   world_.hide_insides();  // Nobody looks at them, and they would take a third of the time.
   if (has_own_handlers(system)) world_.add_effect_check(ActionTally().clone());
   add_own_listeners();
-  run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
+  if (start == Start::after_elections) run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
 }
 
 Experiment::Experiment(Runner& runner, const Design& design, double rate)

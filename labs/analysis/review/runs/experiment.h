@@ -52,8 +52,10 @@ struct Runner {
 
 class Experiment final : public check::TrialRun {
  public:
-  // Runs until leaders are elected, with the users still off. Throws guide::BadLab.
-  Experiment(Runner& runner, const world::System& system, std::uint64_t seed = 1);
+  enum class Start : std::uint8_t { after_elections, at_once };
+  // The users are still off. Throws guide::BadLab.
+  Experiment(Runner& runner, const world::System& system, std::uint64_t seed = 1,
+             Start start = Start::after_elections);
   // With this many requests a second, or else with as many as may be simulated.
   Experiment(Runner& runner, const Design& design, double rate);
   Experiment(const Experiment& other);

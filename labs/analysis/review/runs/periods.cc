@@ -106,6 +106,10 @@ std::vector<Period> cache_lifetimes(const world::System& system) {
   return lifetimes;
 }
 
+bool has_caches(const world::System& system) {
+  return std::ranges::any_of(system.groups, world::is_cache) || !cache_lifetimes(system).empty();
+}
+
 core::Duration longest_work(world::System system) {
   core::Duration longest{};
   for (world::Group& group : system.groups) {

@@ -21,10 +21,6 @@ Effort curve_effort(const Design& design) {
   return {.requests = requests_for(design, 20), .events = kBriefEffort.events};
 }
 
-bool has_caches(const world::System& system) {
-  return std::ranges::any_of(system.groups, world::is_cache) || !cache_lifetimes(system).empty();
-}
-
 std::string group_over_its_limit(const world::System& system, const outcome::Outcome& outcome) {
   for (const outcome::NodeLoad& node : outcome.nodes)
     if (const double limit = system.find(node.group)->contract.max_rate;

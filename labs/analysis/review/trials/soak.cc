@@ -310,23 +310,26 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   return soak;
 }
 
-// Every other run warms its caches by a ramp. A person who presses Run gets none.
+// Every other run waits for the first elections, and warms its caches by a ramp. A person who presses Run gets neither.
 std::string gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
                               core::Duration patience) {
-  if (cache_lifetimes(system).empty() && std::ranges::none_of(system.groups, world::is_cache))
-    return "";
-  Experiment experiment(runner, system);
+  Experiment experiment(runner, system, design.assumptions.seed, Experiment::Start::at_once);
   experiment.start_users();
   LoadResult load;
   for (core::Duration window = 2s; window <= std::max<core::Duration>(patience, 8s); window *= 2) {
     load = measure_window(experiment, design, window);
     if (!load.failures.are_too_many() && !load.queue.rises()) return "";
   }
-  if (!load.failures.are_too_many()) return "";
-  return "But that is with warm caches. " + wording::time(load.outcome.from - core::kStart) +
-         " after a cold start, " + load.failures.clause() +
-         wording::because(load.failures.requests.reason) +
-         " Let the group behind the cache shed load.";
+  // A system that is idle may only be slow to start.
+  const bool is_cached = has_caches(system);
+  if (!load.failures.are_too_many() || (!is_cached && load.point.utilization < kNearlyFull))
+    return "";
+  return std::string(is_cached ? "But that is with warm caches. "
+                               : "But that is if the users come after the servers are ready. ") +
+         wording::time(load.outcome.from - core::kStart) + " after a cold start, " +
+         load.failures.clause() + wording::because(load.failures.requests.reason) +
+         (is_cached ? " Let the group behind the cache shed load."
+                    : " Give retries a budget, or shed load.");
 }
 
 }  // namespace

@@ -433,6 +433,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-caches-renew-each-other", "", "never expires"},
     {"no-errors-but-a-long-wait", "survive", "wait"},
     {"flaky-endpoint-hides-errors", "", "hides a few more errors"},
+    {"first-election-starts-a-storm", "", "after a cold start"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
