@@ -92,7 +92,8 @@ class DataTracer {
       if (!visit.is_from_users && visit.offered_rate == 0) continue;
       for (const Flow& start : by_operation(first_flow(i))) {
         const Flow end = follow(visit, start);
-        if (visit.is_from_users && end.result == "{result}") uses_[*end.source].is_answer = true;
+        if (!visit.is_from_users || end.result != "{result}") continue;
+        for (DataUse& read : uses_) read.is_answer |= read.is_returned_with(uses_[*end.source]);
       }
     }
     return std::move(uses_);

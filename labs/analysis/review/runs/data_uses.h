@@ -48,6 +48,11 @@ struct DataUse {
   bool has_same_store(const DataUse& other) const {
     return store == other.store && (store != nullptr || service == other.service);
   }
+  // A transaction returns all that it reads.
+  bool is_returned_with(const DataUse& read) const {
+    return this == &read ||
+           (reads() && is_in_transaction() && request == read.request && step == read.step);
+  }
   bool meets(const DataUse& other) const;  // Both can touch the same key.
   double amount() const;                   // What it adds to a counter, or else 1.
 };

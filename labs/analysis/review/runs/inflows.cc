@@ -247,7 +247,9 @@ double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& 
         if (copy.writes() && mentions(copy.value, "{result}") && copy.meets(current))
           bytes = std::max(bytes, follow(copy));
     } else if (current.source && current.function != Function::del) {
-      bytes = occurrences(current.value, "{result}") * follow(uses[*current.source]);
+      for (const DataUse& read : uses)
+        if (mentions(current.value, "{result}") && read.is_returned_with(uses[*current.source]))
+          bytes += occurrences(current.value, "{result}") * follow(read);
     }
     return sizes[&current] = bytes;
   };

@@ -47,8 +47,10 @@ Usage grown_traffic(const Design& design, const LoadResult& usual) {
   };
   Usage usage{.length = std::chrono::seconds(1)};
   for (const DataUse& use : uses) {
-    const double bytes =
-        use.rate * (size_of(use) + (use.returns ? size_of(uses[*use.returns]) : 0));
+    double bytes = use.rate * size_of(use);
+    for (const DataUse& read : uses)
+      if (use.returns && read.is_returned_with(uses[*use.returns]))
+        bytes += use.rate * size_of(read);
     if (use.store == nullptr || bytes == 0 || is_users(*use.service)) continue;
     const NodePlaces callees = places_of_nodes(system, *use.store);
     add_calls(places_of_nodes(system, *use.service), callees, usual.usage.region_bytes == 0, bytes,

@@ -434,6 +434,7 @@ const KnownDesign kKnownDesigns[] = {
     {"no-errors-but-a-long-wait", "survive", "wait"},
     {"flaky-endpoint-hides-errors", "", "hides a few more errors"},
     {"first-election-starts-a-storm", "", "after a cold start"},
+    {"page-of-two-reads", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
