@@ -161,6 +161,7 @@ class DataTracer {
     if (--visits_left_ < 0) return flow;
     flow.service = &system_.groups[visit.group];
     flow.step = {flow.service->name, visit.request};
+    flow.shard_key = flow.action.scatters ? "" : flow.key;
     flow.action = {};
     flow.result.clear();
     flow.value_source = flow.source;

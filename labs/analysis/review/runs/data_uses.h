@@ -30,7 +30,9 @@ struct DataUse {
   ActionId step{};  // Its position is 0 if a group without handlers passes the request on.
   handlers::Action action{};  // As it is written.
   core::Function function{};
-  std::string key{}, value{};           // Their placeholders are those of the origin.
+  std::string key{}, value{};  // Their placeholders are those of the origin.
+  std::string
+      shard_key{};  // That has chosen the shard of the service. Empty if every shard is called.
   std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
   std::optional<std::size_t>
       returns{};  // For a call: the index of the read that its answer comes from.

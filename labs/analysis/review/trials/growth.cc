@@ -29,6 +29,16 @@ double logged_bytes(const world::Group& backup, const Inflows& inflows, double l
   return bytes;
 }
 
+double shards_in_use(const DataUse& use) {
+  const auto shards = static_cast<double>(use.service->cluster_count());
+  if (use.shard_key.empty() || use.origin == use.service || use.service->cells > 1) return shards;
+  return std::min(shards, variants_of(use.shard_key, *use.origin));
+}
+
+bool has_one_shard_per_key(const DataUse& write) {
+  return !write.shard_key.empty() && mentions(write.key, write.shard_key);
+}
+
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
@@ -43,8 +53,9 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
     if (inflow.write.store != nullptr)
       bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
     if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
-    inflow.rate /= nodes;
-    inflow.keys /= static_cast<double>(group.cluster_count());
+    const double shards = shards_in_use(inflow.write);
+    inflow.rate /= shards * static_cast<double>(group.shard_size());
+    if (has_one_shard_per_key(inflow.write)) inflow.keys /= shards;
     bytes += inflow.bytes_after(length);
   }
   return bytes;

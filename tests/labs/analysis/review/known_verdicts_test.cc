@@ -155,7 +155,7 @@ const KnownDesign kKnownDesigns[] = {
     {"late-flush", "", "put off by `hot.flush_after`"},
     {"failed-requests-skip-cleanup", "load", "`memory`"},
     {"all-are-declined", "", "gets as far as"},
-    {"all-new-keys-on-one-shard", "", "would be full after"},
+    {"all-new-keys-on-one-shard", "load", "`memory` of each node of `index`"},
     {"poison-blocks-a-partition", "", "backlog of `mail`"},
     {"breaker-opens-by-chance", "", "less sensitive"},
     {"rare-errors", "", ""},
@@ -435,6 +435,7 @@ const KnownDesign kKnownDesigns[] = {
     {"flaky-endpoint-hides-errors", "", "hides a few more errors"},
     {"first-election-starts-a-storm", "", "after a cold start"},
     {"page-of-two-reads", "budget", "for traffic"},
+    {"scatter-writes-every-shard", "load", "`memory`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
