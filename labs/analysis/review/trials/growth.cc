@@ -100,6 +100,13 @@ Cause outgrown(const world::Group& group, const std::string& what, double capaci
           .growth = excess / 0.8};
 }
 
+// The review's own preloaded keys are those that the inflows write, and must not take room twice.
+world::System system_before_growth(const Design& design) {
+  world::System system = system_under_load(design, design.requirements.load);
+  for (world::Group& group : system.groups) group.preload = design.system.find(group.name)->preload;
+  return system;
+}
+
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
                                const Inflows& inflows, const Requirements& required,
                                const LoadResult& usual) {
@@ -270,7 +277,7 @@ double free_bytes(const world::System& system, const world::Group& group) {
 }
 
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
-  const world::System system = system_under_load(design, design.requirements.load);
+  const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
   const Inflows inflows = inflows_of(uses, usual.key_skew.same_key_chance);
   Causes causes;

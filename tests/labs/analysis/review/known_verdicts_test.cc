@@ -436,6 +436,7 @@ const KnownDesign kKnownDesigns[] = {
     {"first-election-starts-a-storm", "", "after a cold start"},
     {"page-of-two-reads", "budget", "for traffic"},
     {"scatter-writes-every-shard", "load", "`memory`"},
+    {"photos-fit-once", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
