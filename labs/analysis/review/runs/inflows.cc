@@ -260,4 +260,22 @@ Inflows inflows_of(const DataUses& uses, double key_share) {
   return collect_inflows(uses, collect_inflows(uses, {}, key_share), key_share);
 }
 
+Inflows inflows_with_peak(DataUses uses, double key_share, double peak_factor, double length) {
+  const double peak_length = std::min(3600.0, length);
+  Inflows inflows = inflows_of(uses, key_share);
+  for (DataUse& use : uses)
+    if (is_users(*use.origin)) use.rate *= peak_factor;
+  const Inflows peak = inflows_of(uses, key_share);
+  for (std::size_t i = 0; i < inflows.size(); ++i) {
+    Inflow& inflow = inflows[i];
+    const double extra = peak.at(i).writes_after(peak_length) - inflow.writes_after(peak_length);
+    if (extra <= 0) continue;
+    const double writes = inflow.writes_after(length) + extra;
+    // A sweep that keeps up with the usual load may fall behind.
+    inflow.lifetime = std::max(inflow.lifetime, peak[i].lifetime);
+    inflow.rate = writes / std::min(length, inflow.lifetime);
+  }
+  return inflows;
+}
+
 }  // namespace review

@@ -35,6 +35,9 @@ using Inflows = std::vector<Inflow>;
 
 // In these, `key_share` is the share of the users' requests that go to the key in question. 0: an average key.
 Inflows inflows_of(const DataUses& uses, double key_share = 0);
+// The mean rates over that many seconds, if the users send `peak_factor` times as much for one hour of them.
+Inflows inflows_with_peak(DataUses uses, double key_share, double peak_factor,
+                          double length = kWeek);
 Inflow hottest_key_of(Inflow inflow, double key_share);
 
 // What that read goes through after a week: the entries of a value that is extended, or the rows of a search.

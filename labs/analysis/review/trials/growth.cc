@@ -108,22 +108,30 @@ world::System system_before_growth(const Design& design) {
 }
 
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
-                               const Inflows& inflows, const Requirements& required,
+                               const DataUses& uses, const Requirements& required,
                                const LoadResult& usual) {
-  const bool is_disk = keeps_data_on_disk(group);
-  const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
-  // A peak can last for an hour, and so be all that a log holds.
-  const double factor =
-      is_log(group) ? fullest_share_of_log(group, usual) *
-                          (1 + (required.peak / required.load - 1) * std::min(1.0, 3600 / length))
-                    : 1;
-  const double total = factor * bytes_per_node(group, inflows, length);
   const double capacity = free_bytes(system, group);
-  if (capacity <= 0 || total <= capacity) return std::nullopt;
-  return outgrown(group,
-                  (is_disk ? "The new data on each disk of " : "The `memory` of each node of ") +
-                      wording::group(group.name),
-                  capacity, factor * bytes_per_node(group, inflows, 1), total / capacity);
+  if (capacity <= 0) return std::nullopt;
+  const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
+  const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
+  const double key_share = usual.key_skew.same_key_chance;
+  const double total =
+      share *
+      bytes_per_node(
+          group, inflows_with_peak(uses, key_share, required.peak / required.load, length), length);
+  if (total <= capacity) return std::nullopt;
+
+  const std::string what = (keeps_data_on_disk(group) ? "The new data on each disk of "
+                                                      : "The `memory` of each node of ") +
+                           wording::group(group.name);
+  const Inflows inflows = inflows_of(uses, key_share);
+  Cause cause =
+      outgrown(group, what, capacity, share * bytes_per_node(group, inflows, 1), total / capacity);
+  if (share * bytes_per_node(group, inflows, length) <= capacity)
+    cause.weakness.sentence = what + " grows to " + strings::format_bytes(total) +
+                              " if the peak lasts an hour, but " + strings::format_bytes(capacity) +
+                              " is all that fits.";
+  return cause;
 }
 
 // A handler fails if it puts together too large a value, wherever it then sends that.
@@ -283,16 +291,13 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   Causes causes;
   if (const auto oversized = oversized_argument(uses, inflows, usual.key_skew.hottest_share))
     causes.push_back(*oversized);
-  for (const Inflow& all : inflows) {
-    Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
+  for (const Inflow& all : inflows_with_peak(uses, usual.key_skew.same_key_chance,
+                                             design.requirements.peak / design.requirements.load)) {
+    const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
     if (hot.bytes_after(kWeek) > hot.max_value)
       causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
                                 hot.max_value, hot.bytes_after(1), 1));
-    // A peak can last for an hour.
-    if (is_users(*hot.write.origin))
-      hot.rate *= 1 + (design.requirements.peak / design.requirements.load - 1) *
-                          std::min(1.0, 3600 / hot.lifetime);
     if (hot.writes_after(kWeek) > hot.quota)
       causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
                                      "A `limit` of " + writer + " is used up after " +
@@ -306,7 +311,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
                                          " used up, since its counter is reset only by chance."}});
   }
   for (const world::Group& group : system.groups)
-    if (const auto full = full_node(system, group, inflows, design.requirements, usual);
+    if (const auto full = full_node(system, group, uses, design.requirements, usual);
         full && (!is_log(group) || age_limit(group)))
       causes.push_back(*full);
   return causes;
@@ -316,13 +321,12 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   if (!diagnose_growth(design, usual).empty())
     return "But that is before the data has outgrown the system. Make it hold the load first.";
   const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows =
-      inflows_of(trace_data(system, usual.actions), usual.key_skew.same_key_chance);
+  const DataUses uses = trace_data(system, usual.actions);
   for (const world::Group& group : system.groups)
-    if (is_log(group) && full_node(system, group, inflows, design.requirements, usual))
+    if (is_log(group) && full_node(system, group, uses, design.requirements, usual))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
-  return gap_in_reads(design, trace_data(system, usual.actions), usual);
+  return gap_in_reads(design, uses, usual);
 }
 
 double answer_bytes(const Design& design, const LoadResult& usual) {

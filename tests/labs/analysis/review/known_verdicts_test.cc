@@ -437,6 +437,8 @@ const KnownDesign kKnownDesigns[] = {
     {"page-of-two-reads", "budget", "for traffic"},
     {"scatter-writes-every-shard", "load", "`memory`"},
     {"photos-fit-once", "", ""},
+    {"peak-fills-the-disk", "load", "if the peak lasts an hour"},
+    {"peak-outruns-the-sweep", "load", "if the peak lasts an hour"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
