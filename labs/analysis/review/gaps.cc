@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/other_seeds.h"
+#include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
@@ -316,6 +317,12 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
+  if (gap.empty() && topic == Topic::availability)
+    gap = gap_in_quota_chances(
+        design, examination.usual(),
+        examination.availability().figures.estimate - *design.requirements.availability);
+  if (gap.empty() && topic == Topic::latency)
+    gap = gap_in_quota_chances(design, examination.usual(), 1 - design.requirements.latency->share);
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
   if (gap.empty()) gap = gap_in_seeds(examination, topic);

@@ -105,8 +105,15 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const double got_there = other.reach < write.reach && !write.action.undo && write.has_new_keys()
                                ? 1 - write.reach + other.reach
                                : 1;
-  if (other.amount() < 0 && write.amount() > 0)
-    inflow.rate += other.rate * other.amount() / write.amount();
+  if (other.amount() < 0 && write.amount() > 0) {
+    const double returned = -other.rate * other.amount() / write.amount();
+    inflow.rate -= returned;
+    const bool is_paired = std::ranges::any_of(uses, [&](const DataUse& take) {
+      return take.request == other.request && take.writes() && take.amount() > 0 &&
+             take.meets(other);
+    });
+    if (!is_paired && is_users(*other.origin)) inflow.return_rate += returned;
+  }
   const bool can_be_reset =
       !write.has_new_keys() && (inflow.entries > 1 || inflow.quota < kCountless);
   const bool clears =
@@ -132,9 +139,10 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
   if (inflow.lifetime == before) return;
   inflow.is_cleared_by_key = period == 0 && other.origin == write.origin && other.key == write.key;
-  inflow.clearing = period == 0 && (other.request != write.request || other.step == write.step)
-                        ? Inflow::Clearing::random
-                        : Inflow::Clearing::periodic;
+  if (period > 0) inflow.clearing = Inflow::Clearing::periodic;
+  else if (other.request == write.request && other.step != write.step)
+    inflow.clearing = Inflow::Clearing::at_once;
+  else inflow.clearing = Inflow::Clearing::random;
 }
 
 // A copy is as large as its original has become after a week of the `originals`.
@@ -207,7 +215,8 @@ Inflow hottest_key_of(Inflow inflow, double key_share) {
   const double skew = mentions(inflow.write.key, "{key}")
                           ? std::max(1.0, key_share * variants_of("{key}", *inflow.write.origin))
                           : 1;
-  inflow.rate *= skew / inflow.keys;
+  for (double* const rate : {&inflow.rate, &inflow.gross_rate, &inflow.return_rate})
+    *rate *= skew / inflow.keys;
   if (inflow.is_cleared_by_key) inflow.lifetime /= skew;
   if (inflow.write.store == nullptr)
     inflow.rate /= static_cast<double>(inflow.write.service->shard_size());

@@ -14,11 +14,13 @@ struct Inflow {
   DataUse write;               // The first of them.
   double rate = 0, bytes = 0;  // Per second, and of each.
   double gross_rate = 0;       // Before anything is cleared.
+  double return_rate = 0;      // At which other requests of the users count the same keys down.
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
   double lifetime = kCountless;  // In seconds, until a step clears them all.
-  // Whether that time is fixed, is the mean until some other request comes, or begins anew with each write.
-  enum class Clearing : std::uint8_t { periodic, random, when_idle } clearing{};
+  // Whether that time is fixed, is the mean until some other request comes, begins anew with each write,
+  // or ends with the same request.
+  enum class Clearing : std::uint8_t { periodic, random, when_idle, at_once } clearing{};
   bool is_cleared_by_key = false;  // By the same users, so that a hot key is also cleared sooner.
   double max_value = kCountless, quota = kCountless;  // For each key: in bytes, and in writes.
 

@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
@@ -153,15 +154,6 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
   return std::nullopt;
 }
 
-// A counter that is cleared soon enough on average still reaches its limit whenever that many writes come in a row.
-double share_over_quota(const Inflow& key) {
-  if (key.clearing == Inflow::Clearing::periodic || key.rate * kWeek <= key.quota) return 0;
-  const double writes = key.rate * key.lifetime;
-  return std::pow(
-      key.clearing == Inflow::Clearing::random ? writes / (1 + writes) : 1 - std::exp(-writes),
-      key.quota);
-}
-
 // The mean size of what a read finds after a week. The keys that are read most have also grown most.
 double aged_value_bytes(const DataUses& uses, const DataUse& read, const Inflows& inflows,
                         const KeySkew& skew) {
@@ -193,32 +185,6 @@ double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
       bytes += read.rate * share_sent_by(*read.origin, usual.outcome) *
                aged_value_bytes(uses, read, inflows, usual.key_skew);
   return bytes;
-}
-
-// A slot that is taken before a call and given back after it is lost whenever that call fails.
-std::string gap_in_slots(const DataUses& uses) {
-  for (auto take = uses.begin(); take != uses.end(); ++take) {
-    if (!take->action.limit || take->action.undo || take->has_new_keys()) continue;
-    bool can_fail = false;
-    for (auto later = take + 1; later != uses.end() && later->request == take->request; ++later) {
-      if (can_fail && later->amount() < 0 && later->meets(*take))
-        return "But a request that fails after " + describe_action(take->step, take->action) +
-               " never counts down again. Give that step an `undo`.";
-      can_fail |=
-          later->service == take->service && later->store != nullptr && !later->action.fallback;
-    }
-  }
-  return "";
-}
-
-// What the computation would have to guess.
-std::string gap_in_amounts(const DataUses& uses) {
-  for (const DataUse& use : uses) {
-    if (use.action.limit && mentions(use.value, "{") && !use.has_new_keys())
-      return "But it is not known how fast " + describe_action(use.step, use.action) +
-             " uses up its limit. Try it with a fixed amount.";
-  }
-  return gap_in_slots(uses);
 }
 
 std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {
@@ -298,17 +264,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
     if (hot.bytes_after(kWeek) > hot.max_value)
       causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
                                 hot.max_value, hot.bytes_after(1), 1));
-    if (hot.writes_after(kWeek) > hot.quota)
-      causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
-                                     "A `limit` of " + writer + " is used up after " +
-                                         wording::time(from_seconds(hot.quota / hot.rate)) +
-                                         ", before anything resets its counter."}});
-    else if (const double share = share_over_quota(hottest_key_of(all, 0));
-             share >= kMaxFailedShare)
-      causes.push_back({.weakness = {Weakness::Type::too_much_data, "",
-                                     "In the long run, about " + wording::percent(share) +
-                                         " of the requests find a `limit` of " + writer +
-                                         " used up, since its counter is reset only by chance."}});
+    if (const auto quota = diagnose_quota(all, usual.key_skew)) causes.push_back(*quota);
   }
   for (const world::Group& group : system.groups)
     if (const auto full = full_node(system, group, uses, design.requirements, usual);

@@ -439,6 +439,8 @@ const KnownDesign kKnownDesigns[] = {
     {"photos-fit-once", "", ""},
     {"peak-fills-the-disk", "load", "if the peak lasts an hour"},
     {"peak-outruns-the-sweep", "load", "if the peak lasts an hour"},
+    {"daily-quota-by-chance", "load", "more than their share"},
+    {"quota-takes-a-random-walk", "load", "more than their share"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

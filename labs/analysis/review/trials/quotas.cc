@@ -1,0 +1,112 @@
+#include "labs/analysis/review/trials/quotas.h"
+
+#include <cmath>
+
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+// Of a Poisson number of writes with that mean, the share that come after the quota.
+double poisson_overflow(double mean, double quota) {
+  const double reach = 10 * std::sqrt(mean) + 20;
+  if (mean <= 0 || quota > mean + reach) return 0;
+  // The chances are relative to that of the lowest count that matters.
+  double chance = 1, total = 0, excess = 0;
+  for (double count = std::max(0.0, std::floor(mean - reach)); count < mean + reach; ++count) {
+    total += chance;
+    excess += chance * std::max(0.0, count - std::floor(quota));
+    chance *= mean / (count + 1);
+  }
+  return excess / total / mean;
+}
+
+// Some requests count up and others down, so the counter is a random walk. With a downward drift, it
+// is like the length of a queue (Harrison, Brownian Motion and Stochastic Flow Systems, 1985, 1.9).
+double walk_overflow(const Inflow& key) {
+  const double length = std::min(kWeek, key.lifetime), drift = key.gross_rate - key.return_rate,
+               variance = key.gross_rate + key.return_rate;
+  const auto normal_tail = [&](double distance) {
+    return std::erfc(distance / std::sqrt(2 * variance * length)) / 2;
+  };
+  if (drift > 0) return normal_tail(key.quota - drift * length);
+  return std::min(2 * normal_tail(key.quota), std::exp(2 * drift * key.quota / variance));
+}
+
+// Of the writes to one counter, even if it stays within its limit on average.
+double share_over_quota(const Inflow& key) {
+  using Clearing = Inflow::Clearing;
+  if (key.quota == kCountless || key.gross_rate == 0 || key.clearing == Clearing::at_once) return 0;
+  if (key.return_rate > 0) return walk_overflow(key);
+  if (key.clearing == Clearing::periodic)
+    return is_users(*key.write.origin) ? poisson_overflow(key.writes_after(kWeek), key.quota) : 0;
+  if (key.rate * kWeek <= key.quota) return 0;
+  // That many writes must come in a row.
+  const double writes = key.rate * key.lifetime;
+  return std::pow(key.clearing == Clearing::random ? writes / (1 + writes) : 1 - std::exp(-writes),
+                  key.quota);
+}
+
+double share_over_quotas(const Inflow& counters, const KeySkew& skew) {
+  return std::max(
+      share_over_quota(hottest_key_of(counters, 0)),
+      skew.hottest_share * share_over_quota(hottest_key_of(counters, skew.hottest_share)));
+}
+
+std::string describe_overflow(const Inflow& counters, double share) {
+  return "the long run, up to " + wording::percent(share) + " of the requests find a `limit` of " +
+         wording::group(counters.write.service->name) + " used up, since " +
+         (counters.clearing == Inflow::Clearing::periodic
+              ? "some counters get more than their share."
+              : "its counter is reset only by chance.");
+}
+
+// A slot that is taken before a call and given back after it is lost whenever that call fails.
+std::string gap_in_slots(const DataUses& uses) {
+  for (auto take = uses.begin(); take != uses.end(); ++take) {
+    if (!take->action.limit || take->action.undo || take->has_new_keys()) continue;
+    bool can_fail = false;
+    for (auto later = take + 1; later != uses.end() && later->request == take->request; ++later) {
+      if (can_fail && later->amount() < 0 && later->meets(*take))
+        return "But a request that fails after " + describe_action(take->step, take->action) +
+               " never counts down again. Give that step an `undo`.";
+      can_fail |=
+          later->service == take->service && later->store != nullptr && !later->action.fallback;
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew) {
+  Cause cause{.weakness = {Weakness::Type::too_much_data, "", ""}};
+  if (const Inflow hot = hottest_key_of(counters, skew.hottest_share);
+      hot.writes_after(kWeek) > hot.quota)
+    cause.weakness.sentence =
+        "A `limit` of " + wording::group(hot.write.service->name) + " is used up after " +
+        wording::time(from_seconds(hot.quota / hot.rate)) + ", before anything resets its counter.";
+  else if (const double share = share_over_quotas(counters, skew); share >= kMaxFailedShare)
+    cause.weakness.sentence = "In " + describe_overflow(counters, share);
+  else return std::nullopt;
+  return cause;
+}
+
+std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  for (const Inflow& counters : inflows_of(trace_data(system, usual.actions)))
+    if (const double share = share_over_quotas(counters, usual.key_skew); share > spare)
+      return "But in " + describe_overflow(counters, share) + " Raise that limit.";
+  return "";
+}
+
+std::string gap_in_amounts(const DataUses& uses) {
+  for (const DataUse& use : uses) {
+    if (use.action.limit && mentions(use.value, "{") && !use.has_new_keys())
+      return "But it is not known how fast " + describe_action(use.step, use.action) +
+             " uses up its limit. Try it with a fixed amount.";
+  }
+  return gap_in_slots(uses);
+}
+
+}  // namespace review

@@ -1,0 +1,15 @@
+// Counters with a `limit` that is reached only after hours or days: on average, or else by chance.
+#pragma once
+#include "labs/analysis/review/diagnosis.h"
+#include "labs/analysis/review/runs/inflows.h"
+
+namespace review {
+
+// Nullopt unless so many requests find it used up within a week that the load does not hold.
+std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew);
+// For a requirement that leaves room for only that share of failures. Empty if it is enough.
+std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare);
+// What the computation would have to guess.
+std::string gap_in_amounts(const DataUses& uses);
+
+}  // namespace review
