@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "labs/analysis/review/runs/census.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_requests.h"
@@ -44,6 +45,28 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
              wording::time(from_seconds(room / rate)) +
              ". Delete old keys, and spread new ones over all nodes.";
   }
+  return "";
+}
+
+// A queue deletes what has been processed, but keeps its dead letters.
+std::string gap_in_dead_letters(const world::System& system, const Inflows& inflows,
+                                const outcome::Outcome& outcome) {
+  for (const outcome::Subscription& messages : outcome.subscriptions)
+    for (const Inflow& inflow : inflows) {
+      const world::Group& broker = inflow.home();
+      if (broker.name != messages.broker || !broker.kind->descriptor.data.max_age.empty()) continue;
+      double dead = outcome.per_second(messages.lost);
+      // A soak with large messages is too short to meet a rare failure.
+      for (const OwnSetting& chance : own_settings(system, core::LateEffect::chance))
+        if (chance.group->name == messages.subscriber)
+          dead = std::max(dead, inflow.rate * number_of(*chance.group, chance.name));
+      const double rate = dead * inflow.bytes;
+      if (const auto disk = static_cast<double>(system.machine_of(broker).disk);
+          disk > 0 && rate * kWeek > disk)
+        return "But the messages that " + wording::group(messages.subscriber) +
+               " gives up on may fill the disk of " + wording::group(broker.name) + " after " +
+               wording::time(from_seconds(disk / rate)) + ". Give it a larger disk.";
+    }
   return "";
 }
 
@@ -297,6 +320,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
     if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
     if (soak.doubt.empty()) soak.doubt = gap_in_quotas(system, inflows, census);
+    if (soak.doubt.empty()) soak.doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
   }
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);

@@ -441,6 +441,7 @@ const KnownDesign kKnownDesigns[] = {
     {"peak-outruns-the-sweep", "load", "if the peak lasts an hour"},
     {"daily-quota-by-chance", "load", "more than their share"},
     {"quota-takes-a-random-walk", "load", "more than their share"},
+    {"dead-letters-fill-the-disk", "", "may fill the disk"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
