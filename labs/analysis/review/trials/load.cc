@@ -429,6 +429,12 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
                                                   length / 1000, period / (length / 1000) + 1),
               is_drained))
         continue;
+      // The run is shorter than a night, so it goes by the pace at which the backlog shrinks.
+      const double shrinks = later.outcome.per_second(messages.processed) -
+                             later.outcome.per_second(messages.published);
+      if (shrinks > 0 && shrinks * seconds(use.period - (experiment.now() - core::kStart)) >
+                             static_cast<double>(messages.waiting))
+        continue;
       later.queue = {QueueTrend::Direction::growing, messages};
       later.point.holds = later.depends_on_rate = false;
       later.occasion = "With each run of a timer of " + wording::group(use.origin->name);

@@ -442,6 +442,8 @@ const KnownDesign kKnownDesigns[] = {
     {"daily-quota-by-chance", "load", "more than their share"},
     {"quota-takes-a-random-walk", "load", "more than their share"},
     {"dead-letters-fill-the-disk", "", "may fill the disk"},
+    {"nightly-batch-of-six-hours", "", ""},
+    {"nightly-batch-outlasts-the-day", "load", "backlog"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
