@@ -134,7 +134,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
            " busy. Raise the assumption `simulated_rate`, or review one cell with its share of the "
            "load.";
   if (const double share = load.write_rate / load.point.rate;
-      std::abs(share - design.requirements.write_share.value_or(share)) > 0.02)
+      std::abs(share - design.requirements.write_share.value_or(share)) >
+      std::clamp(std::min(share, 1 - share) / 10, 1e-6, 0.02))
     return "But the users send " + wording::percent(share) +
            " writes. Set the rate and the mix of each group of users, and leave the share out of "
            "the load.";

@@ -444,6 +444,7 @@ const KnownDesign kKnownDesigns[] = {
     {"dead-letters-fill-the-disk", "", "may fill the disk"},
     {"nightly-batch-of-six-hours", "", ""},
     {"nightly-batch-outlasts-the-day", "load", "backlog"},
+    {"two-percent-writes", "", "% writes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
