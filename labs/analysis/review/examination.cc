@@ -97,6 +97,11 @@ const Baseline& Examination::baseline() {
   return *baseline_;
 }
 
+const Baseline& Examination::peak_baseline() {
+  if (!peak_baseline_) peak_baseline_.emplace(runner_, design_, peak());
+  return *peak_baseline_;
+}
+
 const std::vector<Trial>& Examination::trials(FaultType type) {
   if (trials_.contains(type)) return trials_[type];
   const Baseline& start = baseline();
@@ -123,12 +128,11 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
 
 const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
   if (peak_trials_.contains(type)) return peak_trials_[type];
-  if (!peak_baseline_) peak_baseline_.emplace(runner_, design_, peak());
   const std::vector<Fault> faults = design_.requirements.peak > kCostlyPeak
                                         ? hardest_faults(design_.system, trials(type))
-                                        : faults_to_try(*peak_baseline_, type);
-  std::vector<Trial> tried = try_each(runner_, *peak_baseline_, faults, " at the peak");
-  if (has_adapted(baseline(), *peak_baseline_)) {
+                                        : faults_to_try(peak_baseline(), type);
+  std::vector<Trial> tried = try_each(runner_, peak_baseline(), faults, " at the peak");
+  if (has_adapted(baseline(), peak_baseline())) {
     Baseline rising = baseline();
     rising.surge = design_.requirements.peak / design_.requirements.load;
     std::ranges::move(try_each(runner_, rising, faults_to_try(rising, type), " before the peak"),

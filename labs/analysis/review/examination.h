@@ -25,6 +25,7 @@ class Examination {
   const LoadResult& usual() { return required_loads().front(); }
   const LoadResult& peak() { return required_loads().back(); }
   const Baseline& baseline();
+  const Baseline& peak_baseline();  // The peak must hold.
   const std::vector<Trial>& trials(FaultType type);
   const std::vector<Trial>& trials_at_peak(FaultType type);  // Which must hold.
   const AvailabilityResult& availability();

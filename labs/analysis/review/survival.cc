@@ -180,12 +180,15 @@ std::string doubt_about_deadline(Examination& examination, const Trial& trial) {
 }
 
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
-  for (const FaultType type : types)
-    for (const Trial& trial : examination.trials(type)) {
+  for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage)
+    for (const Trial& trial : trials_of_stage(examination, types, stage)) {
+      const bool is_at_peak = stage >= types.size();
+      const Baseline& start = is_at_peak ? examination.peak_baseline() : examination.baseline();
+      if (const auto full = find_full_quota(start, trial.fault, trial.impact))
+        return describe_full_quota(trial.fault, *full);
+      if (is_at_peak) continue;
       if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
         return doubt;
-      if (const auto full = find_full_quota(examination.baseline(), trial.fault, trial.impact))
-        return describe_full_quota(trial.fault, *full);
       if (!trial.impact.unmissed.empty())
         return "one fault takes all of " + wording::group(trial.impact.unmissed) +
                " or a whole shard of it, which others need. That may show only after the run. Give "

@@ -167,7 +167,7 @@ std::optional<Census::FullQuota> find_full_quota(const Baseline& baseline, const
   if (impact.outcome.all.served == 0 || std::ranges::none_of(trace_data(design.system), has_quota))
     return std::nullopt;
   Experiment experiment = *baseline.warm;
-  experiment.set_pace({});
+  experiment.set_pace({.factor = baseline.surge});
   const core::Duration length = from_seconds(std::clamp(kRequests / experiment.rate(), 5.0, 600.0));
   const core::Time settled = experiment.now() + baseline.patience;
   Census census(settled, settled + length);
@@ -186,7 +186,7 @@ std::optional<Census::FullQuota> find_full_quota(const Baseline& baseline, const
 
 std::string describe_full_quota(const Fault& fault, const Census::FullQuota& full) {
   return "a quota may run out before the repair. " + fault.title + ", and " + full.clause +
-         ". Give whatever resets it a spare.";
+         ". Raise that limit, or give whatever resets it a spare.";
 }
 
 }  // namespace review

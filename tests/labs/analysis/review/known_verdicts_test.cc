@@ -445,6 +445,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-batch-of-six-hours", "", ""},
     {"nightly-batch-outlasts-the-day", "load", "backlog"},
     {"two-percent-writes", "", "% writes"},
+    {"quota-of-a-survivor", "", "quota may run out"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
