@@ -89,6 +89,19 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   return inflow;
 }
 
+// A condition on the key does not make that step rarer for each key. It leaves some out for good.
+bool spares_some_keys(const DataUse& clearing, const DataUse& write) {
+  const handlers::Action& action = clearing.action;
+  if (write.has_new_keys() ||
+      (action.when == write.action.when && action.unless == write.action.unless))
+    return false;
+  return std::ranges::any_of(std::array{"{key}", "{user}", "{tenant}", "{item}"},
+                             [&](const char* placeholder) {
+                               return mentions(action.when + action.unless, placeholder) &&
+                                      mentions(clearing.key, placeholder);
+                             });
+}
+
 // By a delete, by a put over a value that grows, or by counting a quota down.
 void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflow) {
   const DataUse& write = inflow.write;
@@ -122,7 +135,7 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const bool comes_too_early = write.has_new_keys() && other.key == write.key &&
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
-  if (!clears || comes_too_early) return;
+  if (!clears || comes_too_early || spares_some_keys(other, write)) return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
       inflow.keys > clients::kMaxScanRows * variants_of(sweep->key, *sweep->origin))

@@ -446,6 +446,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-batch-outlasts-the-day", "load", "backlog"},
     {"two-percent-writes", "", "% writes"},
     {"quota-of-a-survivor", "", "quota may run out"},
+    {"cleared-for-some-keys", "load", "extends"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
