@@ -3,6 +3,7 @@
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/other_seeds.h"
@@ -35,6 +36,18 @@ bool checks_rising_counter(const DataUses& uses, const DataUse& check) {
          });
 }
 
+// Such as a membership: other requests write those rows, and nothing deletes or uses them up.
+bool checks_accumulating_rows(const DataUses& uses, const DataUse& check) {
+  if (!check.reads() || !check.is_in_transaction()) return false;
+  bool is_written = false;
+  for (const DataUse& write : uses) {
+    if (!write.writes() || !write.meets(check)) continue;
+    if (!sets_value(write.function) || write.request == check.request) return false;
+    is_written = true;
+  }
+  return is_written;
+}
+
 // Being declined is no error, but then the run has not tried the work that comes after the check.
 std::string gap_in_reach(const LoadResult& load) {
   constexpr double kHardly = 0.002, kFew = 0.3;
@@ -49,6 +62,12 @@ std::string gap_in_reach(const LoadResult& load) {
         count.stopped > (1 - kFew) * count.reached && checks_rising_counter(uses, check))
       return "But few requests pass " + describe_action(check.step, check.action) +
              ", and more will as its counter rises. Give the store initial data that passes it.";
+  for (const DataUse& check : uses)
+    if (const ActionCount count = load.actions.of(check.step);
+        count.stopped > count.reached / 10 && checks_accumulating_rows(uses, check))
+      return "But many requests stop at " + describe_action(check.step, check.action) +
+             ", and more may pass once its keys are written. Give the store initial data that "
+             "passes it.";
   return "";
 }
 

@@ -447,6 +447,8 @@ const KnownDesign kKnownDesigns[] = {
     {"two-percent-writes", "", "% writes"},
     {"quota-of-a-survivor", "", "quota may run out"},
     {"cleared-for-some-keys", "load", "extends"},
+    {"members-accumulate", "", "once its keys are written"},
+    {"members-download-more", "", "for traffic. But many requests stop"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
