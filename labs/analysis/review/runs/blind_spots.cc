@@ -1,6 +1,7 @@
 #include "labs/analysis/review/runs/blind_spots.h"
 
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -9,6 +10,7 @@
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 #include "mechanisms/interfaces/store/access.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace review {
 namespace {
@@ -161,6 +163,23 @@ bool writes_back(const DataUse& read, const DataUse& write) {
          std::none_of(&read + 1, &write, std::mem_fn(&DataUse::reads));
 }
 
+// A scan returns only the first keys, and a search has too few keys to show that.
+bool copies_part_of_scan(const DataUses& uses, const DataUse& copy) {
+  for (const DataUse& scan : uses) {
+    if (!mentions(copy.key, "{item}") || !scan.searches() || scan.request != copy.request) continue;
+    double keys = 0;
+    bool is_drained = false;
+    for (const DataUse& write : uses) {
+      if (!write.writes() || !write.meets(scan)) continue;
+      is_drained |= write.function == Function::del && write.request == scan.request;
+      keys = std::max(keys, variants_of(write.key, *write.origin));
+    }
+    if (!is_drained && keys > clients::kMaxScanRows * variants_of(scan.key, *scan.origin))
+      return true;
+  }
+  return false;
+}
+
 // The checkers follow plain copies. They cannot tell how a value that is made of another should look.
 std::optional<BlindSpot> doubt_about_derived(const world::System& system, const DataUses& uses,
                                              const DataUse& read, const DataUse& write,
@@ -178,6 +197,9 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (write.timing == Timing::timer && write.function != Function::del && is_derived &&
       (must_be_fresh || (required > Consistency::eventual && std::ranges::any_of(uses, is_rival))))
     return spot("only a timer brings up to date", kReadOriginal);
+  if (copies_part_of_scan(uses, write))
+    return spot("is written only for the first keys that a scan finds",
+                "Follow the change feed instead.");
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
                 "Keep it in one, or update both in one transaction.");

@@ -449,6 +449,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cleared-for-some-keys", "load", "extends"},
     {"members-accumulate", "", "once its keys are written"},
     {"members-download-more", "", "for traffic. But many requests stop"},
+    {"sync-job-reaches-a-thousand-keys", "", "first keys that a scan finds"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
