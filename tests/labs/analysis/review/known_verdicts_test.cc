@@ -450,6 +450,7 @@ const KnownDesign kKnownDesigns[] = {
     {"members-accumulate", "", "once its keys are written"},
     {"members-download-more", "", "for traffic. But many requests stop"},
     {"sync-job-reaches-a-thousand-keys", "", "first keys that a scan finds"},
+    {"cells-split-a-profile", "", "another value in each cell"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
