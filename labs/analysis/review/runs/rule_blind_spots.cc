@@ -82,6 +82,14 @@ bool has_swept_guard(const DataUses& uses, const DataUse& use) {
   return false;
 }
 
+// Its handler ends early once some stock is empty, which may take longer than any run.
+bool draws_on_stock(const DataUses& uses, const DataUse& use) {
+  return std::ranges::any_of(uses, [&](const DataUse& take) {
+    return take.request == use.request && take.timing == use.timing && take.amount() < 0 &&
+           std::ranges::count(use.guards, take.key) > 0;
+  });
+}
+
 // What the transaction of this step requires its key to have.
 std::optional<double> least_required(const DataUse& use) {
   const std::vector<std::string>& words = use.action.arguments;
@@ -171,6 +179,10 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     if (rule.type == world::Rule::Type::constant_sum && is_half_of_transfer(uses, use))
       return spot_at(use, "can crash between the two halves of a transfer",
                      "Make them in one transaction.");
+    if (rule.type == world::Rule::Type::exactly_once && use.timing == Timing::message &&
+        draws_on_stock(uses, use))
+      return spot_at(use, "skips a message once its stock runs out",
+                     "Check the stock before the user gets an answer.");
     if (rule.needs_final_values() && use.timing == Timing::message && has_swept_guard(uses, use))
       return spot_at(use, "relies on a mark that a timer may delete before its message comes again",
                      "Keep the marks.");

@@ -451,6 +451,7 @@ const KnownDesign kKnownDesigns[] = {
     {"members-download-more", "", "for traffic. But many requests stop"},
     {"sync-job-reaches-a-thousand-keys", "", "first keys that a scan finds"},
     {"cells-split-a-profile", "", "another value in each cell"},
+    {"stock-runs-out-behind-a-queue", "", "once its stock runs out"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
