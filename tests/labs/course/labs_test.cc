@@ -168,6 +168,21 @@ TEST_P(CatalogLab, ItHasTwoToFiveSteps) {
   EXPECT_LE(lab.steps.size(), 5u);
 }
 
+// The backups may not disagree if they fetch the liar's first proposal, or replace the liar, before
+// it makes a second one. That depends on the moment at which the reader acts.
+TEST(Catalog, ALiarSplitsSmallQuorumsWheneverTheReaderActs) {
+  std::vector<std::pair<int, int>> pauses_ms{{1504, 4496}, {2188, 3345}, {2140, 1760}};
+  for (int i = 0; i < trials<int>(0, 1000); ++i) pauses_ms.emplace_back(i * 37 % 3000, i * 8);
+  guide::Lab lab = catalog::load_lab("four-nodes-or-five");
+  for (const auto& [first, last] : pauses_ms) {
+    lab.steps.front().commands.front().wait = std::chrono::milliseconds(first);
+    lab.steps.back().commands.front().wait = std::chrono::milliseconds(last);
+    lab.limit = std::chrono::milliseconds(std::max(first, last)) + std::chrono::seconds(4);
+    const guide::LabResult result = walk(lab, lab.seed).result;
+    EXPECT_TRUE(result.passed()) << "after " << first << " and " << last << " ms" << story(result);
+  }
+}
+
 // A bug is switched on where it is the lab's point, and it cannot be the point of many.
 TEST(Catalog, NoFlawIsAStepOfMoreThanTwoLabs) {
   std::map<std::string, std::set<std::string>> labs_of_flaw;
