@@ -157,9 +157,11 @@ TEST(KilledRun, HasItsTablesUpToItsLastEvent) {
   const program::Folder folder;
   program::How how;
   how.signal = SIGKILL;
-  how.when = program::larger_than(folder / "a.run-wal", 6'000'000);
-  ASSERT_EQ(faultline({"run", "shop", "--for", "1h", "--record", folder / "a.run"}, how).code,
-            128 + SIGKILL);
+  how.when = program::larger_than(folder / "a.run", 6'000'000);
+  const program::Ran ran =
+      faultline({"run", "shop", "--for", "1h", "--record", folder / "a.run"}, how);
+  ASSERT_TRUE(ran.in_time);
+  ASSERT_EQ(ran.code, 128 + SIGKILL);
   const core::Time end = catalog::open_run(folder / "a.run")->end();
   const Table last = table_in(program::run(
       {"sqlite3", folder / "a.run",
