@@ -1,7 +1,6 @@
 // The commands of the README and the manual that open the window.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <filesystem>
 
 #include "tests/support/document.h"
@@ -10,10 +9,12 @@
 namespace window {
 namespace {
 
-// Follows the document, because a window may open what an earlier block has made.
+// Follows the document up to its last window, which may open what an earlier block has made.
 void open_windows_of(const docs::Document& document) {
   const docs::ReaderShell shell;
-  for (const docs::CodeBlock& block : document.blocks) {
+  std::vector<docs::CodeBlock> blocks = document.blocks;
+  while (!blocks.empty() && blocks.back().info != "sh window") blocks.pop_back();
+  for (const docs::CodeBlock& block : blocks) {
     shell.follow(block);
     if (block.info != "sh window") continue;
     for (const docs::Command& command : block.commands()) {
@@ -28,11 +29,7 @@ void open_windows_of(const docs::Document& document) {
 
 TEST(DocumentedWindows, OpenAndClose) {
   if (!Screen::available()) GTEST_SKIP() << "no Xvfb or xdotool here";
-  for (const std::string& path : docs::document_paths()) {
-    const docs::Document document = docs::read_document(path);
-    if (std::ranges::count(document.blocks, "sh window", &docs::CodeBlock::info) > 0)
-      open_windows_of(document);
-  }
+  for (const std::string& path : docs::document_paths()) open_windows_of(docs::read_document(path));
 }
 
 }  // namespace
