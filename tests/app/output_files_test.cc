@@ -74,7 +74,9 @@ class OutputFiles : public testing::Test {
     fs::copy(source_path("tests/app/broken-promise.md"), folder_ / "lab.md");
     fs::copy(source_path("tests/app/one-service.md"), folder_ / "design.md");
     fs::copy(source_path("assets/themes/dusk.toml"), folder_ / "theme.toml");
-    folder_.file("needs.md", "```requirements\nload = \"20/s\"\n```\n");
+    folder_.file("needs.md",
+                 "```requirements\nload = \"20/s\"\n```\n"
+                 "```assumptions\nsoak_events = \"0.1\"\n```\n");
     folder_.file("script.txt", "at 500ms mark one\nat 1s crash all\nat 1.2s restart all\n");
     run("run lab.md --script script.txt --for 4s --seed 1 --record a.run");
     fs::copy(folder_ / "a.run", folder_ / "b.run");

@@ -146,7 +146,9 @@ TEST_F(ReviewCommand, AnExerciseIsScoredOnlyByItsOwnRequirements) {
 }
 
 TEST_F(ReviewCommand, AdviceIsSavedAsDesignsOrAsTheRunOfAConflict) {
-  const std::string needs = folder_.file("needs.md", "```requirements\nload = \"20/s\"\n```\n");
+  const std::string needs = folder_.file("needs.md",
+                                         "```requirements\nload = \"20/s\"\n```\n"
+                                         "```assumptions\nsoak_events = \"0.1\"\n```\n");
   ASSERT_EQ(faultline({"advise", needs, "--out", folder_.path()}).code, 0);
   EXPECT_EQ(faultline({"review", folder_ / "design.md", folder_ / "design-2.md", "--quick"}).code,
             0);

@@ -20,6 +20,7 @@ using review::Entries;
 using review::Topic;
 
 const Entries kShortReviews{{"soak_events", "0"}, {"search_runs", "3"}};
+Entries reviews_of_this_tier() { return long_run() ? Entries{} : kShortReviews; }
 
 Advice unreviewed_advice(const Entries& requirements) {
   return advice::advise(requirements, {}, {.go_on = [] { return false; }});
@@ -88,7 +89,7 @@ TEST_P(DrawnRequirements, GetAPassingDesignOrAConflict) {
   const Entries requirements = draw_requirements(GetParam());
   SCOPED_TRACE(review::with_entries("", review::kRequirementsBlock, requirements));
   bool is_answered = false;
-  const Advice given = advice::advise(requirements, long_run() ? Entries{} : kShortReviews,
+  const Advice given = advice::advise(requirements, reviews_of_this_tier(),
                                       {.threads = 1,
                                        .go_on = [&] { return !is_answered; },
                                        .on_progress =
@@ -187,8 +188,8 @@ TEST(Advise, RepairsACandidateWithAFixOfTheReview) {
       has_missed = has_missed || candidate.report.count(review::Status::missed) > 0;
   };
   const Advice given =
-      advice::advise({{"load", "50/s"}, {"survive", "the loss of one node, within 800 ms"}}, {},
-                     {.on_progress = watch});
+      advice::advise({{"load", "50/s"}, {"survive", "the loss of one node, within 800 ms"}},
+                     reviews_of_this_tier(), {.on_progress = watch});
   EXPECT_TRUE(has_missed);
   for (const Candidate& candidate : given.candidates) {
     const review::Report again = review::run_review(review::read_design("again", candidate.text),
@@ -272,7 +273,8 @@ TEST(Advise, DataIsShardedOrTooMuchForOneSystem) {
 
 TEST(Advise, StartsFromADrawnSystem) {
   const Advice given = advice::advise(
-      {{"load", "50/s"}, {"latency", "99 % of buy under 300 ms"}, {"survive", "one node"}}, {}, {},
+      {{"load", "50/s"}, {"latency", "99 % of buy under 300 ms"}, {"survive", "one node"}},
+      reviews_of_this_tier(), {},
       R"(group = [
     { kind = "users", to = ["till"] },
     { name = "till", kind = "service", count = 1, settings.workers = 1, on.buy = "work 30ms; orders.put" },
