@@ -11,6 +11,8 @@
 namespace runner {
 namespace {
 
+constexpr std::chrono::minutes kLongestSilence{3};
+
 std::string minutes_and_seconds(Clock::duration time) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
   return std::to_string(seconds / 60) + (seconds % 60 < 10 ? ":0" : ":") +
@@ -58,7 +60,11 @@ void Report::show_progress(const std::string& running_case) {
     shown_line_ = line;
   } else if (const std::size_t tenth = 10 * done / total_; tenth > shown_tenth_) {
     shown_tenth_ = tenth;
+    shown_at_ = Clock::now();
     std::cerr << line << "\n";
+  } else if (!running_case.empty() && Clock::now() - shown_at_ > kLongestSilence) {
+    shown_at_ = Clock::now();
+    std::cerr << line << "  " << running_case << "\n";
   }
 }
 
