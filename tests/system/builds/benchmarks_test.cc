@@ -1,6 +1,9 @@
 // What is never run rots, so each group of the benchmarks runs briefly. No figure is judged here.
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
+#include "tests/mechanisms/editing/traces.h"
 #include "tests/support/paths.h"
 #include "tests/support/program.h"
 
@@ -15,6 +18,8 @@ INSTANTIATE_TEST_SUITE_P(, BenchmarkGroup, testing::ValuesIn(benchmark_groups())
                          [](const auto& group) { return group.param; });
 
 TEST_P(BenchmarkGroup, RunsToItsEnd) {
+  const std::string trace = editing::trace_path(*std::begin(editing::kTraceNames));
+  if (GetParam() == "editing" && !std::filesystem::exists(trace)) GTEST_SKIP() << "no " << trace;
   program::How how;
   how.time = std::chrono::minutes(10);
   how.environment = {"FAULTLINE_BRIEF=1"};
