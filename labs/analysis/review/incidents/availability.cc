@@ -124,6 +124,53 @@ void weigh_by_calls(const Baseline& baseline, Stratum& stratum) {
     for (auto& [name, downtime] : incident.downtimes) downtime *= weights[&incident];
 }
 
+// Those of a role that get far more than their share of some group's calls, or whose trial has done far
+// more harm than that of another.
+Nodes prominent_nodes(const Baseline& baseline, const Stratum& stratum) {
+  const Nodes& all = stratum.hazards[0].first.alike;
+  std::set<core::NodeId> prominent;
+  for (const outcome::Connection& connection : baseline.calm.outcome.connections) {
+    std::map<core::NodeId, double> calls;
+    double mean = 0;
+    for (const outcome::Leg& leg : connection.legs)
+      calls[leg.callee] += static_cast<double>(leg.calls);
+    for (const core::NodeId node : all) mean += calls[node] / static_cast<double>(all.size());
+    for (const core::NodeId node : all)
+      if (calls[node] > 1.4 * mean + 4 * std::sqrt(mean)) prominent.insert(node);
+  }
+  for (const Incident& one : stratum.sample)
+    for (const Incident& other : stratum.sample)
+      for (const auto& [name, downtime] : one.downtimes)
+        if (!all.empty() && downtime > 4 * other.downtime(name) + 2)
+          prominent.insert(one.fault.victims[0]);
+  return {prominent.begin(), prominent.end()};
+}
+
+Stratum narrowed_to(const Nodes& nodes, const world::World& world, Stratum stratum) {
+  Hazard& hazard = stratum.hazards[0];
+  hazard.per_year *=
+      static_cast<double>(nodes.size()) / static_cast<double>(hazard.first.alike.size());
+  hazard.first = with_victim(world, hazard.first, nodes[0]);
+  hazard.first.alike = nodes;
+  return stratum;
+}
+
+// Its trials had no repair, and all began at the same moment, so it is drawn anew. A few draws could
+// all hit standbys, and so the nodes that matter most get draws of their own.
+std::vector<Stratum> strata_to_draw(const Baseline& baseline, Stratum stratum) {
+  const Nodes prominent = prominent_nodes(baseline, stratum);
+  Nodes others;
+  std::ranges::set_difference(stratum.hazards[0].first.alike, prominent,
+                              std::back_inserter(others));
+  stratum.sample.clear();
+  if (prominent.empty() || others.empty()) return {stratum};
+  const world::World& world = baseline.warm->world();
+  std::vector parts{narrowed_to(prominent, world, stratum), narrowed_to(others, world, stratum)};
+  parts[0].title += " (most used)";
+  parts[1].title += " (less used)";
+  return parts;
+}
+
 std::vector<Stratum> single_strata(const Baseline& baseline,
                                    const std::vector<std::pair<Fault, Impact>>& singles) {
   const Design& design = baseline.design;
@@ -147,12 +194,12 @@ std::vector<Stratum> single_strata(const Baseline& baseline,
         (impact.backlog &&
          design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
   }
-  // Those trials had no repair, and all began at the same moment.
+  std::vector<Stratum> all;
   for (Stratum& stratum : strata) {
-    if (stratum.is_settled) weigh_by_calls(baseline, stratum);
-    else stratum.sample.clear();
+    if (stratum.is_settled) weigh_by_calls(baseline, all.emplace_back(std::move(stratum)));
+    else std::ranges::move(strata_to_draw(baseline, stratum), std::back_inserter(all));
   }
-  return strata;
+  return all;
 }
 
 // Such as a primary and its monitor, or a log and its controller.

@@ -452,6 +452,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-job-reaches-a-thousand-keys", "", "first keys that a scan finds"},
     {"cells-split-a-profile", "", "another value in each cell"},
     {"stock-runs-out-behind-a-queue", "", "once its stock runs out"},
+    {"draws-miss-the-active-node", "availability", "`web`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
