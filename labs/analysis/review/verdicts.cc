@@ -459,8 +459,10 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
   if (result.verdict.status == Status::met &&
       (topic == Topic::rules || topic == Topic::consistency))
     if (const auto dropped =
-            find_dropped_messages(examination.runner(), examination.design(), topic))
-      result = missed_for({{.weakness = *dropped}}, "lost messages", 1);
+            find_dropped_messages(examination.runner(), examination.design(), topic)) {
+      result = missed_for({{.weakness = dropped->weakness}}, "lost messages", 1);
+      if (!dropped->is_certain) result.verdict.status = Status::not_measured;
+    }
   if (const std::string gap =
           result.verdict.status == Status::met ? gap_in_trials(examination, topic) : "";
       !gap.empty()) {

@@ -71,8 +71,9 @@ struct LogSettings {
                     "The approximate maximum size of a reply."},
       core::Setting{"segment_bytes", "64", "16MiB", "bytes",
                     "A segment is closed at this size, and a new one is started."},
-      core::Setting{"retention_bytes", "0", "1TiB", "bytes",
-                    "The oldest segments are deleted while the log is larger; 0: no limit."},
+      core::as_reserve(
+          core::Setting{"retention_bytes", "0", "1TiB", "bytes",
+                        "The oldest segments are deleted while the log is larger; 0: no limit."}),
       core::as_period(
           core::Setting{"retention_age", "0", "10000h", "",
                         "A segment is deleted when its newest record is older; 0: never."}),

@@ -3,6 +3,8 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -34,13 +36,32 @@ void add_downstream(const world::System& system, const std::string& group, Group
   for (const std::string& callee : system.find(group)->to) add_downstream(system, callee, found);
 }
 
-std::optional<Weakness> drops_during(Experiment experiment, const Design& design,
-                                     const Fault& fault, const GroupNames& subscribers) {
+// Empty if the broker has room for the messages of that outage, even if all go to one partition.
+std::string excess_of_messages(const Design& design, const ActionCounts& actions,
+                               const std::string& broker, core::Duration outage) {
+  constexpr double kBytesAroundMessage = 100;
+  const world::System system = system_under_load(design, design.requirements.load);
+  double bytes = 0;
+  for (const Inflow& inflow : inflows_of(trace_data(system, actions)))
+    if (inflow.home().name == broker)
+      bytes += inflow.gross_rate * (inflow.bytes + kBytesAroundMessage) * seconds(outage);
+  for (const OwnSetting& room : own_settings(system, core::LateEffect::reserve))
+    if (const double limit = number_of(*room.group, room.name);
+        room.group->name == broker && room.declared->unit == "bytes" && limit > 0 && bytes > limit)
+      return "has got up to " + strings::format_bytes(bytes) +
+             " of messages, and may have dropped the oldest. Raise " +
+             wording::group(room.full_name()) + ".";
+  return "";
+}
+
+std::optional<DroppedMessages> drops_during(Experiment experiment, const Design& design,
+                                            const Fault& fault, const GroupNames& subscribers) {
   constexpr double kEvents = 500'000;
   const core::Time began = experiment.now(),
                    repaired =
                        began +
                        (fault.type == FaultType::cut_off ? 1min : design.assumptions.repair_time);
+  const ActionCounts actions = experiment.action_counts();
   experiment.give(fault.command);
   const auto is_held_up = [&](const outcome::Subscription& messages) {
     return subscribers.contains(messages.subscriber) &&
@@ -53,33 +74,43 @@ std::optional<Weakness> drops_during(Experiment experiment, const Design& design
   experiment.give("load off");
   measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
   const core::Time ended = experiment.now();
+  const auto dropped = [&](const outcome::Subscription& messages, core::Time back,
+                           const std::string& how) {
+    return Weakness{Weakness::Type::lost_writes, messages.broker,
+                    fault.title + " and is back after " + wording::time(back - began) +
+                        ". By then " + wording::group(messages.broker) + " " + how,
+                    experiment.evidence(fault.title, ended)};
+  };
   // The run may have ended before the repair would.
-  for (const outcome::Subscription& messages : experiment.account().subscriptions(began, ended))
+  std::optional<DroppedMessages> doubt;
+  for (const outcome::Subscription& messages : experiment.account().subscriptions(began, ended)) {
+    if (!is_held_up(messages)) continue;
     if (const std::optional<double> age = age_limit(*design.system.find(messages.broker));
-        is_held_up(messages) && age && *age < seconds(repaired - began))
-      return Weakness{Weakness::Type::lost_writes, messages.broker,
-                      fault.title + " and is back after " + wording::time(repaired - began) +
-                          ". But " + wording::group(messages.broker) + " keeps the messages for " +
-                          wording::group(messages.subscriber) + " only for " +
-                          wording::time(from_seconds(*age)) + ". Let it keep them longer.",
-                      experiment.evidence(fault.title, ended)};
+        age && *age < seconds(repaired - began))
+      return {{dropped(messages, repaired,
+                       "has dropped messages for " + wording::group(messages.subscriber) +
+                           ", since it keeps them only for " + wording::time(from_seconds(*age)) +
+                           ". Let it keep them longer.")}};
+    if (const std::string excess =
+            excess_of_messages(design, actions, messages.broker, repaired - began);
+        !excess.empty())
+      doubt = {dropped(messages, repaired, excess), /*is_certain=*/false};
+  }
   experiment.give(fault.repair);
   experiment.run_for(1s);
   for (const outcome::Subscription& messages : drain_subscriptions(experiment))
     if (subscribers.contains(messages.subscriber) && messages.lost > 0)
-      return Weakness{Weakness::Type::lost_writes, messages.broker,
-                      fault.title + " and is back after " + wording::time(ended - began) +
-                          ". By then " + wording::group(messages.broker) + " has given up on " +
-                          strings::format_integer(messages.lost, "message") + " for " +
-                          wording::group(messages.subscriber) +
-                          ". Let it try more often, or keep more of them.",
-                      experiment.evidence(fault.title, ended)};
-  return std::nullopt;
+      return {{dropped(messages, ended,
+                       "has given up on " + strings::format_integer(messages.lost, "message") +
+                           " for " + wording::group(messages.subscriber) +
+                           ". Let it try more often, or keep more of them.")}};
+  return doubt;
 }
 
 }  // namespace
 
-std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& design, Topic topic) {
+std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Design& design,
+                                                     Topic topic) {
   GroupNames writers, subscribers, needed;
   for (const DataUse& use : trace_data(design.system))
     if (use.timing == DataUse::Timing::message && use.writes() && is_relied_on(design, topic, use))
@@ -100,11 +131,12 @@ std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& desi
   std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
                        [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
+  std::optional<DroppedMessages> worst;
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
          return drops_during(warm, design, fault, subscribers);
        }))
-    if (found) return found;
-  return std::nullopt;
+    if (found && (!worst || found->is_certain > worst->is_certain)) worst = found;
+  return worst;
 }
 
 }  // namespace review

@@ -5,7 +5,13 @@
 
 namespace review {
 
+struct DroppedMessages {
+  Weakness weakness;
+  bool is_certain = true;
+};
+
 // For the subscribers on whose writes the rules, or else the consistency, rely.
-std::optional<Weakness> find_dropped_messages(Runner& runner, const Design& design, Topic topic);
+std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Design& design,
+                                                     Topic topic);
 
 }  // namespace review

@@ -136,7 +136,8 @@ std::string spend_reserves(const Design& design, world::System& system) {
   for (const OwnSetting& setting : own_settings(system, core::LateEffect::reserve)) {
     double own = 0, usual = 0;
     core::parse(setting.declared->initial, usual);
-    if (core::parse(setting.value, own) && own <= kShallow * usual) continue;
+    // By default, it has no limit at all.
+    if (usual == 0 || (core::parse(setting.value, own) && own <= kShallow * usual)) continue;
     world::Group& group = system.groups[setting.group - system.groups.data()];
     change_settings(group, {{setting.name, std::to_string(std::lround(kShallow * usual))}});
     if (has_conflicting_settings(design, system))

@@ -453,6 +453,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cells-split-a-profile", "", "another value in each cell"},
     {"stock-runs-out-behind-a-queue", "", "once its stock runs out"},
     {"draws-miss-the-active-node", "availability", "`web`"},
+    {"retention-by-bytes", "", "`q.retention_bytes`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
