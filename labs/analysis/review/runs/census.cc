@@ -30,6 +30,7 @@ void Census::on_event(const record::Event& event, core::BytesView body) {
   Row& row = entry->second;
   row.bytes = static_cast<double>(fact.key.size() + core::full_size(fact.value));
   if (event.at <= until_) core::parse(fact.value, row.number);
+  if (!is_new && event.at >= from_ && event.at <= until_) ++row.writes;
   if (is_new || event.at < from_) row.first_number = row.number;
 }
 
@@ -76,6 +77,30 @@ std::optional<Census::FullQuota> Census::find_full_quota(const world::System& sy
     }
   }
   return std::nullopt;
+}
+
+std::string Census::find_overgrown_value(const world::System& system,
+                                         const Inflows& inflows) const {
+  for (const Inflow& inflow : inflows) {
+    const DataUse& write = inflow.write;
+    if (inflow.entries < kCountless || inflow.lifetime < kCountless || inflow.rate == 0 ||
+        mentions(write.key, "{second}") || mentions(write.key, "{tick}"))
+      continue;
+    const double limit = write.function == core::Function::put
+                             ? static_cast<double>(write.service->contract.max_built_value)
+                             : inflow.max_value;
+    for (const auto& [node, rows] : rows_) {
+      if (&group_of(system, node) != &inflow.home()) continue;
+      for (const auto& [key, row] : rows)
+        if (const double rate =
+                (row.writes - 4 * std::sqrt(row.writes)) * inflow.bytes / seconds(until_ - from_);
+            row.written < from_ && rate * kWeek > limit && can_be_same_key(write.key, key))
+          return describe_action(write.step, write.action) + " extends " + wording::group(key) +
+                 " so often that it would be too large after about " +
+                 wording::time(from_seconds(limit / rate));
+    }
+  }
+  return "";
 }
 
 }  // namespace review

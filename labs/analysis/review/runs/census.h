@@ -24,10 +24,15 @@ class Census final : public record::Listener {
   std::optional<FullQuota> find_full_quota(const world::System& system, const Inflows& inflows,
                                            double horizon) const;
 
+  // A value that nothing clears, and that is extended so often that it is too large within a week. It
+  // is a clause, or else empty.
+  std::string find_overgrown_value(const world::System& system, const Inflows& inflows) const;
+
  private:
   struct Row {
     core::Time written{};
     double bytes = 0;
+    double writes = 0;                    // Between `from` and `until`.
     double first_number = 0, number = 0;  // If it is a counter: at `from`, and by `until`.
   };
   // Of all counters that such a write may have reached: how much the fastest has gained.

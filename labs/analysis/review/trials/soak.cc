@@ -70,9 +70,11 @@ std::string gap_in_dead_letters(const world::System& system, const Inflows& infl
   return "";
 }
 
-// The handlers do not tell how many requests end up at the same counter.
-std::string gap_in_quotas(const world::System& system, const Inflows& inflows,
-                          const Census& census) {
+// The handlers do not tell how many requests end up at the same key.
+std::string gap_in_shared_keys(const world::System& system, const Inflows& inflows,
+                               const Census& census) {
+  if (const std::string value = census.find_overgrown_value(system, inflows); !value.empty())
+    return "But " + value + ". Add a step that clears it.";
   const auto full = census.find_full_quota(system, inflows, kWeek);
   return full ? "But " + full->clause + ". Add a step that resets it." : "";
 }
@@ -319,7 +321,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
       await_cleanup(experiment, period, 2 * length);
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
     if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
-    if (soak.doubt.empty()) soak.doubt = gap_in_quotas(system, inflows, census);
+    if (soak.doubt.empty()) soak.doubt = gap_in_shared_keys(system, inflows, census);
     if (soak.doubt.empty()) soak.doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
   }
   const bool has_rules = !experiment.system().rules.empty();

@@ -454,6 +454,7 @@ const KnownDesign kKnownDesigns[] = {
     {"stock-runs-out-behind-a-queue", "", "once its stock runs out"},
     {"draws-miss-the-active-node", "availability", "`web`"},
     {"retention-by-bytes", "", "`q.retention_bytes`"},
+    {"list-for-each-category", "", "extends `cat:"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
