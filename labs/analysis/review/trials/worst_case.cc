@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -300,6 +301,33 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
   return gap;
 }
 
+// A large value that is found through another key cannot be preloaded. With few keys, the users soon
+// have written all those pointers themselves.
+std::string fill_pointers(const Design& design, const ActionCounts& measured,
+                          world::System& system) {
+  constexpr double kLarge = 20e3, kFewestKeys = 20;
+  const world::System loaded = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(loaded, measured);
+  for (const DataUse& read : uses)
+    for (const DataUse& write : uses) {
+      if (!read.reads() || !mentions(read.key, "{result}") || !sets_value(write.function) ||
+          !write.meets(read) || value_bytes(uses, write) < kLarge)
+        continue;
+      const double keys = std::max(kFewestKeys, std::floor(write.rate));
+      bool has_fewer = false;
+      for (world::Group& users : system.groups)
+        if (is_active(users) && variants_of("{key}", users) > keys)
+          has_fewer |= change_settings(users, {{std::string(controls_of(users).key_count),
+                                                std::to_string(std::lround(keys))}});
+      if (has_fewer)
+        return "But many reads of " + wording::group(read.key) +
+               " found nothing yet. Once those values exist, this is no longer met. Give the "
+               "users " +
+               std::to_string(std::lround(keys)) + " keys to see why.";
+    }
+  return "";
+}
+
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -347,6 +375,9 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   world::System idler = design.system;
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
+  world::System fuller = design.system;
+  if (const std::string gap = fill_pointers(design, measured, fuller); !gap.empty())
+    cases.push_back({with_system(design, fuller), gap});
   add_widened_routes(design, cases);
   return cases;
 }

@@ -455,6 +455,7 @@ const KnownDesign kKnownDesigns[] = {
     {"draws-miss-the-active-node", "availability", "`web`"},
     {"retention-by-bytes", "", "`q.retention_bytes`"},
     {"list-for-each-category", "", "extends `cat:"},
+    {"large-value-behind-a-pointer", "", "found nothing yet"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
