@@ -1,6 +1,7 @@
 #include "labs/analysis/review/runs/user_view.h"
 
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/data_uses.h"
 
 namespace review {
 namespace {
@@ -65,6 +66,25 @@ std::vector<Wrapping> wrappings_in(world::System system) {
             wrappings.push_back({word.substr(0, at), word.substr(at + content.size())});
     });
   return wrappings;
+}
+
+// Only subscribers write it, each with the value that its request has put in a store without initial data.
+bool reads_plain_copy(const DataUses& uses, const DataUse& read) {
+  const auto puts_sent_value = [](const DataUse& use) {
+    return use.function == core::Function::put && use.value == "{value}" && !use.is_volatile();
+  };
+  bool is_copy = false;
+  for (const DataUse& write : uses) {
+    if (!write.writes() || write.function == core::Function::del || !write.meets(read)) continue;
+    is_copy = puts_sent_value(write) && write.timing == DataUse::Timing::message &&
+              std::any_of(uses.data(), &write, [&](const DataUse& original) {
+                return original.request == write.request && puts_sent_value(original) &&
+                       original.timing == DataUse::Timing::awaited &&
+                       original.store != write.store && original.store->preload == 0;
+              });
+    if (!is_copy) break;
+  }
+  return is_copy;
 }
 
 }  // namespace
@@ -157,6 +177,28 @@ void merge_copies(const Ledger& ledger, Accesses& accesses) {
                                 : std::optional(original->call.initial.begin()->second);
       move_to_place_of(*original, read);
     }
+}
+
+const Access* find_garbled_copy(const world::System& system, const Accesses& accesses) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    if (!use.is_answer || !reads_plain_copy(uses, use)) continue;
+    std::set<std::string> originals{""};
+    for (const Access& write : accesses)
+      if (!write.is_read() && write.store != use.store->name) originals.insert(write.call.value);
+    const Access* garbled = nullptr;
+    bool has_matched = false;
+    for (const Access& read : accesses) {
+      if (!read.is_read() || !read.is_ok() || read.store != use.store->name ||
+          !read.call.initial.empty() || read.result.value.value_or("").empty() ||
+          !can_be_same_key(use.key, read.key))
+        continue;
+      if (originals.contains(*read.result.value)) has_matched = true;
+      else garbled = &read;
+    }
+    if (garbled != nullptr && !has_matched && originals.size() > 1) return garbled;
+  }
+  return nullptr;
 }
 
 }  // namespace review

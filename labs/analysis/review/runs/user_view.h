@@ -15,4 +15,8 @@ void merge_copies(const Ledger& ledger, Accesses& accesses);
 // A value with fixed text around it, such as a rendered page, is a copy too. This removes that text.
 void unwrap_values(const world::System& system, Accesses& accesses);
 
+// A read of a copy whose handlers only pass the user's value on, with a value that its original never
+// had. Equal values would not show it as a copy. Null if there is none.
+const Access* find_garbled_copy(const world::System& system, const Accesses& accesses);
+
 }  // namespace review

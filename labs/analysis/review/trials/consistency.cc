@@ -212,6 +212,11 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
   if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
   Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
   if (has_named_endpoints(experiment.system())) {
+    if (const Access* const read = find_garbled_copy(experiment.system(), accesses))
+      return anomaly_at(experiment, *read,
+                        "A user read " + wording::group(core::abbreviate(*read->result.value, 40)) +
+                            " from " + wording::group(read->store) +
+                            ", which no user has written.");
     add_unaudited_answers(ledger, experiment.system(), accesses);
     unwrap_values(experiment.system(), accesses);
     merge_copies(ledger, accesses);

@@ -456,6 +456,7 @@ const KnownDesign kKnownDesigns[] = {
     {"retention-by-bytes", "", "`q.retention_bytes`"},
     {"list-for-each-category", "", "extends `cat:"},
     {"large-value-behind-a-pointer", "", "found nothing yet"},
+    {"too-large-for-the-feed", "consistency", "which no user has written"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
