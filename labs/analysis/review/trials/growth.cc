@@ -253,12 +253,12 @@ double free_bytes(const world::System& system, const world::Group& group) {
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
-  const Inflows inflows = inflows_of(uses, usual.key_skew.same_key_chance);
+  const Inflows inflows = inflows_with_peak(uses, usual.key_skew.same_key_chance,
+                                            design.requirements.peak / design.requirements.load);
   Causes causes;
   if (const auto oversized = oversized_argument(uses, inflows, usual.key_skew.hottest_share))
     causes.push_back(*oversized);
-  for (const Inflow& all : inflows_with_peak(uses, usual.key_skew.same_key_chance,
-                                             design.requirements.peak / design.requirements.load)) {
+  for (const Inflow& all : inflows) {
     const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
     if (hot.bytes_after(kWeek) > hot.max_value)

@@ -457,6 +457,7 @@ const KnownDesign kKnownDesigns[] = {
     {"list-for-each-category", "", "extends `cat:"},
     {"large-value-behind-a-pointer", "", "found nothing yet"},
     {"too-large-for-the-feed", "consistency", "which no user has written"},
+    {"list-outgrows-a-handler-at-the-peak", "load", "can build at most"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
