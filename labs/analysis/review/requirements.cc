@@ -12,72 +12,115 @@ namespace {
 
 using guide::Phrase;
 
-constexpr std::string_view kAbout = "about|around|roughly|~";
-constexpr std::string_view kAtMost =
-    "under|below|within|in|less than|no more than|at most|up to|max|<=|<|\u2264";
-
 constexpr std::string_view kReadWords = "reads|read|gets",
                            kWriteWords = "writes|write|puts|updates";
 
-// What follows the number of a peak. With no unit, it has that of the usual load.
-double peak_unit(Phrase& phrase, double load, double usual_unit) {
-  if (phrase.take("x|times|\u00d7")) return load;
-  return phrase.at_end() ? usual_unit : phrase.per_second();
+constexpr std::string_view kUsually =
+    "on average|average|avg|sustained|steady "
+    "state|steady|normally|normal|usually|typically|typical|baseline|now|today";
+constexpr std::string_view kPeakWords =
+    "peaking|peaks|peak|up to|max|bursting|bursts|burst|spiking|spikes|spike";
+constexpr std::string_view kTimes = "x|times|\u00d7";
+
+// Such as `about`, `at most` and `tops`, around a figure that is a limit anyway.
+void skip_hedges(Phrase& phrase) {
+  do phrase.skip_fillers();
+  while (phrase.take_limit() || phrase.take("tops|or less|or so|in total|total|all in|all-in"));
+}
+
+// After its number. With no unit, a peak has that of the usual load. It may name its occasion.
+double parse_peak(Phrase& phrase, double number, bool is_named, double load, double usual_unit) {
+  const bool is_factor = phrase.take(kTimes);
+  const double peak = number * (is_factor ? load : phrase.take_rate_unit().value_or(usual_unit));
+  if (peak < load) phrase.refuse("the peak cannot be below the usual load");
+  phrase.take("that");
+  if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
+  if (phrase.take("for")) {
+    skip_hedges(phrase);
+    if (phrase.seconds() > 3600)
+      phrase.refuse("a peak lasts at most an hour, so give a longer one as the usual load");
+  } else if (!phrase.has_next(kUsually) && phrase.take("at|on|during|when")) {
+    phrase.skip_remark();
+  } else if (!is_named && !is_factor) {
+    phrase.expected("\"at peak\"");
+  }
+  return peak;
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.
 std::optional<double> parse_write_share(Phrase& phrase, double number) {
   double share = number / 100;
-  if (phrase.has_number_next()) share = number / (number + phrase.number());
+  if (Phrase ahead = phrase; ahead.take("/") && ahead.has_number_next()) phrase.take("/");
+  if (phrase.has_number_next() && !phrase.begins_clause())
+    share = number / (number + phrase.number());
   else if (!phrase.take("%|percent")) return std::nullopt;
   if (!(share <= 1)) phrase.refuse("a share cannot be above 100 %");
   const bool is_of_writes = phrase.take(kWriteWords);
   if (!is_of_writes && !phrase.take(kReadWords)) phrase.expected("reads or writes");
-  phrase.skip_words("/|-|to|ratio|" + std::string(is_of_writes ? kReadWords : kWriteWords));
+  phrase.skip_words("/|-|to|ratio|split|mix|" +
+                    std::string(is_of_writes ? kReadWords : kWriteWords));
   return is_of_writes ? share : 1 - share;
+}
+
+struct StatedRate {
+  double rate = 0, unit = 1;
+  std::optional<bool> is_of_writes{};
+};
+
+// `100 writes/s` or `100 rps writes`.
+StatedRate parse_rate(Phrase& phrase) {
+  StatedRate stated{.rate = phrase.range().high};
+  const auto take_operation = [&] {
+    if (phrase.take(kWriteWords)) stated.is_of_writes = true;
+    else if (phrase.take(kReadWords)) stated.is_of_writes = false;
+  };
+  take_operation();
+  stated.unit = phrase.per_second();
+  stated.rate *= stated.unit;
+  if (!stated.is_of_writes && !phrase.begins_clause()) take_operation();
+  return stated;
+}
+
+bool has_rate_next(Phrase phrase, bool of_writes) try {
+  return parse_rate(phrase).is_of_writes == of_writes;
+} catch (const BadRequirement&) {
+  return false;
 }
 
 // One rate, or `1,000 reads/s and 100 writes/s`. Returns its unit.
 double parse_usual_load(Phrase& phrase, Requirements& into) {
-  const double count = phrase.number();
-  if (phrase.take(kWriteWords)) into.write_share = 1;
-  else if (phrase.take(kReadWords)) into.write_share = 0;
-  const double unit = phrase.per_second();
-  into.load = count * unit;
+  const StatedRate first = parse_rate(phrase);
+  into.load = first.rate;
+  if (!first.is_of_writes) return first.unit;
   phrase.take("and|plus|+");
-  const std::string_view others = into.write_share == 1.0 ? kReadWords : kWriteWords;
-  if (Phrase ahead = phrase;
-      !into.write_share || !ahead.has_number_next() || ahead.number() == 0 || !ahead.take(others))
-    return unit;
-  double more = phrase.number();
-  phrase.take(others);
-  more *= phrase.per_second();
-  into.write_share = (into.write_share == 1.0 ? into.load : more) / (into.load + more);
+  const double more = has_rate_next(phrase, !*first.is_of_writes) ? parse_rate(phrase).rate : 0;
   into.load += more;
-  return unit;
+  into.write_share = (*first.is_of_writes ? first.rate : more) / into.load;
+  return first.unit;
 }
 
 void parse_load(Phrase& phrase, Requirements& into) {
-  phrase.skip_words(std::string(kAbout) + "|average|avg|usually");
+  do skip_hedges(phrase);
+  while (phrase.take(kUsually));
   const double unit = parse_usual_load(phrase, into);
   into.peak = into.load;
   for (;;) {
-    phrase.skip_words("with|and|a|on average|average|avg|sustained|steady|normally");
+    do phrase.skip_fillers();
+    while (phrase.take("with|and|but|a") || phrase.take(kUsually));
     if (phrase.at_end()) break;
-    const bool is_peak = phrase.take("peaking|peaks|peak|up to|bursts|burst|spikes|spike");
+    if (phrase.has_next("mostly|read-heavy|write-heavy|read heavy|write heavy"))
+      phrase.refuse("give the share of writes as a number");
+    const bool is_peak = phrase.take(kPeakWords);
     if (is_peak) phrase.skip_words("of|up|to|at");
-    const double number = phrase.number();
+    phrase.skip_fillers();
+    const double number = phrase.range().high;
     if (const auto share = is_peak ? std::nullopt : parse_write_share(phrase, number)) {
       if (std::abs(*share - into.write_share.value_or(*share)) > 1e-6)
         phrase.refuse("it gives two different shares of writes");
       into.write_share = share;
       continue;
     }
-    const double peak = number * peak_unit(phrase, into.load, unit);
-    if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
-    into.peak = std::max(into.peak, peak);
-    if (!is_peak && !phrase.take("peak|peaks|at peak|at the peak|max|spikes|bursts"))
-      phrase.expected("\"at peak\"");
+    into.peak = std::max(into.peak, parse_peak(phrase, number, is_peak, into.load, unit));
   }
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");
@@ -86,6 +129,7 @@ void parse_load(Phrase& phrase, Requirements& into) {
 std::optional<double> take_percentile(Phrase& phrase) {
   if (phrase.take("median")) return 0.5;
   if (phrase.take("p999")) return 0.999;
+  if (phrase.take("tail")) return 0.99;
   if (phrase.take("average|mean|avg"))
     phrase.refuse("an average hides the slow requests, so name the median or a percentile");
   if (phrase.take("p")) return phrase.number() / 100;
@@ -101,9 +145,12 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share)
   std::optional<double> share;
   std::optional<core::Duration> limit;
   while (!limit || !phrase.begins_clause()) {
-    if (phrase.take(kAtMost) || phrase.take("latency|response time|of|for|at|all|the|requests|="))
+    phrase.skip_fillers();
+    if (!phrase.has_next("sub-second") && phrase.take_limit()) continue;
+    if (phrase.take("latency|response time|responses|of the time|end to end|end-to-end|or "
+                    "less|in|of|for|at|all|the|requests|calls|users|=|@"))
       continue;
-    if (phrase.take("and")) break;
+    if (phrase.take("and|/")) break;
     const bool has_subject = latency.of != Of::requests || !latency.endpoint.empty();
     if (!limit && phrase.has_duration_next()) limit = phrase.duration();
     else if (const auto taken = share ? std::nullopt : take_percentile(phrase)) share = taken;
@@ -136,37 +183,65 @@ void parse_latency(Phrase& phrase, Requirements& into) {
   }
 }
 
+// `an hour of downtime a month`
+double parse_downtime(Phrase& phrase) {
+  const double down = phrase.seconds();
+  phrase.skip_words("of|downtime|down|outage|/|per|an|a|each|every");
+  const double share = down / phrase.period();
+  phrase.skip_words("of|downtime");
+  return share;
+}
+
 void parse_availability(Phrase& phrase, Requirements& into) {
-  phrase.take("at least|>=|>");
-  for (const auto& [words, percent] : {std::pair{"two nines|2 nines|two 9s", 99.0},
-                                       {"three nines|3 nines|three 9s", 99.9},
-                                       {"four nines|4 nines|four 9s", 99.99},
-                                       {"five nines|5 nines|five 9s", 99.999}})
-    if (phrase.take(words)) into.availability = percent / 100;
-  if (!into.availability) into.availability = phrase.number() / 100;
-  phrase.skip_words("%|percent|uptime|availability|available|sla|slo");
+  do skip_hedges(phrase);
+  while (phrase.take_lower_bound() || phrase.take(">|above|uptime|downtime|sla|slo|of"));
+  if (phrase.has_next("24/7|24x7")) phrase.refuse("no system of parts that fail reaches 100 %");
+  if (phrase.has_duration_next()) {
+    into.availability = 1 - parse_downtime(phrase);
+  } else if (const double number = phrase.number(); phrase.take("nines|9s|9's")) {
+    constexpr std::array kPercents{99.0, 99.9, 99.99, 99.999};
+    if (number < 2 || number > 5 || number != std::floor(number))
+      phrase.refuse("it can have from two to five nines");
+    into.availability = kPercents[static_cast<std::size_t>(number) - 2] / 100;
+  } else {
+    into.availability = number / 100;
+  }
+  phrase.skip_words(
+      "%|percent|+|or better|or more|minimum|uptime|availability|available|of the time|of "
+      "requests|sla|slo|is fine|is enough|monthly|yearly|annually");
+  if (phrase.take("over")) phrase.seconds();
+  else if (phrase.take("per|a")) phrase.period();
   if (into.availability >= 1.0) phrase.refuse("no system of parts that fail reaches 100 %");
   if (into.availability < 0.5) phrase.refuse("it is the share of requests that succeed, from 50 %");
 }
 
 void parse_consistency(Phrase& phrase, Requirements& into) {
-  phrase.take("strictly|strict");
+  do phrase.skip_fillers();
+  while (
+      phrase.take("strictly|strict|fully|full|at least|users|a user|clients|everyone|everybody"));
   into.consistency = phrase.choice<Consistency>(
       {"eventual|eventually", "monotonic reads|monotonic",
        "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
-       "write|read-after-write",
+       "write|read-after-write|read own writes|read my writes|read my own writes|ryw|see their own "
+       "writes|sees their own writes|see their own changes|read their own writes",
        "causal|causally",
-       "linearizable|linearisable|linearizability|strong|strongly|no stale reads",
+       "linearizable|linearisable|linearizability|strong|strongly|no stale reads|see the "
+       "latest|sees the latest|read the latest",
        "serializable|serialisable|serializability|acid|transactional"},
       "a consistency model");
-  phrase.take("consistency|consistent|transactions");
+  phrase.skip_words(
+      "consistency|consistent|transactions|isolation|reads and writes|reads|data|value|write|is "
+      "fine|is okay|is ok|is enough");
+  if (!phrase.at_end())
+    phrase.refuse("one model is checked for all data, so name only the strictest that you need");
 }
 
 bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
                            std::set<core::Duration>& times) {
-  phrase.skip_words("with|and|recover|recovery");
+  phrase.skip_words("with|and|recover|recovery|back|failover");
   if (phrase.take("within|in|rto")) {
-    phrase.skip_words(std::string(kAtMost) + "|of|=");
+    phrase.take("of|=");
+    skip_hedges(phrase);
     times.insert(phrase.duration());
   } else if (phrase.take("without errors|no errors|without downtime|no downtime|zero downtime")) {
     times.insert(core::Duration{});
@@ -174,34 +249,62 @@ bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
     survival.may_lose_writes = true;
   } else if (phrase.take("at the usual load|off peak|off-peak")) {
     survival.includes_peak = false;
+  } else if (phrase.take("rpo")) {
+    phrase.take("of|=");
+    skip_hedges(phrase);
+    if ((phrase.has_duration_next() ? phrase.seconds() : phrase.number()) > 0)
+      phrase.refuse(
+          "lost writes are counted and not timed, so give \"RPO 0\" or \"may lose writes\"");
+  } else if (phrase.take("without|no|zero")) {
+    phrase.skip_words("losing|lost|loss of|any|acknowledged|committed");
+    if (!phrase.take("data|writes|write|messages|message|events|orders"))
+      phrase.expected("errors or data loss");
+    phrase.take("loss|lost");
   } else {
-    // These are the defaults.
     return phrase.take(
-        "at the peak|at peak|without data loss|no data loss|zero data loss|without losing data|rpo "
-        "0|rpo = 0|rpo=0");
+        "at the peak|at peak load|at peak|during the peak|during peak");  // That is the default.
   }
   return true;
 }
 
-void parse_survival(Phrase& phrase, Requirements& into) {
+Requirements::Survival parse_disaster(Phrase& phrase) {
   constexpr std::string_view kFailure =
-      "loss|losing|failure|failures|failing|outage|crash|crashes|going|down";
-  Requirements::Survival& survival = into.survival.emplace(Requirements::Survival{});
+      "loss|losing|lose|lost|failure|failures|failing|fails|failed|outage|outages|crash|crashes|"
+      "crashing|crashed|dying|dies|dead|going|goes|down|offline|simultaneous|simultaneously|"
+      "concurrent|at once|at the same time|at a time";
+  Requirements::Survival survival;
   phrase.skip_words(std::string(kFailure) +
-                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|multi|-|survive");
+                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|complete|multi|-|must|"
+                    "survive|tolerate|up to|aws|cloud");
   survival.is_of_two_nodes = phrase.take("two|2");
+  phrase.skip_words(kFailure);
   survival.disaster = phrase.choice<Disaster>(
       {"restart|restarts|reboot|reboots",
        "node|nodes|server|servers|machine|machines|host|hosts|instance|instances|no single point "
-       "of failure|no spof",
-       "zone|availability zone|az|data center|data centre|datacenter", "region|regional",
+       "of failure|no spof|vm|vms|pod|pods|replica|replicas|broker|brokers|leader|primary "
+       "database|primary db|primary|database primary|db primary|database failover|db "
+       "failover|failover",
+       "zone|availability zone|az|data center|data centre|datacenter|dc|zonal", "region|regional",
        "partition|partitions|network partition|network partitions"},
       "a restart, one or two nodes, one zone or region, or any partition");
   if (survival.disaster == Disaster::node && phrase.take("restart|restarts|reboot|reboots"))
     survival.disaster = Disaster::restart;
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
-  phrase.skip_words(std::string(kFailure) + "|at once");
+  phrase.skip_words(kFailure);
+  return survival;
+}
+
+void parse_survival(Phrase& phrase, Requirements& into) {
+  Requirements::Survival& survival = into.survival.emplace(parse_disaster(phrase));
+  while (phrase.take("or")) {
+    const Requirements::Survival other = parse_disaster(phrase);
+    const auto [smaller, larger] = std::minmax({survival.disaster, other.disaster});
+    if (survival.is_of_two_nodes || other.is_of_two_nodes ||
+        (larger == Disaster::partition && smaller > Disaster::node))
+      phrase.refuse("neither of those includes the other, so review them one at a time");
+    survival.disaster = larger;
+  }
   std::set<core::Duration> times;
   while (take_term_of_survival(phrase, survival, times)) {}
   if (!times.empty()) survival.within = *times.begin();
@@ -211,19 +314,21 @@ void parse_survival(Phrase& phrase, Requirements& into) {
 void parse_rules(Phrase& phrase, Requirements& into) { into.rules = guide::parse_rules(phrase); }
 
 void parse_budget(Phrase& phrase, Requirements& into) {
-  phrase.take(kAbout);
-  phrase.take(kAtMost);
-  const bool has_sign = phrase.take("$|usd");
-  into.budget = phrase.number();
-  if (!has_sign && !phrase.take("$|dollars|usd") && !Phrase(phrase).take("/|per|a"))
+  const auto take_dollars = [&] {
+    if (phrase.has_next("\u20ac|\u00a3|eur|euro|euros|gbp|pounds"))
+      phrase.refuse("prices are in dollars, so convert it");
+    return phrase.take("$|us$|usd|dollars|bucks");
+  };
+  skip_hedges(phrase);
+  const bool has_sign = take_dollars();
+  into.budget = phrase.range().low;
+  if (!take_dollars() && !has_sign && !phrase.has_next("/|per|a|monthly"))
     phrase.expected("an amount in dollars");
+  skip_hedges(phrase);
   // Cloud bills are monthly.
   if (phrase.take("/|per|an|a") || !phrase.at_end())
-    *into.budget *= phrase.unit({{"month|mo|monthly", 1},
-                                 {"year|yr|yearly|annually", 1 / 12.0},
-                                 {"day", 730 / 24.0},
-                                 {"hour", 730}},
-                                "the period that it is for");
+    *into.budget *= Phrase::kSecondsInMonth / phrase.period();
+  skip_hedges(phrase);
   if (into.budget <= 0.0) phrase.refuse("no system is free");
 }
 
@@ -238,15 +343,20 @@ core::Region parse_region(Phrase& phrase) {
         phrase.take(strings::to_lower(core::title_of(region))))
       return region;
   for (const auto& [places, region] :
-       {std::pair{"us west|us-west|california", oregon},
-        {"us east|us-east|us|usa|united states|new york|canada", virginia},
-        {"eu|uk|london|dublin", ireland},
-        {"germany|berlin|france|paris|amsterdam", frankfurt},
-        {"brazil", sao_paulo},
-        {"india", mumbai},
-        {"apac|southeast asia", singapore},
-        {"japan", tokyo},
-        {"australia", sydney}})
+       {std::pair{
+            "us west coast|us west|us-west|west coast|california|san francisco|seattle|los angeles",
+            oregon},
+        {"us east coast|us east|us-east|east coast|us|usa|united states|n. virginia|new "
+         "york|nyc|boston|ohio|chicago|miami|canada|toronto",
+         virginia},
+        {"eu west|eu|western europe|uk|london|dublin", ireland},
+        {"germany|berlin|france|paris|amsterdam|netherlands|spain|italy|poland|sweden|stockholm",
+         frankfurt},
+        {"brazil|sao paulo|s\u00e3o paulo|latin america", sao_paulo},
+        {"india|bangalore|delhi", mumbai},
+        {"apac|southeast asia|indonesia|jakarta|hong kong", singapore},
+        {"japan|korea|south korea|seoul", tokyo},
+        {"australia|melbourne|new zealand", sydney}})
     if (Phrase rest = phrase; rest.take(places) && !rest.take("-") && phrase.take(places))
       return region;
   phrase.expected("one of " + strings::join(std::span(regions).subspan(1), ", "));
@@ -256,23 +366,54 @@ void parse_users(Phrase& phrase, Requirements& into) {
   if (phrase.take("worldwide|globally|global|everywhere"))
     into.users = {core::Region::virginia, core::Region::ireland, core::Region::singapore};
   while (!phrase.at_end()) {
-    phrase.skip_words("in|and|the|&|+|/");
+    phrase.skip_words("in|and|the|all|only|just|&|+|/");
+    if (phrase.has_next("mostly|mainly|some") || phrase.has_number_next())
+      phrase.refuse(
+          "each place gets the same share, so name only the places, or draw a group of users for "
+          "each");
     if (const core::Region region = parse_region(phrase);
         std::ranges::count(into.users, region) == 0)
       into.users.push_back(region);
+    phrase.take("only");
   }
 }
 
+// `500 GB`, `10M rows of 1 KB`, or `100 GB a day, kept for 30 days`.
+double parse_size(Phrase& phrase) {
+  skip_hedges(phrase);
+  double bytes = phrase.range().high;
+  if (phrase.take("keys|rows|records|items|objects|documents")) {
+    phrase.take("of|at|x|\u00d7");
+    skip_hedges(phrase);
+    bytes *= phrase.range().high;
+  }
+  bytes *= phrase.unit({{"bytes", 1},
+                        {"kb", 1e3},
+                        {"mb|megabytes", 1e6},
+                        {"gb|g|gigs|gigabyte|gigabytes", 1e9},
+                        {"tb|t|terabyte|terabytes", 1e12},
+                        {"pb|petabyte|petabytes", 1e15},
+                        {"kib", 0x1p10},
+                        {"mib", 0x1p20},
+                        {"gib", 0x1p30},
+                        {"tib", 0x1p40}},
+                       "a size in GB or TB");
+  if (phrase.take("/|per|a")) {
+    bytes /= phrase.period();
+    phrase.skip_words("kept|retained|with|for|retention|of");
+    if (!phrase.has_duration_next()) phrase.expected("for how long it is kept");
+    bytes *= phrase.seconds();
+  }
+  phrase.take("each|retention|of data|now|today");
+  skip_hedges(phrase);
+  return bytes;
+}
+
 void parse_data(Phrase& phrase, Requirements& into) {
-  phrase.take(kAbout);
-  into.data_bytes = phrase.number();
-  into.data_bytes *= phrase.unit({{"mb", 1e6},
-                                  {"gb|g|gigabytes", 1e9},
-                                  {"tb|t|terabytes", 1e12},
-                                  {"pb|petabytes", 1e15},
-                                  {"gib", 0x1p30},
-                                  {"tib", 0x1p40}},
-                                 "a size in GB or TB");
+  do into.data_bytes += parse_size(phrase);
+  while (phrase.take("plus|+"));
+  if (phrase.has_next("growing|grows|and growing"))
+    phrase.refuse("growth is computed from the writes, so give only one size");
   if (into.data_bytes > static_cast<double>(world::kMaxData))
     phrase.refuse("it can be at most 1,000 PB");
 }
@@ -325,6 +466,9 @@ Requirements parse_requirements(const Entries& entries) {
     const RequirementField& field = requirement_fields()[i];
     const auto entry = entries.find(std::string(field.key));
     Phrase phrase(field, entry == entries.end() ? "" : entry->second);
+    if (Phrase rest = phrase;
+        i > 0 && rest.take("none|nothing|n/a|-|no limit|don't care|dont care") && rest.at_end())
+      continue;
     if (!phrase.at_end()) kParsers[i](phrase, requirements);
     if (!phrase.at_end()) phrase.expected("nothing more");
     if (requirements.load == 0) phrase.refuse("the requirements must say how many requests come");

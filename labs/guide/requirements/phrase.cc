@@ -46,24 +46,103 @@ std::string Phrase::name() {
   return word;
 }
 
-double Phrase::number() {
+bool Phrase::take_word() {
+  const std::size_t length =
+      std::min(rest_.find_first_not_of("abcdefghijklmnopqrstuvwxyz-'"), rest_.size());
+  if (length > 0) skip(length);
+  return length > 0;
+}
+
+void Phrase::skip_fillers() {
+  skip_words(
+      "about|around|roughly|approximately|approx.|approx|~|maybe|probably|ideally|please|must|"
+      "should|always|be|is|are|stays|stay|remains|remain");
+}
+
+bool Phrase::take_denial(std::string_view of) {
+  Phrase rest = *this;
+  rest.take("must|should|may|does");
+  if (!rest.take("never|not|no|cannot|can't|can never|can not")) return false;
+  rest.skip_words("be|go|goes|drop|drops|fall|falls|become|becomes");
+  if (!rest.take(of)) return false;
+  rest_ = rest.rest_;
+  follows_comma_ = rest.follows_comma_;
+  return true;
+}
+
+bool Phrase::take_upper_bound() {
+  return take("at most|up to|maximum|max|<=|\u2264") ||
+         take_denial("more than|exceeds|exceed|above|over|longer than|slower than");
+}
+
+bool Phrase::take_lower_bound() {
+  return take("at least|minimum|>=|\u2265") || take_denial("less than|below|under");
+}
+
+bool Phrase::take_limit() {
+  return take_upper_bound() || take("under|below|within|less than|sub-|sub|<");
+}
+
+void Phrase::skip_remark() {
+  while (!begins_clause() && !has_next("per|each|reads|writes") && take_word()) {}
+}
+
+double Phrase::digits() {
   const auto digits_at = [&](std::size_t at) {
     return std::min(rest_.find_first_not_of("0123456789", at), rest_.size()) - at;
   };
-  for (std::size_t end = digits_at(0); end > 0 && rest_[end] == ',' && digits_at(end + 1) == 3;
+  // A percentage has no thousands, so its comma is a decimal one.
+  if (const std::size_t comma = digits_at(0), sign = rest_.find('%');
+      rest_[comma] == ',' && digits_at(comma + 1) > 0 && comma == 2 && rest_[0] == '9' &&
+      sign != rest_.npos && sign == rest_.find_first_not_of("0123456789 ", comma + 1))
+    rest_[comma] = '.';
+  for (std::size_t end = digits_at(0);
+       end > 0 && (rest_[end] == ',' || rest_[end] == ' ') && digits_at(end + 1) == 3 &&
+       (rest_[end] == ',' || rest_[end + 1] == '0');
        end += 3)
     rest_.erase(end, 1);
   double value = 0;
   const auto [end, error] = std::from_chars(rest_.data(), rest_.data() + rest_.size(), value);
   if (digits_at(0) == 0 || error != std::errc() || value > 1e15) expected("a number");
-  const bool ends_clause = *end == ';' || *end == ',';  // A `k` after that is a key.
   skip(static_cast<std::size_t>(end - rest_.data()));
-  const bool is_before_keys = rest_.find_first_of("*:{_0123456789") == 1;  // As in `10 k*`.
-  if (ends_clause || is_before_keys) return value;
-  return value * (take("k|thousand")   ? 1e3
-                  : take("m|million")  ? 1e6
-                  : take("billion|bn") ? 1e9
-                                       : 1);
+  return value;
+}
+
+double Phrase::magnitude() {
+  // A `k` may also be a key, as in `10 k*`.
+  if (follows_comma_ || rest_.find_first_of("*:{_0123456789") == 1) return 1;
+  return take("k|thousand") ? 1e3 : take("m|million") ? 1e6 : take("billion|bn") ? 1e9 : 1;
+}
+
+double Phrase::number() {
+  double value = 0;
+  for (const char* const word : {"zero", "one|an|a", "two", "three", "four", "five", "six", "seven",
+                                 "eight", "nine", "ten"}) {
+    if (take(word)) return value * magnitude();
+    ++value;
+  }
+  value = take("half an|half a") ? 0.5 : digits();
+  return value * magnitude();
+}
+
+Phrase::Range Phrase::range() {
+  if (!has_number_next()) {
+    const double value = number();
+    return {value, value};
+  }
+  if (const std::size_t point = rest_.find_first_not_of("0123456789");
+      rest_[0] != '0' && point <= 3 && rest_[point] == '.' &&
+      std::min(rest_.find_first_not_of("0123456789", point + 1), rest_.size()) == point + 4 &&
+      rest_[point + 3] == '0')
+    refuse("\"" + rest_.substr(0, point + 4) +
+           "\" can be read in two ways, so leave out the point or the last zero");
+  const double first = digits(), own = magnitude();
+  if (!take("-|\u2013")) return {first * own, first * own};
+  take("$");
+  const double second = digits(), shared = magnitude();
+  const Range both{first * (own == 1 && first < second ? shared : own), second * shared};
+  if (both.low > both.high) refuse("a range begins with its lower end");
+  return both;
 }
 
 double Phrase::unit(std::initializer_list<Unit> units, const std::string& what) {
@@ -72,36 +151,61 @@ double Phrase::unit(std::initializer_list<Unit> units, const std::string& what) 
   expected(what);
 }
 
-double Phrase::per_second() {
-  take(
-      "requests|request|reqs|req|ops|operations|queries|transactions|calls|orders|messages|"
-      "events|jobs|payments|views|page views|hits|posts|uploads|emails|lookups|msgs|msg");
+std::optional<double> Phrase::take_rate_unit() {
+  constexpr std::string_view kUnits = "rps|qps|tps|rpm|daily|hourly|/|per|an|a|every";
+  constexpr std::string_view kNoRequests =
+      "users|user|dau|mau|visitors|customers|sessions|concurrent|active|bytes|kb|mb|gb|tb|kib|mib|"
+      "gib|mbit|gbit|megabytes|gigabytes|terabytes";
+  // These have a meaning of their own, which must not be lost.
+  constexpr std::string_view kNoNouns =
+      "reads|read|writes|write|peak|at|on|during|for|in|with|and|x|times|b|hundred|thousand|"
+      "million|millions|mil|mio|mm|mn|billion|lakh|crore|dozen";
+  int nouns = 0;
+  for (Phrase ahead = *this; !ahead.has_next(kUnits); ++nouns) {
+    if (ahead.has_next(kNoRequests)) refuse("it must count requests, and not users or bytes");
+    if (nouns == 2 || ahead.begins_clause() || ahead.has_next(kNoNouns) || !ahead.take_word())
+      return std::nullopt;
+  }
+  for (; nouns > 0; --nouns) take_word();
   if (take("rps|qps|tps")) return 1;
   if (take("rpm")) return 1 / 60.0;
-  if (take("daily")) return 1 / 86400.0;
-  if (!take("/|per|an|a")) expected("a unit such as /s");
-  return unit({{"s|sec|second", 1},
-               {"min|minute", 1 / 60.0},
-               {"h|hr|hour", 1 / 3600.0},
-               {"day|d", 1 / 86400.0},
-               {"week", 1 / (7 * 86400.0)},
-               {"month", 1 / (730 * 3600.0)}},
-              "a unit such as /s");
+  take("/|per|an|a|every");
+  return 1 / period();
+}
+
+double Phrase::per_second() {
+  const std::optional<double> factor = take_rate_unit();
+  if (!factor) expected("a unit such as /s");
+  return *factor;
+}
+
+double Phrase::period() {
+  return unit({{"us|\u00b5s|microseconds", 1e-6},
+               {"ms|msec|millis|millisecond|milliseconds", 1e-3},
+               {"s|sec|secs|second|seconds", 1},
+               {"min|mins|minute|minutes", 60},
+               {"h|hr|hrs|hour|hours|hourly", 3600},
+               {"d|day|days|daily", 86'400},
+               {"week|weeks|weekly", 7 * 86'400},
+               {"mo|month|months|monthly", kSecondsInMonth},
+               {"yr|year|years|yearly|annually", 12 * kSecondsInMonth}},
+              "a unit of time, such as s");
+}
+
+double Phrase::seconds() {
+  if (take("sub-second|subsecond")) return 1;
+  const double count = number();
+  return count * period();
 }
 
 core::Duration Phrase::duration() {
-  double seconds = number();
-  seconds *= unit({{"us|\u00b5s", 1e-6},
-                   {"ms|milliseconds", 1e-3},
-                   {"s|sec|secs|second|seconds", 1},
-                   {"min|minute|minutes", 60}},
-                  "a time in ms or s");
-  if (seconds > 600) refuse("the time can be at most 10 minutes");
-  return std::chrono::round<core::Duration>(std::chrono::duration<double>(seconds));
+  const double length = seconds();
+  if (length > 600) refuse("the time can be at most 10 minutes");
+  return std::chrono::round<core::Duration>(std::chrono::duration<double>(length));
 }
 
 bool Phrase::has_duration_next() const try {
-  Phrase(*this).duration();
+  Phrase(*this).seconds();
   return true;
 } catch (const BadRequirement&) {
   return false;
@@ -109,7 +213,7 @@ bool Phrase::has_duration_next() const try {
 
 double Phrase::percentage() {
   const double value = number();
-  if (!take("%|percent|th percentile")) expected("a share in %");
+  if (!take("%|percent|th percentile|th|percentile")) expected("a share in %");
   return value / 100;
 }
 

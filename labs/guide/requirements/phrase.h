@@ -20,6 +20,8 @@ struct RequirementField {
 // Reads the text of one requirement from left to right.
 class Phrase {
  public:
+  static constexpr double kSecondsInMonth = 730 * 3600;
+
   struct Unit {
     std::string_view spellings;
     double factor;
@@ -41,8 +43,23 @@ class Phrase {
   // Of an endpoint, a group or some keys. Empty if something else comes next.
   std::string name();
 
-  // `2,000`, `99.9`, `50k`
+  // Words that change no figure, such as `about` and `must be`.
+  void skip_fillers();
+  bool take_denial(std::string_view of);  // `must not go` or `never`, and then one of these.
+  bool take_upper_bound();                // `at most`, `never exceeds`
+  bool take_lower_bound();
+  bool take_limit();  // Also `under`, for a figure at which equality does not matter.
+  // Words of any kind, up to the next number or the end of the clause.
+  void skip_remark();
+  bool has_next(std::string_view spellings) const { return Phrase(*this).take(spellings); }
+
+  // `2,000`, `99.9`, `50k`, `half a`
   double number();
+  // `2-3k`, or one number for both ends. It refuses `1.500`, which many people write for 1,500.
+  struct Range {
+    double low, high;
+  };
+  Range range();
   double unit(std::initializer_list<Unit> units, const std::string& what);
   // With the spellings of each enumerator, in their order.
   template <class Enum>
@@ -52,13 +69,20 @@ class Phrase {
       if (take(spellings[i])) return static_cast<Enum>(i);
     expected(what);
   }
+  // `rps`, or `orders a day` with any noun.
+  std::optional<double> take_rate_unit();
   double per_second();
-  core::Duration duration();
+  double period();  // A unit of time, in seconds.
+  double seconds();
+  core::Duration duration();  // Up to ten minutes.
   bool has_duration_next() const;
   double percentage();
 
  private:
   void skip(std::size_t bytes);
+  bool take_word();
+  double digits();
+  double magnitude();
 
   const RequirementField& field_;
   std::string rest_;

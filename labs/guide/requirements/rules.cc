@@ -26,21 +26,37 @@ world::Rule rule_about(const Phrase& phrase, const std::string& keys, world::Rul
   return rule;
 }
 
+// `at most 5 s behind`, or `lags by under a minute`.
+std::optional<core::Duration> take_lag(Phrase& phrase) {
+  const auto take_lead_in = [](Phrase& words) {
+    words.skip_words("may|can|lags|lag|delay|behind|by|of");
+    words.skip_fillers();
+    return words.take_limit() && words.has_duration_next();
+  };
+  if (Phrase ahead = phrase; !take_lead_in(ahead)) return std::nullopt;
+  take_lead_in(phrase);
+  const core::Duration lag = phrase.duration();
+  phrase.take("behind|late|stale");
+  return lag;
+}
+
 void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
   using Form = world::Rule::Type;
   const auto add = [&](const std::string& keys, const world::Rule& rule) {
     into.push_back(rule_about(phrase, keys, rule));
   };
   const auto take_bound = [&]() -> std::optional<Form> {
-    if (phrase.take("at most|no more than|never above|<=")) return Form::at_most;
-    if (phrase.take("at least|never below|>=")) return Form::at_least;
+    if (phrase.take_upper_bound()) return Form::at_most;
+    if (phrase.take_lower_bound()) return Form::at_least;
     return std::nullopt;
   };
   phrase.skip_words("and|the|each|every");
-  if (phrase.take("sum of|total of")) {
+  if (phrase.take("sum of all|sum of|total of all|total of")) {
     add(phrase.name(), {.type = Form::constant_sum});
-    if (!phrase.take("is constant|stays constant|stays the same|never changes"))
-      phrase.expected("\"is constant\"");
+    phrase.skip_fillers();
+    if (!phrase.take("constant|the same|conserved|unchanged") &&
+        !phrase.take_denial("changes|change"))
+      phrase.expected("the keys in one word, and then \"is constant\"");
     return;
   }
   if (const auto type = take_bound()) {
@@ -51,8 +67,11 @@ void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
     return;
   }
   const std::string subject = phrase.name();
-  phrase.take("is|stays|request");
-  if (phrase.take("never negative|never goes negative|must not go negative|cannot go negative"))
+  phrase.take("request");
+  phrase.skip_fillers();
+  if (const auto lag = take_lag(phrase))
+    return into.push_back({.type = Form::max_lag, .subscriber = subject, .lag = *lag});
+  if (phrase.take_denial("negative") || phrase.take("non-negative"))
     return add(subject, {.type = Form::at_least});
   if (phrase.take("adds")) {
     const std::int64_t amount = parse_amount(phrase);
@@ -63,11 +82,11 @@ void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
     return;
   }
   const auto type = take_bound();
-  if (!type) phrase.expected("\"at most\", \"at least\" or \"adds\"");
-  if (type != Form::at_most || !phrase.has_duration_next())
-    return add(subject, {.type = *type, .amount = parse_amount(phrase)});
-  into.push_back({.type = Form::max_lag, .subscriber = subject, .lag = phrase.duration()});
-  phrase.take("behind");
+  if (!type)
+    phrase.expected(
+        "one word for a key, an endpoint or a subscriber, and then \"at most\", \"at least\" or "
+        "\"adds\"");
+  add(subject, {.type = *type, .amount = parse_amount(phrase)});
 }
 
 }  // namespace

@@ -120,6 +120,71 @@ TEST(Requirements, ABareLimitIsNeverASecondMedian) {
   EXPECT_THROW(read_one("latency", "p99 under 50 ms, max 200 ms"), BadRequirement);
 }
 
+// Every figure of it, to six digits.
+std::string meaning_of(Requirements read) {
+  std::ostringstream out;
+  const auto print = [&](const auto&... figures) {
+    ((out << testing::PrintToString(figures) << ' '), ...);
+  };
+  out << read.load << ' ' << read.peak << ' ' << read.write_share.value_or(-1) << ' '
+      << read.data_bytes << ' ' << read.availability.value_or(0) << ' ' << read.budget.value_or(0);
+  print(read.users, read.consistency);
+  if (read.latency) read.further_latencies.push_back(*read.latency);
+  for (const auto& [share, limit, of, endpoint] : read.further_latencies)
+    print(share, limit.count(), of, endpoint);
+  if (const auto& loss = read.survival)
+    print(loss->disaster, loss->is_of_two_nodes, loss->within.count(), loss->may_lose_writes);
+  for (const world::Rule& rule : read.rules) print(rule.text());
+  return out.str();
+}
+
+TEST(Requirements, MeanTheSameInOtherWords) {
+  const std::array<std::string, 3> cases[] = {
+      {"load", "50 payments per second, 100 at peak", "50/s, peaks of 100/s"},
+      {"load", "2-3k ride requests a second, 10x on Black Friday", "3000/s, peaks of 30000/s"},
+      {"load", "avg 60/s, spikes to 300/s for 5 min", "60/s, peaks of 300/s"},
+      {"load", "9k QPS reads, 1k QPS writes", "10000/s, 10 % writes"},
+      {"load", "10 000 rps, 80/20 read/write", "10000/s, 20 % writes"},
+      {"latency", "sub-second for 95% of users", "p95 < 1 s"},
+      {"latency", "median must not exceed 10 ms, tail under half a second",
+       "p50 < 10 ms, p99 < 500 ms"},
+      {"availability", "99,999 %", "five nines"},
+      {"availability", "less than 73 minutes of downtime a month", "99.8333 %"},
+      {"consistency", "users must see their own writes", "read your own writes"},
+      {"consistency", "don't care", ""},
+      {"survive", "two simultaneous node failures without losing messages", "two nodes"},
+      {"survive", "loss of a machine or a whole zone", "one zone"},
+      {"survive", "a database failover within 30 seconds", "one node, within 30 s"},
+      {"budget", "around 4-5k a month, tops", "$4000"},
+      {"users", "Seoul and the UK only", "Tokyo, Ireland"},
+      {"data", "10M keys, 1 KB each", "10 GB"},
+      {"data", "100 GB/day, kept for 30 days, plus half a terabyte", "3.5 TB"},
+      {"rules", "mailer lags by no more than 30 seconds", "mailer is at most 30 s behind"},
+      {"rules", "k* never goes below zero; sold must not exceed 10", "k* >= 0; at most 10 sold"}};
+  for (const auto& [key, text, plain] : cases)
+    EXPECT_EQ(meaning_of(read_one(key, text)), meaning_of(read_one(key, plain))) << text;
+}
+
+TEST(Requirements, AreRefusedRatherThanReadAsLess) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"load", "1.500 req/s"},
+      {"load", "2B requests a day"},
+      {"load", "1M users a day"},
+      {"load", "5 hundred a second"},
+      {"load", "100/s per region"},
+      {"load", "100 orders/s, 500 views/s"},
+      {"load", "10/s, peaks of 50/s for 8 hours"},
+      {"load", "10/s, 50 at peak per region"},
+      {"consistency", "eventual is fine, but users must see their own posts"},
+      {"survive", "a zone or a partition"},
+      {"survive", "a zone and a node"},
+      {"survive", "a region, RPO 1 min"},
+      {"data", "100 GB a day"},
+      {"data", "1 TB, growing 50 GB a month"},
+      {"rules", "sold < 10"}};
+  for (const auto& [key, text] : cases) EXPECT_THROW(read_one(key, text), BadRequirement) << text;
+}
+
 TEST(Requirements, EveryExampleIsValid) {
   for (const RequirementField& field : requirement_fields())
     for (const std::string_view example : field.examples)
