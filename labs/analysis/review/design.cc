@@ -98,8 +98,10 @@ Assumptions parse_assumptions(const Entries& entries) {
 
 Design read_design(std::string name, std::string_view text) {
   Design design = read_draft(std::move(name), text);
-  if (!design.unread.empty()) throw design.unread.front();
-  return design;
+  if (design.unread.empty()) return design;
+  std::vector<std::string> problems;
+  for (const BadRequirement& bad : design.unread) problems.emplace_back(bad.what());
+  throw BadRequirement(design.unread.front().key, strings::join(problems, " "));
 }
 
 Design read_draft(std::string name, std::string_view text) {

@@ -235,6 +235,16 @@ TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
     }
 }
 
+TEST(Requirements, AllWrongOnesAreNamedAtOnce) {
+  try {
+    design_of(kOneServer, {{"load", "much"}, {"budget", "little"}});
+    ADD_FAILURE();
+  } catch (const BadRequirement& bad) {
+    EXPECT_TRUE(program::has(bad.what(), "much") && program::has(bad.what(), "little"))
+        << bad.what();
+  }
+}
+
 TEST(DesignText, AnEditKeepsTheRest) {
   const std::string text = "# Mine\n\nBefore.\n\n```system\n# a comment\n```\n\nAfter.\n";
   const Entries entries{{"load", "5/s"}, {"budget", "\"$1\""}};
