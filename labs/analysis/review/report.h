@@ -19,7 +19,7 @@ struct LoadPoint {
   bool holds = false;
   std::string busiest{};   // The group of the busiest node,
   double utilization = 0;  // and how busy that is, from 0 to 1.
-  std::string behind{};    // A subscriber whose backlog grows.
+  std::string behind{};    // A subscriber or a relay whose backlog grows.
   Evidence run{};          // For the latencies,
   Evidence load_run{};     // and for the rest. They differ if rare requests had to be timed.
 };

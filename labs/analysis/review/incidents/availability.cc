@@ -102,6 +102,11 @@ bool prepares_for_requests(const world::System& system, const std::string& timer
   });
 }
 
+// A log drops old messages, but a queue that is full refuses new ones. A relay's backlog has no broker yet.
+bool can_refuse_handlers(const world::System& system, const std::string& broker) {
+  return !broker.empty() && system.find(broker)->kind->descriptor.data.max_age.empty();
+}
+
 // Of many shards, only some are tried. Each of the others is taken to do the harm of the next busier one that was.
 void weigh_by_calls(const Baseline& baseline, Stratum& stratum) {
   const auto calls_to = [&](core::NodeId node) {
@@ -187,12 +192,10 @@ std::vector<Stratum> single_strata(const Baseline& baseline,
     stratum.sample.back().add(impact, seconds(assumed.repair_time));
     if (!impact.late_seconds.empty() && !stratum.late) stratum.late = impact;
     if (!impact.recovery) stratum.is_settled = true;
-    // A log drops old messages, but a queue that is full refuses new ones.
     stratum.may_fail_later |=
         (!impact.unmissed.empty() && !stratum.is_settled) ||
         prepares_for_requests(design.system, impact.stopped_job) ||
-        (impact.backlog &&
-         design.system.find(impact.backlog->broker)->kind->descriptor.data.max_age.empty());
+        (impact.backlog && can_refuse_handlers(design.system, impact.backlog->broker));
   }
   std::vector<Stratum> all;
   for (Stratum& stratum : strata) {

@@ -88,6 +88,9 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
     set_lasting(impact, baseline, load.outcome);
   } else if (piles_up && load.queue.subscription) {
     impact.backlog = load.queue.subscription;
+  } else if (piles_up && !load.queue.relay.empty() && load.over_limit.empty()) {
+    // No user waits for a relay.
+    impact.backlog.emplace().subscriber = load.queue.relay;
   } else if (piles_up || !load.over_limit.empty()) {
     set_lasting(impact, baseline, load.outcome);
     impact.downtimes[kAllRequests].lasting_share =

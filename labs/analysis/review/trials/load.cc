@@ -322,6 +322,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())
     load.point.behind = load.queue.subscription->subscriber;
+  else if (load.queue.rises()) load.point.behind = load.queue.relay;
   return load;
 }
 

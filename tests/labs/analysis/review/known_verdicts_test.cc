@@ -458,6 +458,7 @@ const KnownDesign kKnownDesigns[] = {
     {"large-value-behind-a-pointer", "", "found nothing yet"},
     {"too-large-for-the-feed", "consistency", "which no user has written"},
     {"list-outgrows-a-handler-at-the-peak", "load", "can build at most"},
+    {"outbox-outlives-its-broker", "survive", "the backlog of `db-relay`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
