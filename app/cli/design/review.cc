@@ -146,6 +146,7 @@ int review_and_report(const ReviewArguments& a) {
                                                            .tries_fixes = tries_fixes,
                                                            .go_on = [] { return !interrupted; },
                                                            .on_progress = on_progress});
+    if (reviewed.report.is_complete) printer.print_new_verdicts(reviewed.report);
     print_review(reviewed, designs.size() == 1, printer);
   }
   if (designs.size() == 2)

@@ -18,7 +18,7 @@ std::string lasting_errors(const Impact& impact) {
   std::vector<std::string> down;
   std::uint64_t explained = 0;  // Failures.
   for (const auto& [endpoint, tally] : impact.outcome.endpoints) {
-    if (tally.failed_share() < 0.75) continue;
+    if (tally.failed_share() < 0.95) continue;
     down.push_back(endpoint);
     explained += tally.failed;
   }
@@ -77,6 +77,7 @@ FaultResult result_of(const LoadResult& calm, const Trial& trial) {
                      .notice = notice,
                      .detection = trial.impact.detection,
                      .recovery = trial.impact.is_lasting() ? std::nullopt : trial.impact.outage(),
+                     .endangers_data = endangers_data(calm.system, trial.fault),
                      .run = trial.impact.run};
   if (trial.loss && trial.loss->is_measured()) {
     result.lost_writes = trial.loss->lost;
@@ -123,7 +124,7 @@ std::vector<FaultResult> fault_table(Examination& examination) {
 std::string describe_spike(const Spike& spike) {
   const LoadPoint& point = spike.during.point;
   if (point.holds)
-    return "It takes a burst of " + wording::rate(point.rate) + " for " +
+    return "It holds a burst of " + wording::rate(point.rate) + " for " +
            wording::time(spike.during.usage.length) + ", with " + wording::group(point.busiest) +
            " " + wording::percent(point.utilization) + " busy.";
   const std::optional<core::Duration> recovery = spike.after.recovery;

@@ -59,7 +59,8 @@ struct FaultResult {
   std::optional<core::Duration> detection{};  // Empty: no node has reacted.
   std::optional<core::Duration> recovery{};   // Empty: not while the fault lasted.
   std::optional<std::uint64_t>
-      lost_writes{};  // Acknowledged ones, in `loss_run`. Empty: not measured.
+      lost_writes{};           // Acknowledged ones, in `loss_run`. Empty: not measured.
+  bool endangers_data = true;  // Otherwise no writes are read back.
   Evidence run{}, loss_run{};
 };
 

@@ -88,7 +88,8 @@ Table availability_table(const Report& report) {
 }
 
 Cell lost_writes_cell(const FaultResult& fault) {
-  if (!fault.lost_writes) return {"not measured", Tone::muted};
+  if (!fault.lost_writes)
+    return {fault.endangers_data ? "not measured" : "no store fails", Tone::muted};
   const review::Evidence& run = fault.loss_run.empty() ? fault.run : fault.loss_run;
   if (*fault.lost_writes == 0) return figure("none", run);
   return figure(strings::format_integer(*fault.lost_writes), run, Tone::bad);
@@ -127,6 +128,10 @@ Table load_table(const Reviewed& reviewed) {
              ? Cell{"holds", Tone::good}
              : Cell{point.behind.empty() ? "does not hold" : "`" + point.behind + "` falls behind",
                     Tone::bad}});
+  }
+  if (table.columns[3] == "p50") {
+    table.columns.erase(table.columns.begin() + 3);
+    for (Row& row : table.rows) row.erase(row.begin() + 3);
   }
   return table;
 }
