@@ -350,7 +350,10 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
     const core::Duration lag = load.lags.at(subscriber);
     const std::string sentence = load.occasion + ", " + wording::group(group) + " is up to " +
                                  wording::time(lag) + " behind.";
-    if (lag <= limit) return {.verdict = verdict_of(Status::met, "kept", sentence, run)};
+    const char* const scope = load.point.rate < 0.99 * examination.peak().point.rate
+                                  ? " It is no worse at the peak."
+                                  : "";
+    if (lag <= limit) return {.verdict = verdict_of(Status::met, "kept", sentence + scope, run)};
     return missed_for({{.weakness = {Weakness::Type::backlog, group, sentence, run}}},
                       wording::time(lag) + " behind", seconds(lag));
   }

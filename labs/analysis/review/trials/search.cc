@@ -133,6 +133,8 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
   Finding result = judge(episodes);
+  if (result.is_broken && !shrinks && !episodes.empty())
+    result.sentence += " That run has random faults.";
   if (!result.is_broken || !shrinks) return result;
   const Episodes needed = check::shrink_list(episodes, [&](const Episodes& fewer) {
     const Finding smaller = judge(fewer);
