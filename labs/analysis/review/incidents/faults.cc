@@ -34,6 +34,17 @@ core::Duration stall_of(const outcome::Requests& requests, const outcome::Reques
   return std::chrono::milliseconds(std::lround(longest_ms - latency_ms(calm, 0.5)));
 }
 
+// Each endpoint has its own usual latency, so that a slow one hides no other's wait.
+core::Duration stall_between(const Experiment& experiment, core::Time from, core::Time until,
+                             const outcome::Outcome& calm) {
+  core::Duration longest{};
+  for (const auto& [endpoint, usual] : calm.endpoints)
+    longest = std::max(
+        longest, stall_of(experiment.account().requests(from, until, {.endpoints = {endpoint}}),
+                          usual.ended() > 0 ? usual : calm.all));
+  return longest;
+}
+
 // Until the users have recovered, or the patience is over.
 Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
              core::Duration patience) {
@@ -51,13 +62,12 @@ Impact watch(Experiment& experiment, const Baseline& baseline, core::Time began,
   Impact impact{
       .outcome = account.between(began, judged),
       .recovery = last_failure - began,
-      .stall = stall_of(experiment.requests(last_failure, last_failure + slice), calm.all),
+      .stall = stall_between(experiment, last_failure, last_failure + slice, calm),
       .busiest = busiest_of(experiment.system(), account.between(judged - baseline.quiet, judged))};
   for (const auto& [name, share] : excess_failures(impact.outcome, baseline))
     impact.downtimes[name].seconds = share * seconds(judged - began);
   // A wait that goes on is not that of a failover.
-  if (stall_of(experiment.requests(judged - slice, judged), calm.all) > impact.stall / 2)
-    impact.stall = {};
+  if (stall_between(experiment, judged - slice, judged, calm) > impact.stall / 2) impact.stall = {};
   if (last_failure - began > patience)
     set_lasting(impact, baseline, account.between(began + patience * 2 / 3, judged));
   return impact;
@@ -262,17 +272,17 @@ std::map<std::string, double> excess_failures(const outcome::Outcome& outcome,
 std::optional<core::Duration> excessive_wait(const Experiment& experiment, const Baseline& baseline,
                                              core::Time since) {
   const auto& required = baseline.design.requirements.survival;
-  const outcome::Requests& calm = baseline.calm.outcome.all;
-  const core::Duration wait = stall_of(experiment.requests(since, experiment.now()), calm);
+  const outcome::Outcome& calm = baseline.calm.outcome;
+  const core::Duration wait = stall_between(experiment, since, experiment.now(), calm);
   if (!required || required->within == 0s || wait <= required->within) return std::nullopt;
   // A wait that goes on is not that of a failover. Nor is one that needs no fault, as behind a timer.
   Experiment later = experiment, control = *baseline.warm;
   later.set_pace(control.pace());
-  if (stall_of(measure_window(later, baseline.design, baseline.quiet).outcome.all, calm) > wait / 2)
-    return std::nullopt;
+  const outcome::Outcome next = measure_window(later, baseline.design, baseline.quiet).outcome;
+  if (stall_between(later, next.from, next.until, calm) > wait / 2) return std::nullopt;
   control.start_rare_jobs();
   run_lightly_for(control, experiment.now() - control.now());
-  if (stall_of(control.requests(baseline.warm->now(), control.now()), calm) > wait / 2)
+  if (stall_between(control, baseline.warm->now(), control.now(), calm) > wait / 2)
     return std::nullopt;
   return wait;
 }

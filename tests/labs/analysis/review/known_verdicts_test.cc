@@ -459,6 +459,7 @@ const KnownDesign kKnownDesigns[] = {
     {"too-large-for-the-feed", "consistency", "which no user has written"},
     {"list-outgrows-a-handler-at-the-peak", "load", "can build at most"},
     {"outbox-outlives-its-broker", "survive", "the backlog of `db-relay`"},
+    {"slow-export-hides-a-stall", "survive", "requests wait for"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
