@@ -74,6 +74,17 @@ double periodic_failures_of(const LoadResult& during, core::Duration period,
   return extra * std::min(1.0, seconds(during.usage.length) / seconds(period));
 }
 
+// At the pace of this stretch, in seconds.
+double time_to_drain(const outcome::Outcome& outcome) {
+  double longest = 0;
+  for (const outcome::Subscription& messages : outcome.subscriptions)
+    if (messages.oldest_age > outcome::kLongWait)
+      longest = std::max(longest, static_cast<double>(messages.waiting) /
+                                      std::max(1e-9, outcome.per_second(messages.processed) -
+                                                         outcome.per_second(messages.published)));
+  return longest;
+}
+
 // Under the full load, for one period or else until the job and its messages are done.
 void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
   constexpr int kMaxWindows = 10;
@@ -91,8 +102,13 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
         measure_window(experiment, design, std::min(length, end - experiment.now()));
     const bool is_done = experiment.has_run_job(timer, began) &&
                          std::ranges::none_of(during.outcome.subscriptions, is_behind);
-    add_periodic_traffic(during.usage, timer.length, all.usage);
-    if (const double share = periodic_failures_of(during, timer.length, all); share > 0) {
+    // The last window stands for the rest of a long job.
+    double rest = i + 1 < kMaxWindows ? 0 : std::max(0.0, seconds(end - experiment.now()));
+    if (experiment.has_run_job(timer, began)) rest = std::min(rest, time_to_drain(during.outcome));
+    const core::Duration period =
+        from_seconds(seconds(timer.length) / (1 + rest / seconds(during.usage.length)));
+    add_periodic_traffic(during.usage, period, all.usage);
+    if (const double share = periodic_failures_of(during, period, all); share > 0) {
       failed_share += share;
       // Timers with the same period are met together.
       double& known = all.periodic_failures[timer.length];

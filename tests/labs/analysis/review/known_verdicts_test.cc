@@ -460,6 +460,7 @@ const KnownDesign kKnownDesigns[] = {
     {"list-outgrows-a-handler-at-the-peak", "load", "can build at most"},
     {"outbox-outlives-its-broker", "survive", "the backlog of `db-relay`"},
     {"slow-export-hides-a-stall", "survive", "requests wait for"},
+    {"nightly-copy-is-billed", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
