@@ -9,6 +9,8 @@
 namespace review {
 namespace {
 
+constexpr double kLargeValue = 1000;  // Bytes.
+
 // If they do not fit, the verdict on the load says so.
 void add_week_of_rows(const Inflows& inflows, const world::System& system, world::Group& store) {
   const std::uint64_t initial = store.data;
@@ -26,12 +28,14 @@ void add_week_of_rows(const Inflows& inflows, const world::System& system, world
 }
 
 bool is_large_and_read(const DataUses& uses, const DataUse& write) {
-  constexpr double kLarge = 1000;
+  constexpr double kSmall = 100, kMuchTraffic = 20e3;  // Bytes, and bytes a second.
+  const double bytes = value_bytes(uses, write);
   const bool sets_value =
       write.function == core::Function::put || write.function == core::Function::create;
-  return sets_value && !write.has_new_keys() && mentions(write.key, "{") &&
-         value_bytes(uses, write) >= kLarge && std::ranges::any_of(uses, [&](const DataUse& read) {
-           return read.function == core::Function::get && read.meets(write);
+  return sets_value && !write.has_new_keys() && mentions(write.key, "{") && bytes >= kSmall &&
+         std::ranges::any_of(uses, [&](const DataUse& read) {
+           return read.function == core::Function::get && read.meets(write) &&
+                  (bytes >= kLargeValue || bytes * read.rate >= kMuchTraffic);
          });
 }
 
@@ -106,7 +110,7 @@ world::System aged_system(const Design& design, double rate) {
 
 std::string missing_large_values(const world::System& aged, double rate) {
   constexpr double kSoonWritten = 100;
-  const double costly = std::min(20e3, 1e6 / rate);  // Bytes.
+  const double costly = std::clamp(1e6 / rate, kLargeValue, 20e3);  // Bytes.
   const DataUses uses = trace_data(aged);
   for (const DataUse& write : uses)
     if (write.store != nullptr && write.store->kind->has_local_store &&

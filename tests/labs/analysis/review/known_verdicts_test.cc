@@ -461,6 +461,7 @@ const KnownDesign kKnownDesigns[] = {
     {"outbox-outlives-its-broker", "survive", "the backlog of `db-relay`"},
     {"slow-export-hides-a-stall", "survive", "requests wait for"},
     {"nightly-copy-is-billed", "budget", "for traffic"},
+    {"small-rows-cross-regions", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
