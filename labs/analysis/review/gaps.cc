@@ -269,6 +269,12 @@ std::string gap_in_soaks(Examination& examination, Topic topic) {
       return "But the traffic between the servers keeps growing, and may cost " +
              wording::dollars(soak.further_dollars) +
              " more after a week. Look for messages that grow with the data.";
+    if (const double dollars = soak.dead_bytes * kSecondsInYear / 12 / 1e9 *
+                               examination.design().assumptions.storage_price;
+        topic == Topic::budget &&
+        examination.cost().total() + dollars > examination.design().requirements.budget)
+      return "But a month of dead letters may cost " + wording::dollars(dollars) +
+             " more. Keep large values out of messages, or raise the budget.";
     if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
     if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
     if (!includes_peak(topic)) break;

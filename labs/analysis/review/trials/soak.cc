@@ -48,25 +48,34 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
   return "";
 }
 
-// A queue deletes what has been processed, but keeps its dead letters.
+// A queue deletes what has been processed, but keeps its dead letters. These are their bytes a second.
+double dead_letter_bytes(const world::System& system, const Inflows& inflows,
+                         const outcome::Outcome& outcome, const outcome::Subscription& messages) {
+  double most = 0;
+  for (const Inflow& inflow : inflows) {
+    const world::Group& broker = inflow.home();
+    if (broker.name != messages.broker || !broker.kind->descriptor.data.max_age.empty()) continue;
+    double dead = outcome.per_second(messages.lost);
+    // A soak with large messages is too short to meet a rare failure.
+    for (const OwnSetting& chance : own_settings(system, core::LateEffect::chance))
+      if (chance.group->name == messages.subscriber)
+        dead = std::max(dead, inflow.rate * number_of(*chance.group, chance.name));
+    most = std::max(most, dead * inflow.bytes);
+  }
+  return most;
+}
+
 std::string gap_in_dead_letters(const world::System& system, const Inflows& inflows,
                                 const outcome::Outcome& outcome) {
-  for (const outcome::Subscription& messages : outcome.subscriptions)
-    for (const Inflow& inflow : inflows) {
-      const world::Group& broker = inflow.home();
-      if (broker.name != messages.broker || !broker.kind->descriptor.data.max_age.empty()) continue;
-      double dead = outcome.per_second(messages.lost);
-      // A soak with large messages is too short to meet a rare failure.
-      for (const OwnSetting& chance : own_settings(system, core::LateEffect::chance))
-        if (chance.group->name == messages.subscriber)
-          dead = std::max(dead, inflow.rate * number_of(*chance.group, chance.name));
-      const double rate = dead * inflow.bytes;
-      if (const auto disk = static_cast<double>(system.machine_of(broker).disk);
-          disk > 0 && rate * kWeek > disk)
-        return "But the messages that " + wording::group(messages.subscriber) +
-               " gives up on may fill the disk of " + wording::group(broker.name) + " after " +
-               wording::time(from_seconds(disk / rate)) + ". Give it a larger disk.";
-    }
+  for (const outcome::Subscription& messages : outcome.subscriptions) {
+    const double rate = dead_letter_bytes(system, inflows, outcome, messages);
+    if (const auto disk =
+            static_cast<double>(system.machine_of(*system.find(messages.broker)).disk);
+        disk > 0 && rate * kWeek > disk)
+      return "But the messages that " + wording::group(messages.subscriber) +
+             " gives up on may fill the disk of " + wording::group(messages.broker) + " after " +
+             wording::time(from_seconds(disk / rate)) + ". Give it a larger disk.";
+  }
   return "";
 }
 
@@ -320,6 +329,9 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     if (could_fill_a_node(system, inflows) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
+    for (const outcome::Subscription& messages : soak.load.outcome.subscriptions)
+      soak.dead_bytes += dead_letter_bytes(system, inflows, soak.load.outcome, messages) *
+                         system.find(messages.broker)->copies();
     if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
     if (soak.doubt.empty()) soak.doubt = gap_in_shared_keys(system, inflows, census);
     if (soak.doubt.empty()) soak.doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);

@@ -462,6 +462,7 @@ const KnownDesign kKnownDesigns[] = {
     {"slow-export-hides-a-stall", "survive", "requests wait for"},
     {"nightly-copy-is-billed", "budget", "for traffic"},
     {"small-rows-cross-regions", "budget", "for traffic"},
+    {"dead-letters-cost-storage", "", "a month of dead letters"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
