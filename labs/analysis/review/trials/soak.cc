@@ -88,6 +88,21 @@ std::string gap_in_shared_keys(const world::System& system, const Inflows& inflo
   return full ? "But " + full->clause + ". Add a step that resets it." : "";
 }
 
+// A few messages that can never succeed make no backlog that would show. Their retries do.
+std::string gap_in_retries(const std::vector<LoadResult>& windows) {
+  const std::vector<outcome::Subscription>& all = windows.front().outcome.subscriptions;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    std::vector<double> failed;
+    for (const LoadResult& window : windows)
+      failed.push_back(static_cast<double>(window.outcome.subscriptions[i].failed));
+    if (const double halfway = failed[failed.size() / 2 - 1];
+        std::ranges::is_sorted(failed) && halfway > 0 && failed.back() > 1.25 * halfway + 20)
+      return "But ever more messages for " + wording::group(all[i].subscriber) +
+             " fail again and again. Let it give up on a message after some attempts.";
+  }
+  return "";
+}
+
 std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& windows) {
   if (const auto rising = gauges.find_rising())
     return "But " + wording::group(rising->name) + " of " + wording::group(rising->group) +
@@ -102,7 +117,7 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
       return "But " + wording::group(group.name) +
              " keeps getting busier under the same load. Look for work that grows with the data.";
   }
-  return "";
+  return gap_in_retries(windows);
 }
 
 // In dollars a month. Traffic that grows as fast at the end of the soak as at its start is taken to go on for a week.

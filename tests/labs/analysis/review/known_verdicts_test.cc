@@ -463,6 +463,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-copy-is-billed", "budget", "for traffic"},
     {"small-rows-cross-regions", "budget", "for traffic"},
     {"dead-letters-cost-storage", "", "a month of dead letters"},
+    {"poison-is-retried-forever", "", "fail again and again"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
