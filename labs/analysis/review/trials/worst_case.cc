@@ -23,11 +23,22 @@ bool tests(const handlers::Action& action, handlers::Placeholder placeholder) {
          std::string::npos;
 }
 
+// Returns whether any users had more keys than that, or were more people.
+bool limit_keys_and_users(world::System& system, double most) {
+  bool has_changed = false;
+  for (world::Group& users : system.groups)
+    for (const std::string_view setting :
+         {controls_of(users).key_count, controls_of(users).user_count})
+      if (is_users(users) && number_of(users, setting) > most)
+        has_changed |=
+            change_settings(users, {{std::string(setting), std::to_string(std::lround(most))}});
+  return has_changed;
+}
+
 // With only two keys, each is used as often in a minute as it would otherwise be in hours.
 ActionCounts counts_with_aged_keys(Runner& runner, const Design& design) {
   world::System system = system_under_load(design, design.requirements.load);
-  for (world::Group& users : system.groups)
-    change_settings(users, {{std::string(controls_of(users).key_count), "2"}});
+  limit_keys_and_users(system, 2);
   Experiment experiment(runner, system);
   experiment.set_pace({.factor = std::min(1.0, 50 / design.requirements.load), .floor = 1});
   experiment.start_users();
@@ -301,30 +312,30 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
   return gap;
 }
 
-// A large value that is found through another key cannot be preloaded. With few keys, the users soon
-// have written all those pointers themselves.
-std::string fill_pointers(const Design& design, const ActionCounts& measured,
-                          world::System& system) {
-  constexpr double kLarge = 20e3, kFewestKeys = 20;
+// Whether that step does far more once this write has been made: it follows a pointer to a large
+// value, or fans out over a list that is written as a whole.
+bool grows_with(const DataUses& uses, const DataUse& step, const DataUse& write) {
+  constexpr double kLarge = 20e3;
+  if (!sets_value(write.function)) return false;
+  if (step.action.each && step.source && uses[*step.source].function == core::Function::get &&
+      write.meets(uses[*step.source]))
+    return !mentions(write.value, "{result}") && !write.value.empty() && mentions(write.key, "{");
+  return step.reads() && mentions(step.key, "{result}") && write.meets(step) &&
+         value_bytes(uses, write) >= kLarge;
+}
+
+// Such values cannot be preloaded. With few keys, the users soon have written them all themselves.
+std::string fill_keys(const Design& design, const ActionCounts& measured, world::System& system) {
+  constexpr double kFewestKeys = 20;
   const world::System loaded = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(loaded, measured);
-  for (const DataUse& read : uses)
-    for (const DataUse& write : uses) {
-      if (!read.reads() || !mentions(read.key, "{result}") || !sets_value(write.function) ||
-          !write.meets(read) || value_bytes(uses, write) < kLarge)
-        continue;
-      const double keys = std::max(kFewestKeys, std::floor(write.rate));
-      bool has_fewer = false;
-      for (world::Group& users : system.groups)
-        if (is_active(users) && variants_of("{key}", users) > keys)
-          has_fewer |= change_settings(users, {{std::string(controls_of(users).key_count),
-                                                std::to_string(std::lround(keys))}});
-      if (has_fewer)
-        return "But many reads of " + wording::group(read.key) +
-               " found nothing yet. Once those values exist, this is no longer met. Give the "
-               "users " +
-               std::to_string(std::lround(keys)) + " keys to see why.";
-    }
+  for (const DataUse& step : uses)
+    for (const DataUse& write : uses)
+      if (const double keys = std::max(kFewestKeys, std::floor(write.rate));
+          grows_with(uses, step, write) && limit_keys_and_users(system, keys))
+        return "But many reads of " + wording::group(write.key) +
+               " found nothing yet. Once those values exist, this is no longer met. Try it with " +
+               std::to_string(std::lround(keys)) + " keys and users to see why.";
   return "";
 }
 
@@ -376,7 +387,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
   world::System fuller = design.system;
-  if (const std::string gap = fill_pointers(design, measured, fuller); !gap.empty())
+  if (const std::string gap = fill_keys(design, measured, fuller); !gap.empty())
     cases.push_back({with_system(design, fuller), gap});
   add_widened_routes(design, cases);
   return cases;

@@ -464,6 +464,8 @@ const KnownDesign kKnownDesigns[] = {
     {"small-rows-cross-regions", "budget", "for traffic"},
     {"dead-letters-cost-storage", "", "a month of dead letters"},
     {"poison-is-retried-forever", "", "fail again and again"},
+    {"users-upgrade-one-by-one", "", "If that always runs"},
+    {"dashboards-fill-up", "", "found nothing yet"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
