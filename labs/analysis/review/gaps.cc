@@ -294,6 +294,18 @@ std::string gap_in_subscribers(const world::System& system) {
   return "";
 }
 
+// A search is over long before a disk or a quota is full, or a backlog is long.
+std::string gap_in_later_writes(Examination& examination) {
+  const auto comes_later = [](const DataUse& use) {
+    return use.writes() && use.timing != DataUse::Timing::awaited;
+  };
+  const LoadResult& usual = examination.usual();
+  if (std::ranges::none_of(trace_data(usual.system), comes_later) ||
+      (usual.point.behind.empty() && diagnose_growth(examination.design(), usual).empty()))
+    return "";
+  return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";
+}
+
 std::string gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
@@ -322,6 +334,10 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (!can_trace_all_data(design.system))
     return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
            "time.";
+  if (topic == Topic::consistency ||
+      (topic == Topic::rules &&
+       std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values)))
+    if (std::string gap = gap_in_later_writes(examination); !gap.empty()) return gap;
   // Copies may agree only once something has expired or recurred.
   if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
     return gap_in_time(horizon_of(examination.usual().system), design.assumptions);

@@ -466,6 +466,7 @@ const KnownDesign kKnownDesigns[] = {
     {"poison-is-retried-forever", "", "fail again and again"},
     {"users-upgrade-one-by-one", "", "If that always runs"},
     {"dashboards-fill-up", "", "found nothing yet"},
+    {"view-behind-a-quota", "load", "may not get to make its writes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
