@@ -141,9 +141,11 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
       inflow.keys > clients::kMaxScanRows * variants_of(sweep->key, *sweep->origin))
     return;
   const double period = core::to_ms(other.period) / 1000;
+  // The nodes of a timer all find the same rows of a store, but each has a memory of its own.
+  const bool share_rows = period > 0 && write.store != nullptr;
   const double rate = sweep == nullptr ? other.rate
                                        : static_cast<double>(clients::kMaxScanRows) *
-                                             (period > 0 ? 1 / period : sweep->rate);
+                                             (share_rows ? 1 / period : sweep->rate);
   const double before = inflow.lifetime;
   if (sweep != nullptr && rate >= inflow.rate)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, 1 / sweep->rate));

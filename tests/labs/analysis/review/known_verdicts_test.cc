@@ -467,6 +467,7 @@ const KnownDesign kKnownDesigns[] = {
     {"users-upgrade-one-by-one", "", "If that always runs"},
     {"dashboards-fill-up", "", "found nothing yet"},
     {"view-behind-a-quota", "load", "may not get to make its writes"},
+    {"each-node-sweeps-its-memory", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
