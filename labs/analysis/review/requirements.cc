@@ -127,7 +127,7 @@ void parse_load(Phrase& phrase, Requirements& into) {
 }
 
 std::optional<double> take_percentile(Phrase& phrase) {
-  if (phrase.take("median")) return 0.5;
+  if (phrase.take("median|half")) return 0.5;
   if (phrase.take("p999")) return 0.999;
   if (phrase.take("tail")) return 0.99;
   if (phrase.take("average|mean|avg"))
@@ -139,7 +139,7 @@ std::optional<double> take_percentile(Phrase& phrase) {
 
 // Its percentile, its requests and its limit may come in any order. Without a percentile, a target for
 // other requests has that of the target before it.
-Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share) {
+Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share, bool& has_share) {
   using Of = Requirements::Latency::Of;
   Requirements::Latency latency;
   std::optional<double> share;
@@ -161,6 +161,7 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share)
   }
   if (latency.of != Of::requests || !latency.endpoint.empty()) latency.share = earlier_share;
   if (share) latency.share = *share;
+  has_share = share.has_value();
   latency.limit = limit ? *limit : phrase.duration();
   if (latency.share < 0.5 || latency.share > 0.9991)
     phrase.refuse("the share must be from 50 % to 99.9 %");
@@ -171,9 +172,15 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share)
 void parse_latency(Phrase& phrase, Requirements& into) {
   using Of = Requirements::Latency::Of;
   std::set<std::tuple<Of, std::string, double>> subjects;
+  bool has_bare_target = false, has_share = false;
   for (Requirements::Latency target; !phrase.at_end();) {
     phrase.take("and");
-    target = parse_latency_target(phrase, target.share);
+    target = parse_latency_target(phrase, target.share, has_share);
+    // As in `reads 100 ms, writes 300 ms (p99.9)`.
+    if (has_bare_target && target.share > into.latency->share)
+      phrase.refuse(
+          "it is unclear whether that percentile is for all limits, so give each its own");
+    if (!into.latency) has_bare_target = !has_share;
     if (target.of != Of::requests && into.write_share == (target.of == Of::reads ? 1.0 : 0.0))
       phrase.refuse("the load has no such requests");
     if (!subjects.emplace(target.of, target.endpoint, target.share).second)
@@ -262,7 +269,7 @@ bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
     phrase.take("loss|lost");
   } else {
     return phrase.take(
-        "at the peak|at peak load|at peak|during the peak|during peak");  // That is the default.
+        "at the peak|at peak load|at peak|during the peak|during peak load|during peak");  // That is the default.
   }
   return true;
 }
@@ -382,7 +389,7 @@ void parse_users(Phrase& phrase, Requirements& into) {
 double parse_size(Phrase& phrase) {
   skip_hedges(phrase);
   double bytes = phrase.range().high;
-  if (phrase.take("keys|rows|records|items|objects|documents")) {
+  if (phrase.take("keys|rows|records|items|objects|documents|links|files|users|entries")) {
     phrase.take("of|at|x|\u00d7");
     skip_hedges(phrase);
     bytes *= phrase.range().high;
@@ -467,7 +474,8 @@ Requirements parse_requirements(const Entries& entries) {
     const auto entry = entries.find(std::string(field.key));
     Phrase phrase(field, entry == entries.end() ? "" : entry->second);
     if (Phrase rest = phrase;
-        i > 0 && rest.take("none|nothing|n/a|-|no limit|don't care|dont care") && rest.at_end())
+        i > 0 && rest.take("none|nothing|n/a|-|no limit|don't care|dont care|doesn't matter") &&
+        rest.at_end())
       continue;
     if (!phrase.at_end()) kParsers[i](phrase, requirements);
     if (!phrase.at_end()) phrase.expected("nothing more");
