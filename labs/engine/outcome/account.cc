@@ -105,7 +105,7 @@ void Account::Impl::advance_time(core::Time at) {
 
 void Account::Impl::save_totals(core::Time tick) {
   nodes.on_tick(tick, totals);
-  for (const auto& [key, subscription] : subscriptions) subscription.on_tick(tick, totals);
+  for (auto& [key, subscription] : subscriptions) subscription.on_tick(tick, totals);
   connections.on_tick(tick);
   totals.save(tick);
 }

@@ -5,6 +5,21 @@
 
 namespace outcome {
 
+void AgePeaks::on_tick(core::Time tick, core::Duration age) {
+  constexpr std::size_t kMaxPeaks = 32;
+  if (age < last_.second) peaks_.insert(last_);
+  if (peaks_.size() > kMaxPeaks)
+    peaks_.erase(
+        std::ranges::min_element(peaks_, {}, [](const auto& peak) { return peak.second; }));
+  last_ = {tick, age};
+}
+
+core::Duration AgePeaks::age_at(core::Time at) const {
+  const auto peak = peaks_.lower_bound(at);
+  if (peak == peaks_.end() || at < peak->first - peak->second) return {};
+  return peak->second - (peak->first - at);
+}
+
 SubscriptionLog::SubscriptionLog(Subscription names, Totals& totals)
     : names_(std::move(names)), first_column_(totals.add_columns(kColumns)) {}
 
@@ -111,19 +126,26 @@ core::Duration SubscriptionLog::oldest_age(core::Time now) const {
   return now - oldest;
 }
 
-void SubscriptionLog::on_tick(core::Time tick, Totals& totals) const {
+void SubscriptionLog::on_tick(core::Time tick, Totals& totals) {
+  const core::Duration overtaken =
+      overtaken_.empty() ? core::Duration{} : tick - overtaken_.begin()->second;
   total(totals, kOldestMs) = core::to_ms(oldest_age(tick));
-  total(totals, kOvertakenMs) =
-      overtaken_.empty() ? 0 : core::to_ms(tick - overtaken_.begin()->second);
+  total(totals, kOvertakenMs) = core::to_ms(overtaken);
+  if (tallied_age_) return;
+  oldest_peaks_.on_tick(tick, oldest_age(tick));
+  overtaken_peaks_.on_tick(tick, overtaken);
 }
 
 Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals& totals) const {
   const Totals::Reading reading = totals.read(at, now);
-  const core::Duration saved_age(std::llround(reading[first_column_ + kOldestMs] * 1e6));
-  return {
-      .waiting = reading.count(first_column_ + kWaiting),
-      .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick)) : saved_age,
-      .overtaken_age = core::Duration(std::llround(reading[first_column_ + kOvertakenMs] * 1e6))};
+  const auto saved_age = [&](Column column, const AgePeaks& peaks) {
+    return std::max(core::Duration(std::llround(reading[first_column_ + column] * 1e6)),
+                    peaks.age_at(at));
+  };
+  return {.waiting = reading.count(first_column_ + kWaiting),
+          .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick))
+                                                : saved_age(kOldestMs, oldest_peaks_),
+          .overtaken_age = saved_age(kOvertakenMs, overtaken_peaks_)};
 }
 
 Subscription SubscriptionLog::between(core::Time from, core::Time until, core::Time now,
@@ -144,8 +166,9 @@ Subscription SubscriptionLog::between(core::Time from, core::Time until, core::T
 std::size_t SubscriptionLog::memory_usage() const {
   constexpr std::size_t kMessageBytes = 56, kWaitingBytes = 64;
   return sizeof(*this) + messages_.size() * kMessageBytes +
-         (waiting_.size() + overtaken_.size()) * kWaitingBytes + anonymous_.size() * sizeof(Batch) +
-         finished_.size() * sizeof(std::uint64_t);
+         (waiting_.size() + overtaken_.size() + oldest_peaks_.size() + overtaken_peaks_.size()) *
+             kWaitingBytes +
+         anonymous_.size() * sizeof(Batch) + finished_.size() * sizeof(std::uint64_t);
 }
 
 }  // namespace outcome

@@ -16,6 +16,19 @@
 
 namespace outcome {
 
+// The highest points of a message's age, which the totals lose when their old ticks are thinned out.
+class AgePeaks {
+ public:
+  void on_tick(core::Time tick, core::Duration age);
+  // What the next peak shows the age to have been, at least.
+  core::Duration age_at(core::Time at) const;
+  std::size_t size() const { return peaks_.size(); }
+
+ private:
+  std::map<core::Time, core::Duration> peaks_;
+  std::pair<core::Time, core::Duration> last_{};
+};
+
 class SubscriptionLog {
  public:
   static constexpr core::Duration kLostAfter = std::chrono::seconds(10);
@@ -28,7 +41,7 @@ class SubscriptionLog {
   void on_fact(const core::TopicFact& fact, core::Time now, Totals& totals);
   // In place of all facts, for a run that is restored from its plain tables.
   void on_tally(const record::MessageTally& tally, Totals& totals);
-  void on_tick(core::Time tick, Totals& totals) const;
+  void on_tick(core::Time tick, Totals& totals);
 
   const Subscription& names() const { return names_; }
   Backlog backlog_at(core::Time at, core::Time now, const Totals& totals) const;
@@ -82,6 +95,7 @@ class SubscriptionLog {
   std::deque<std::uint64_t> finished_;  // They are forgotten in this order.
   core::Time last_old_attempt_{};       // When the subscriber last worked on its backlog.
   std::optional<core::Duration> tallied_age_;
+  AgePeaks oldest_peaks_, overtaken_peaks_;
 };
 
 }  // namespace outcome

@@ -468,6 +468,7 @@ const KnownDesign kKnownDesigns[] = {
     {"dashboards-fill-up", "", "found nothing yet"},
     {"view-behind-a-quota", "load", "may not get to make its writes"},
     {"each-node-sweeps-its-memory", "", ""},
+    {"hourly-job-meets-nightly-job", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
