@@ -133,6 +133,42 @@ void add_late_coincidence(Experiment& experiment, const Design& design, LoadResu
   add_job(experiment, design, together, all);
 }
 
+// Such as a mailing to a list that another job makes. Its first run finds nothing to do.
+bool has_dependent_jobs(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses)
+    for (const DataUse& write : uses)
+      if (read.reads() && write.writes() && write.meets(read) && read.request != write.request &&
+          read.period > 0s && is_started_early({.length = write.period}))
+        return true;
+  return false;
+}
+
+// They start together, as at midnight. But each is billed by itself, since each has its own period.
+void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all) {
+  std::vector<Period> timers = timers_of(experiment.system());
+  std::erase_if(timers, std::not_fn(is_started_early));
+  if (timers.empty()) return;
+  const Usage steady = all.usage;
+  std::optional<Experiment> apart;
+  for (int round = has_dependent_jobs(experiment.system()) ? 2 : 1; round > 0; --round) {
+    if (design.requirements.budget && timers.front().length != timers.back().length)
+      apart.emplace(experiment);
+    const Usage first = std::exchange(all.usage, steady);
+    const core::Time midnight = experiment.now();
+    experiment.start_rare_jobs();
+    for (const Period& timer : timers)
+      if (!experiment.has_run_job(timer, midnight)) add_job(experiment, design, timer, all);
+    keep_higher_traffic(first, all.usage);
+  }
+  if (!apart || !all.point.holds) return;
+  all.usage = steady;
+  for (const Period& timer : timers) {
+    apart->start_job(timer);
+    add_job(*apart, design, timer, all);
+  }
+}
+
 // In the long run each cached value misses once in its lifetime, and many may expire at once.
 void add_expiry_under_load(Experiment experiment, const Design& design, core::Duration length,
                            LoadResult& all) {
@@ -418,11 +454,7 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
     add_job(experiment, design, timer, all);
   }
   add_late_coincidence(experiment, design, all);
-  const core::Time midnight = experiment.now();
-  experiment.start_rare_jobs();
-  for (const Period& timer : timers_of(experiment.system()))
-    if (is_started_early(timer) && !experiment.has_run_job(timer, midnight))
-      add_job(experiment, design, timer, all);
+  add_rare_jobs(experiment, design, all);
 }
 
 void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all) {

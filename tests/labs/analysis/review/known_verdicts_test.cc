@@ -469,6 +469,8 @@ const KnownDesign kKnownDesigns[] = {
     {"view-behind-a-quota", "load", "may not get to make its writes"},
     {"each-node-sweeps-its-memory", "", ""},
     {"hourly-job-meets-nightly-job", "rules", "behind"},
+    {"job-mails-the-list-of-another", "rules", "behind"},
+    {"two-rare-jobs-are-billed-apart", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
