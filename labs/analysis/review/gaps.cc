@@ -134,6 +134,8 @@ std::string gap_in_expiry(const Design& design, const LoadResult& load) {
 
 // What is not run is not billed.
 std::string gap_in_cost(const Design& design, const LoadResult& usual) {
+  if (!usual.point.holds && !timers_of(usual.system).empty())
+    return "But the run has ended before all timers were billed. Make it hold the load first.";
   const std::vector<Period> timers = awaited_timers(usual.system);
   std::string gap = timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   if (gap.empty()) gap = gap_in_reach(usual);

@@ -471,6 +471,7 @@ const KnownDesign kKnownDesigns[] = {
     {"hourly-job-meets-nightly-job", "rules", "behind"},
     {"job-mails-the-list-of-another", "rules", "behind"},
     {"two-rare-jobs-are-billed-apart", "", ""},
+    {"errors-hide-the-bill-of-a-job", "load", "before all timers were billed"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
