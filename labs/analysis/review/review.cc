@@ -37,18 +37,32 @@ void check_write_share(const Design& design) {
                                      "share of writes, or add an endpoint.");
 }
 
-void check_timed_endpoint(const Design& design) {
-  const auto& latency = design.requirements.latency;
-  if (!latency || latency->endpoint.empty()) return;
+void check_timed_endpoints(const Design& design) {
+  if (!design.requirements.latency) return;
+  std::vector targets = design.requirements.further_latencies;
+  targets.push_back(*design.requirements.latency);
+  const std::vector<std::string> words = core::split_words(strings::replace_all(
+      strings::to_lower(read_entries(design.text, kRequirementsBlock)["latency"]), "`", " "));
   std::set<std::string> known;
-  for (const world::Group& users : design.system.groups)
-    if (is_users(users))
-      for (const auto& [endpoint, rate] : request_rates(users))
-        known.insert(strings::to_lower(endpoint));
-  if (!known.contains(latency->endpoint))
-    throw BadRequirement("latency",
-                         "Latency: the users send no `" + latency->endpoint + "` requests. Write " +
-                             strings::join_list({known.begin(), known.end()}, "or") + ".");
+  for (const world::Group& users : design.system.groups) {
+    if (!is_users(users)) continue;
+    for (const auto& entry : request_rates(users)) {
+      const std::string name = *known.insert(strings::to_lower(entry.first)).first;
+      const auto times_it = [&](const Requirements::Latency& target) {
+        return is_timed(design.system, entry.first, target);
+      };
+      if (std::ranges::count(words, name) > 0 && std::ranges::none_of(targets, times_it))
+        throw BadRequirement("latency",
+                             "Latency: `" + name +
+                                 "` is an endpoint, but here that word has a meaning of its own. "
+                                 "Write it differently, or rename the endpoint.");
+    }
+  }
+  for (const Requirements::Latency& target : targets)
+    if (!target.endpoint.empty() && !known.contains(target.endpoint))
+      throw BadRequirement("latency",
+                           "Latency: the users send no `" + target.endpoint + "` requests. Write " +
+                               strings::join_list({known.begin(), known.end()}, "or") + ".");
 }
 
 // Fills in a report, with what is quickest and matters most first.
@@ -247,7 +261,7 @@ class Reviewer {
 
 Report run_review(const Design& design, const Options& options) {
   check_write_share(design);
-  check_timed_endpoint(design);
+  check_timed_endpoints(design);
   return Reviewer(design, options).run();
 }
 

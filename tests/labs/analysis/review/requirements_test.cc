@@ -237,6 +237,15 @@ TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
     }
 }
 
+TEST(Requirements, ALatencyIsForTheEndpointThatItNames) {
+  const std::string system =
+      edited(edited(kOrders, "view = 2", "updates = 2"), "on.view", "on.updates");
+  for (const char* text : {"p99 of updates < 50 ms", "p50 < 1 s, p99 of sell < 2 s"})
+    EXPECT_THROW(quick_review(design_of(system, {{"load", "5/s"}, {"latency", text}})),
+                 BadRequirement)
+        << text;
+}
+
 TEST(Requirements, AllWrongOnesAreNamedAtOnce) {
   try {
     design_of(kOneServer, {{"load", "much"}, {"budget", "little"}});
