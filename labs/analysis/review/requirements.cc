@@ -113,8 +113,10 @@ void parse_load(Phrase& phrase, Requirements& into) {
     const bool is_peak = phrase.take(kPeakWords);
     if (is_peak) phrase.skip_words("of|up|to|at");
     phrase.skip_fillers();
-    const double number = phrase.range().high;
+    const auto [least, number] = phrase.range();
     if (const auto share = is_peak ? std::nullopt : parse_write_share(phrase, number)) {
+      if (least != number)
+        phrase.refuse("either end of that range may be the harder one, so give one share");
       if (std::abs(*share - into.write_share.value_or(*share)) > 1e-6)
         phrase.refuse("it gives two different shares of writes");
       into.write_share = share;
