@@ -313,10 +313,13 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
 }
 
 // Whether that step does far more once this write has been made: it follows a pointer to a large
-// value, or fans out over a list that is written as a whole.
+// value, adds an amount that it has read, or fans out over a list that is written as a whole.
 bool grows_with(const DataUses& uses, const DataUse& step, const DataUse& write) {
   constexpr double kLarge = 20e3;
   if (!sets_value(write.function)) return false;
+  if (step.function == core::Function::add && mentions(step.value, "{result}") && step.source &&
+      write.request != step.request)
+    return write.meets(uses[*step.source]) && mentions(write.key, "{");
   if (step.action.each && step.source && uses[*step.source].function == core::Function::get &&
       write.meets(uses[*step.source]))
     return !mentions(write.value, "{result}") && !write.value.empty() && mentions(write.key, "{");
@@ -333,8 +336,8 @@ std::string fill_keys(const Design& design, const ActionCounts& measured, world:
     for (const DataUse& write : uses)
       if (const double keys = std::max(kFewestKeys, std::floor(write.rate));
           grows_with(uses, step, write) && limit_keys_and_users(system, keys))
-        return "But many reads of " + wording::group(write.key) +
-               " found nothing yet. Once those values exist, this is no longer met. Try it with " +
+        return "But few keys of " + wording::group(write.key) +
+               " were written in these runs. Once all are, this is no longer met. Try it with " +
                std::to_string(std::lround(keys)) + " keys and users to see why.";
   return "";
 }
