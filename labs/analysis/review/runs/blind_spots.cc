@@ -262,7 +262,21 @@ bool is_early_mark(const DataUses& uses, const DataUse& mark) {
            return later.request == mark.request && later.writes() && later.step != mark.step &&
                   (later.service == mark.service ||
                    std::ranges::count(mark.service->to, later.service->name) > 0) &&
-                  (mark.function == Function::create || later.action.is_conditional());
+                  (mark.function == Function::create || later.action.is_conditional() ||
+                   std::ranges::count(mark.guards, mark.key) > 0);
+         });
+}
+
+// Until a later step has stored what it has read, that value is only in the memory of one node.
+bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
+  return removal.function == Function::del && !removal.is_volatile() &&
+         std::any_of(&removal + 1, uses.data() + uses.size(), [&](const DataUse& copy) {
+           return copy.request == removal.request && copy.step != removal.step &&
+                  !copy.is_volatile() && copy.writes() && mentions(copy.value, "{result}") &&
+                  std::any_of(uses.data(), &removal, [&](const DataUse& read) {
+                    return read.request == removal.request && read.reads() && read.meets(removal) &&
+                           std::none_of(&read + 1, &copy, std::mem_fn(&DataUse::reads));
+                  });
          });
 }
 
@@ -457,6 +471,12 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
     if (use.store == nullptr && is_read_again(uses, use) && is_mere_copy(uses, use))
       spots.push_back(spot_at(use, "reads a copy in its memory, which a crash empties",
                               "Read from the store, `via` a cache."));
+    if (deletes_before_copying(uses, use))
+      spots.push_back(
+          spot_at(use,
+                  "deletes " + wording::group(use.key) +
+                      " before it has stored the copy, so a crash between the two loses it",
+                  "Delete it last."));
     if (is_early_mark(uses, use))
       spots.push_back(spot_at(use,
                               "writes " + wording::group(use.key) +

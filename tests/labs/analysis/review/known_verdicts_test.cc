@@ -473,6 +473,8 @@ const KnownDesign kKnownDesigns[] = {
     {"two-rare-jobs-are-billed-apart", "", ""},
     {"errors-hide-the-bill-of-a-job", "load", "before all timers were billed"},
     {"larger-plans-use-up-a-limit", "", "Once all are"},
+    {"mark-in-its-own-transaction", "", "before its work"},
+    {"archiver-deletes-first", "", "before it has stored the copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
