@@ -90,6 +90,15 @@ bool draws_on_stock(const DataUses& uses, const DataUse& use) {
   });
 }
 
+// A sum stays the same if a whole transfer is skipped, but not if only its second half is.
+bool must_not_be_skipped(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
+  if (rule.type != world::Rule::Type::constant_sum) return rule.needs_final_values();
+  return std::any_of(uses.data(), &use, [&](const DataUse& half) {
+    return half.request == use.request && half.step != use.step && half.writes() &&
+           can_be_same_key(strings::to_lower(half.key), rule.prefix + "{item}");
+  });
+}
+
 // What the transaction of this step requires its key to have.
 std::optional<double> least_required(const DataUse& use) {
   const std::vector<std::string>& words = use.action.arguments;
@@ -179,8 +188,8 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     if (rule.type == world::Rule::Type::constant_sum && is_half_of_transfer(uses, use))
       return spot_at(use, "can crash between the two halves of a transfer",
                      "Make them in one transaction.");
-    if (rule.type == world::Rule::Type::exactly_once && use.timing == Timing::message &&
-        draws_on_stock(uses, use))
+    if (use.timing == Timing::message && draws_on_stock(uses, use) &&
+        must_not_be_skipped(uses, use, rule))
       return spot_at(use, "skips a message once its stock runs out",
                      "Check the stock before the user gets an answer.");
     if (rule.needs_final_values() && use.timing == Timing::message && has_swept_guard(uses, use))

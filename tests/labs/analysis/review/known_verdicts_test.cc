@@ -475,6 +475,7 @@ const KnownDesign kKnownDesigns[] = {
     {"larger-plans-use-up-a-limit", "", "Once all are"},
     {"mark-in-its-own-transaction", "", "before its work"},
     {"archiver-deletes-first", "", "before it has stored the copy"},
+    {"second-half-needs-a-reserve", "", "once its stock runs out"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
