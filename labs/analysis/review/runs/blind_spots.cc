@@ -1,5 +1,6 @@
 #include "labs/analysis/review/runs/blind_spots.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
@@ -432,6 +433,24 @@ std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   return spots;
 }
 
+// One of them may be a standby, which no search reaches.
+std::optional<BlindSpot> choice_between_stores(const world::System& system, const DataUses& uses) {
+  const CallGraph graph = trace_calls(system);
+  for (const CallGraph::Visit& visit : graph.visits) {
+    std::set<std::set<std::string>> choices;
+    for (const CallGraph::Call& call : visit.calls)
+      if (const world::Group& callee = system.groups[graph.visits[call.visit].group];
+          call.is_awaited && call.share > 0 && call.share < 1 && callee.kind->calls_interfaces() &&
+          is_written(system, uses, callee))
+        choices.insert(stores_behind(system, callee));
+    if (const std::string& name = system.groups[visit.group].name; choices.size() > 1)
+      return BlindSpot{name,
+                       wording::group(name) + " can send the same request to different stores",
+                       "Let its callees share one store."};
+  }
+  return std::nullopt;
+}
+
 // `k1*` and `k1` are the same for the first few keys, and differ for later ones.
 std::optional<BlindSpot> nested_conditions(const world::System& system) {
   std::map<std::string, std::string> groups;  // By condition.
@@ -497,6 +516,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required) {
   if (auto routed = routes_for_some_keys(system); !routed.empty()) return routed;
   const DataUses uses = handlers_uses(system);
+  if (const auto choice = choice_between_stores(system, uses)) return {*choice};
   // The users' own gets and puts are checked as they are, but the last reads are made with empty caches.
   if (!has_named_endpoints(system)) {
     for (const DataUse& use : uses)

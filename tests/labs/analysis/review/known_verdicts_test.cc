@@ -476,6 +476,7 @@ const KnownDesign kKnownDesigns[] = {
     {"mark-in-its-own-transaction", "", "before its work"},
     {"archiver-deletes-first", "", "before it has stored the copy"},
     {"second-half-needs-a-reserve", "", "once its stock runs out"},
+    {"standby-has-its-own-store", "", "to different stores"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
