@@ -6,6 +6,7 @@
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {

@@ -91,13 +91,6 @@ void warm_up(Experiment& experiment, const Design& design);
 void slow_down_for(Experiment& experiment, core::Duration length);
 void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.
 
-// Goes on from that steady state to the next run of each timer, and keeps the worst stretch.
-void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
-                LoadResult& all);
-
-// The messages of a job come all at once, and must be done before the next ones come.
-void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all);
-
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);
 // Only the steady state, and no more precisely than it takes to tell whether it holds.

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {

@@ -1,0 +1,202 @@
+#include "labs/analysis/review/trials/jobs.h"
+
+#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+using namespace std::chrono_literals;
+
+// At the pace of this stretch, in seconds.
+double time_to_drain(const outcome::Outcome& outcome) {
+  double longest = 0;
+  for (const outcome::Subscription& messages : outcome.subscriptions)
+    if (messages.oldest_age > outcome::kLongWait)
+      longest = std::max(longest, static_cast<double>(messages.waiting) /
+                                      std::max(1e-9, outcome.per_second(messages.processed) -
+                                                         outcome.per_second(messages.published)));
+  return longest;
+}
+
+// Under the full load, for one period or else until the job and its messages are done.
+void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
+  constexpr int kMaxWindows = 10;
+  const core::Time began = experiment.now(), end = began + timer.length;
+  const core::Duration length = std::max<core::Duration>(2s + 2 * longest_work(experiment.system()),
+                                                         affordable_time(experiment));
+  const auto is_behind = [](const outcome::Subscription& messages) {
+    return messages.oldest_age > outcome::kLongWait;
+  };
+  double failed_share = 0;
+  for (int i = 0;
+       i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
+       ++i) {
+    LoadResult during =
+        measure_window(experiment, design, std::min(length, end - experiment.now()));
+    const bool is_done = experiment.has_run_job(timer, began) &&
+                         std::ranges::none_of(during.outcome.subscriptions, is_behind);
+    // The last window stands for the rest of a long job.
+    double rest = i + 1 < kMaxWindows ? 0 : std::max(0.0, seconds(end - experiment.now()));
+    if (experiment.has_run_job(timer, began)) rest = std::min(rest, time_to_drain(during.outcome));
+    const core::Duration period =
+        from_seconds(seconds(timer.length) / (1 + rest / seconds(during.usage.length)));
+    add_periodic_traffic(during.usage, period, all.usage);
+    if (const double share = periodic_failures_of(during, period, all); share > 0) {
+      failed_share += share;
+      // Timers with the same period are met together.
+      double& known = all.periodic_failures[timer.length];
+      known = std::max(known, failed_share);
+    }
+    if (during.outcome.all.failed > all.worst_job.all.failed) all.worst_job = during.outcome;
+    during.occasion += ", when " + wording::group(timer.group + "." + timer.setting) + " runs";
+    during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
+    add_stretch(all, std::move(during), design);
+    if (is_done) return;
+  }
+}
+
+// Timers that are first due together after the longest run are started together by a command.
+void add_late_coincidence(Experiment& experiment, const Design& design, LoadResult& all) {
+  const std::vector<Period> timers = awaited_timers(experiment.system());
+  if (timers.empty()) return;
+  Period together = timers.back();
+  together.length = common_period(timers, std::chrono::years(1));
+  if (together.length <= std::max(design.assumptions.longest_run, timers.back().length)) return;
+  for (const Period& timer : timers) experiment.start_job(timer);
+  add_job(experiment, design, together, all);
+}
+
+// Such as a mailing to a list that another job makes. Its first run finds nothing to do.
+bool has_dependent_jobs(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses)
+    for (const DataUse& write : uses)
+      if (read.reads() && write.writes() && write.meets(read) && read.request != write.request &&
+          read.period > 0s && is_started_early({.length = write.period}))
+        return true;
+  return false;
+}
+
+// They start together, as at midnight. But each is billed by itself, since each has its own period.
+void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all) {
+  std::vector<Period> timers = timers_of(experiment.system());
+  std::erase_if(timers, std::not_fn(is_started_early));
+  if (timers.empty()) return;
+  const Usage steady = all.usage;
+  std::optional<Experiment> apart;
+  for (int round = has_dependent_jobs(experiment.system()) ? 2 : 1; round > 0; --round) {
+    if (design.requirements.budget && timers.front().length != timers.back().length)
+      apart.emplace(experiment);
+    const Usage first = std::exchange(all.usage, steady);
+    const core::Time midnight = experiment.now();
+    experiment.start_rare_jobs();
+    for (const Period& timer : timers)
+      if (!experiment.has_run_job(timer, midnight)) add_job(experiment, design, timer, all);
+    keep_higher_traffic(first, all.usage);
+  }
+  if (!apart || !all.point.holds) return;
+  all.usage = steady;
+  for (const Period& timer : timers) {
+    apart->start_job(timer);
+    add_job(*apart, design, timer, all);
+  }
+}
+
+}  // namespace
+
+double periodic_failures_of(const LoadResult& during, core::Duration period,
+                            const LoadResult& steady) {
+  const double extra =
+      during.failures.requests.failed_share() - 2 * steady.failures.requests.failed_share();
+  return extra * std::min(1.0, seconds(during.usage.length) / seconds(period));
+}
+
+void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
+                LoadResult& all) {
+  const std::vector<Period> timers = awaited_timers(experiment.system());
+  for (const Period& timer : timers) {
+    // The last one is met when all the others are due too.
+    const core::Duration period = &timer == &timers.back()
+                                      ? common_period(timers, design.assumptions.longest_run)
+                                      : timer.length;
+    if (period <= all.usage.length || period > design.assumptions.longest_run) continue;
+    if (!all.point.holds) return;
+    const core::Duration wait = period - (experiment.now() - core::kStart) % period;
+    const core::Time due = experiment.now() + wait;
+    if (wait > warm_time) {
+      run_lightly_for(experiment, wait - warm_time);
+      warm_up(experiment, design);
+    }
+    experiment.run_for(std::max(due - 1ms - experiment.now(), core::Duration{}));
+    add_job(experiment, design, timer, all);
+  }
+  add_late_coincidence(experiment, design, all);
+  add_rare_jobs(experiment, design, all);
+}
+
+void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all) {
+  for (const DataUse& use : trace_data(warm.system())) {
+    if (!all.point.holds || use.function != core::Function::send ||
+        use.timing != DataUse::Timing::timer || use.step.position == 0)
+      continue;
+    Experiment experiment = warm;
+    const core::Duration period = std::min(use.period, design.assumptions.longest_run);
+    const core::Duration brief = outcome::kLongWait + 2 * longest_work(warm.system()),
+                         length = period + brief;
+    if (length > 5 * affordable_time(warm)) slow_down_for(experiment, length);
+    LoadResult later = measure_window(experiment, design, length);
+    const auto is_drained = [&](const outcome::Backlog& backlog) {
+      return backlog.oldest_age < brief;
+    };
+    keep_longer_lags(later, all);
+    for (const outcome::Subscription& messages : later.outcome.subscriptions) {
+      if (std::ranges::any_of(
+              experiment.account().backlog_series(messages, later.outcome.from + brief,
+                                                  length / 1000, period / (length / 1000) + 1),
+              is_drained))
+        continue;
+      // The run is shorter than a night, so it goes by the pace at which the backlog shrinks.
+      const double shrinks = later.outcome.per_second(messages.processed) -
+                             later.outcome.per_second(messages.published);
+      if (shrinks > 0 && shrinks * seconds(use.period - (experiment.now() - core::kStart)) >
+                             static_cast<double>(messages.waiting))
+        continue;
+      later.queue = {QueueTrend::Direction::growing, messages};
+      later.point.holds = later.depends_on_rate = false;
+      later.occasion = "With each run of a timer of " + wording::group(use.origin->name);
+      return add_stretch(all, std::move(later), design);
+    }
+  }
+}
+
+// A timer skips its turn while its last run is still going on.
+std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Period>& jobs,
+                                    core::Time since) {
+  for (const Period& job : jobs) {
+    const core::Duration wait = since + 6 * job.length - experiment.now();
+    if (wait > 0s && job.length < 10 * longest_work(experiment.system())) {
+      slow_down_for(experiment, wait);
+      experiment.run_for(wait);
+    }
+    if (experiment.finished_share(job, since) < 0.7) return job;
+  }
+  return std::nullopt;
+}
+
+std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
+  std::vector<Period> timers = timers_of(experiment.system());
+  std::erase_if(timers, [&](const Period& timer) {
+    const core::Duration wait =
+        (is_started_early(timer) ? 0s : timer.length) + 5 * longest_work(experiment.system()) + 1s;
+    if (!experiment.has_run_job(timer, core::kStart) && wait <= design.assumptions.longest_run) {
+      slow_down_for(experiment, wait);
+      experiment.run_for(wait);
+    }
+    return !experiment.has_run_job(timer, core::kStart);
+  });
+  return timers;
+}
+
+}  // namespace review

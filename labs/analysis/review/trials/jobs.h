@@ -1,0 +1,23 @@
+// The jobs of timers under the full load. A window of the steady state is too short to meet most of them.
+#pragma once
+#include "labs/analysis/review/trials/load.h"
+
+namespace review {
+
+// Goes on from that steady state to the next run of each timer, and keeps the worst stretch.
+void add_timers(Experiment& experiment, const Design& design, core::Duration warm_time,
+                LoadResult& all);
+
+// The messages of a job come all at once, and must be done before the next ones come.
+void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all);
+
+// The timers that get to their last step. It waits for those that have not yet.
+std::vector<Period> working_jobs(Experiment& experiment, const Design& design);
+std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Period>& jobs,
+                                    core::Time since);
+
+// The share of all requests that fail if such a stretch comes once in each period.
+double periodic_failures_of(const LoadResult& during, core::Duration period,
+                            const LoadResult& steady);
+
+}  // namespace review
