@@ -9,14 +9,24 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// At the pace of this stretch, in seconds.
-double time_to_drain(const outcome::Outcome& outcome) {
+// Adds to each subscriber's lag how long its backlog lasts at the pace of this stretch, up to that many
+// seconds. Returns the longest such time.
+double project_backlogs(LoadResult& stretch, double most) {
+  const outcome::Outcome& outcome = stretch.outcome;
   double longest = 0;
-  for (const outcome::Subscription& messages : outcome.subscriptions)
-    if (messages.oldest_age > outcome::kLongWait)
-      longest = std::max(longest, static_cast<double>(messages.waiting) /
-                                      std::max(1e-9, outcome.per_second(messages.processed) -
-                                                         outcome.per_second(messages.published)));
+  for (const outcome::Subscription& messages : outcome.subscriptions) {
+    if (messages.oldest_age <= outcome::kLongWait || most == 0) continue;
+    const double waiting = static_cast<double>(messages.waiting),
+                 done = outcome.per_second(messages.processed);
+    // A backlog that is being fed as fast as it is worked off does not get older.
+    if (done <= 1.05 * outcome.per_second(messages.published) && done > 0) continue;
+    longest = std::max(
+        longest,
+        std::min(most, waiting / std::max(1e-9, done - outcome.per_second(messages.published))));
+    core::Duration& lag = stretch.lags[strings::to_lower(messages.subscriber)];
+    lag = std::max(
+        lag, messages.oldest_age + from_seconds(std::min(most, waiting / std::max(1e-9, done))));
+  }
   return longest;
 }
 
@@ -39,7 +49,7 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
                          std::ranges::none_of(during.outcome.subscriptions, is_behind);
     // The last window stands for the rest of a long job.
     double rest = i + 1 < kMaxWindows ? 0 : std::max(0.0, seconds(end - experiment.now()));
-    if (experiment.has_run_job(timer, began)) rest = std::min(rest, time_to_drain(during.outcome));
+    if (experiment.has_run_job(timer, began)) rest = project_backlogs(during, rest);
     const core::Duration period =
         from_seconds(seconds(timer.length) / (1 + rest / seconds(during.usage.length)));
     add_periodic_traffic(during.usage, period, all.usage);

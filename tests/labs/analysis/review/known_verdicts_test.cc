@@ -477,6 +477,7 @@ const KnownDesign kKnownDesigns[] = {
     {"archiver-deletes-first", "", "before it has stored the copy"},
     {"second-half-needs-a-reserve", "", "once its stock runs out"},
     {"standby-has-its-own-store", "", "to different stores"},
+    {"nightly-lag-outlasts-the-run", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
