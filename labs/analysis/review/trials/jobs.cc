@@ -9,13 +9,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
+bool is_behind_job(const outcome::Subscription& messages) {
+  return messages.oldest_age > outcome::kLongWait;
+}
+
 // Adds to each subscriber's lag how long its backlog lasts at the pace of this stretch, up to that many
 // seconds. Returns the longest such time.
 double project_backlogs(LoadResult& stretch, double most) {
   const outcome::Outcome& outcome = stretch.outcome;
   double longest = 0;
   for (const outcome::Subscription& messages : outcome.subscriptions) {
-    if (messages.oldest_age <= outcome::kLongWait || most == 0) continue;
+    if (!is_behind_job(messages) || most == 0) continue;
     const double waiting = static_cast<double>(messages.waiting),
                  done = outcome.per_second(messages.processed);
     // A backlog that is being fed as fast as it is worked off does not get older.
@@ -36,9 +40,6 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
   const core::Time began = experiment.now(), end = began + timer.length;
   const core::Duration length = std::max<core::Duration>(2s + 2 * longest_work(experiment.system()),
                                                          affordable_time(experiment));
-  const auto is_behind = [](const outcome::Subscription& messages) {
-    return messages.oldest_age > outcome::kLongWait;
-  };
   double failed_share = 0;
   for (int i = 0;
        i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
@@ -46,7 +47,7 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
     LoadResult during =
         measure_window(experiment, design, std::min(length, end - experiment.now()));
     const bool is_done = experiment.has_run_job(timer, began) &&
-                         std::ranges::none_of(during.outcome.subscriptions, is_behind);
+                         std::ranges::none_of(during.outcome.subscriptions, is_behind_job);
     // The last window stands for the rest of a long job.
     double rest = i + 1 < kMaxWindows ? 0 : std::max(0.0, seconds(end - experiment.now()));
     if (experiment.has_run_job(timer, began)) rest = project_backlogs(during, rest);
@@ -114,6 +115,25 @@ void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all
   }
 }
 
+// Such as a price list, which requests then read all day.
+void bill_reads_of_results(Experiment experiment, const Design& design, LoadResult& all) {
+  const DataUses uses = trace_data(experiment.system());
+  const auto reads_result = [&](const DataUse& read) {
+    return read.reads() && read.period == 0s &&
+           std::ranges::any_of(uses, [&](const DataUse& write) {
+             return write.writes() && write.period > 20 * all.usage.length && write.meets(read);
+           });
+  };
+  if (std::ranges::none_of(uses, reads_result)) return;
+  const LoadResult later = measure_window(experiment, design, all.usage.length);
+  const auto has_run = [&](const Period& timer) {
+    return timer.length > all.usage.length && experiment.has_run_job(timer, later.outcome.from);
+  };
+  if (std::ranges::none_of(timers_of(later.system), has_run) &&
+      std::ranges::none_of(later.outcome.subscriptions, is_behind_job))
+    keep_higher_traffic(later.usage, all.usage);
+}
+
 }  // namespace
 
 double periodic_failures_of(const LoadResult& during, core::Duration period,
@@ -144,6 +164,8 @@ void add_timers(Experiment& experiment, const Design& design, core::Duration war
   }
   add_late_coincidence(experiment, design, all);
   add_rare_jobs(experiment, design, all);
+  if (design.requirements.budget && all.point.holds && !timers_of(all.system).empty())
+    bill_reads_of_results(experiment, design, all);
 }
 
 void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& all) {

@@ -478,6 +478,7 @@ const KnownDesign kKnownDesigns[] = {
     {"second-half-needs-a-reserve", "", "once its stock runs out"},
     {"standby-has-its-own-store", "", "to different stores"},
     {"nightly-lag-outlasts-the-run", "rules", "behind"},
+    {"price-list-is-read-all-day", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
