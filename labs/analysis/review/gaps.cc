@@ -303,7 +303,8 @@ std::string gap_in_later_writes(Examination& examination) {
   };
   const LoadResult& usual = examination.usual();
   if (std::ranges::none_of(trace_data(usual.system), comes_later) ||
-      (usual.point.behind.empty() && diagnose_growth(examination.design(), usual).empty()))
+      (usual.point.behind.empty() && examination.peak().point.behind.empty() &&
+       diagnose_growth(examination.design(), usual).empty()))
     return "";
   return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";
 }

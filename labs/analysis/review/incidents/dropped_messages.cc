@@ -36,11 +36,16 @@ void add_downstream(const world::System& system, const std::string& group, Group
   for (const std::string& callee : system.find(group)->to) add_downstream(system, callee, found);
 }
 
+// A broker fills fastest at the peak, as far as that is affordable.
+double rate_for_outages(const Requirements& required) {
+  return std::max(required.load, std::min(required.peak, kCostlyPeak));
+}
+
 // Empty if the broker has room for the messages of that outage, even if all go to one partition.
 std::string excess_of_messages(const Design& design, const ActionCounts& actions,
                                const std::string& broker, core::Duration outage) {
   constexpr double kBytesAroundMessage = 100;
-  const world::System system = system_under_load(design, design.requirements.load);
+  const world::System system = system_under_load(design, design.requirements.peak);
   double bytes = 0;
   for (const Inflow& inflow : inflows_of(trace_data(system, actions)))
     if (inflow.home().name == broker)
@@ -116,7 +121,7 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
     if (use.timing == DataUse::Timing::message && use.writes() && is_relied_on(design, topic, use))
       writers.insert(use.service->name);
   if (writers.empty()) return std::nullopt;
-  Experiment warm(runner, design, design.requirements.load);
+  Experiment warm(runner, design, rate_for_outages(design.requirements));
   warm.set_pace({.floor = 1});
   warm_up(warm, design);
   const outcome::Outcome calm = measure_window(warm, design, 2s).outcome;
@@ -131,6 +136,8 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
                        [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
+  if (rate_for_outages(design.requirements) > design.requirements.load)
+    for (Fault& fault : faults) fault.title += " at the peak";
   std::optional<DroppedMessages> worst;
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
          return drops_during(warm, design, fault, subscribers);

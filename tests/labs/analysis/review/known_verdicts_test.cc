@@ -479,6 +479,7 @@ const KnownDesign kKnownDesigns[] = {
     {"standby-has-its-own-store", "", "to different stores"},
     {"nightly-lag-outlasts-the-run", "rules", "behind"},
     {"price-list-is-read-all-day", "budget", "for traffic"},
+    {"topic-overflows-at-the-peak", "rules", "dies at the peak"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
