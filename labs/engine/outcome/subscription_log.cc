@@ -6,12 +6,16 @@
 namespace outcome {
 
 void AgePeaks::on_tick(core::Time tick, core::Duration age) {
+  if (age < last_.second) add(last_.first, last_.second);
+  last_ = {tick, age};
+}
+
+void AgePeaks::add(core::Time at, core::Duration age) {
   constexpr std::size_t kMaxPeaks = 32;
-  if (age < last_.second) peaks_.insert(last_);
+  peaks_[at] = std::max(peaks_[at], age);
   if (peaks_.size() > kMaxPeaks)
     peaks_.erase(
         std::ranges::min_element(peaks_, {}, [](const auto& peak) { return peak.second; }));
-  last_ = {tick, age};
 }
 
 core::Duration AgePeaks::age_at(core::Time at) const {
@@ -54,7 +58,7 @@ void SubscriptionLog::add(std::uint64_t identity, core::Time now, Totals& totals
   ++total(totals, kPublished);
   ++total(totals, kWaiting);
   if (waiting_.size() < capacity_) {
-    messages_[identity] = {.state = State::waiting, .place = next_place_};
+    messages_[identity] = {.state = State::waiting, .place = next_place_, .since = now};
     waiting_.emplace_hint(waiting_.end(), next_place_++, WaitingMessage{identity, now});
     return;
   }
@@ -68,6 +72,9 @@ void SubscriptionLog::on_processed(const core::TopicFact& fact, core::Time now, 
   const auto found = messages_.find(fact.message);
   if (found != messages_.end() && found->second.state == State::processed) {
     if (!fact.to_all_members) ++total(totals, kDoubled);
+    // The first member has ended its wait in the backlog, but the slowest decides its lag.
+    else if (now - found->second.since > kTick)
+      overtaken_peaks_.add(now, now - found->second.since);
     return;
   }
   ++total(totals, kProcessed);
@@ -164,7 +171,7 @@ Subscription SubscriptionLog::between(core::Time from, core::Time until, core::T
 }
 
 std::size_t SubscriptionLog::memory_usage() const {
-  constexpr std::size_t kMessageBytes = 56, kWaitingBytes = 64;
+  constexpr std::size_t kMessageBytes = 64, kWaitingBytes = 64;
   return sizeof(*this) + messages_.size() * kMessageBytes +
          (waiting_.size() + overtaken_.size() + oldest_peaks_.size() + overtaken_peaks_.size()) *
              kWaitingBytes +

@@ -20,6 +20,7 @@ namespace outcome {
 class AgePeaks {
  public:
   void on_tick(core::Time tick, core::Duration age);
+  void add(core::Time at, core::Duration age);
   // What the next peak shows the age to have been, at least.
   core::Duration age_at(core::Time at) const;
   std::size_t size() const { return peaks_.size(); }
@@ -64,7 +65,8 @@ class SubscriptionLog {
   enum class State : std::uint8_t { waiting, processed, lost };
   struct Message {
     State state{};
-    std::uint64_t place = 0;  // In `waiting_` or in `overtaken_`.
+    std::uint64_t place = 0;        // In `waiting_` or in `overtaken_`.
+    core::Time since = kEndOfTime;  // Unless it was anonymous.
   };
   struct WaitingMessage {
     std::uint64_t identity = 0;

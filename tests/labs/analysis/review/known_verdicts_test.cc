@@ -480,6 +480,7 @@ const KnownDesign kKnownDesigns[] = {
     {"nightly-lag-outlasts-the-run", "rules", "behind"},
     {"price-list-is-read-all-day", "budget", "for traffic"},
     {"topic-overflows-at-the-peak", "rules", "dies at the peak"},
+    {"broadcast-to-a-distant-node", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
