@@ -36,16 +36,20 @@ bool checks_rising_counter(const DataUses& uses, const DataUse& check) {
          });
 }
 
-// Such as a membership: other requests write those rows, and nothing deletes or uses them up.
-bool checks_accumulating_rows(const DataUses& uses, const DataUse& check) {
-  if (!check.reads() || !check.is_in_transaction()) return false;
+// Such as a membership, which other requests write and delete. In the long run, this share of those rows is
+// missing. It is 1 for any other kind of check.
+double final_share_of_missing_rows(const DataUses& uses, const DataUse& check) {
+  if (!check.reads() || !check.is_in_transaction()) return 1;
+  double written = 0, deleted = 0;
   bool is_written = false;
   for (const DataUse& write : uses) {
     if (!write.writes() || !write.meets(check)) continue;
-    if (!sets_value(write.function) || write.request == check.request) return false;
-    is_written = true;
+    const bool deletes = write.function == core::Function::del;
+    if (!(deletes || sets_value(write.function)) || write.request == check.request) return 1;
+    (deletes ? deleted : written) += write.rate;
+    is_written |= !deletes;
   }
-  return is_written;
+  return !is_written ? 1 : deleted > 0 ? deleted / (deleted + written) : 0;
 }
 
 // Being declined is no error, but then the run has not tried the work that comes after the check.
@@ -63,8 +67,9 @@ std::string gap_in_reach(const LoadResult& load) {
       return "But few requests pass " + describe_action(check.step, check.action) +
              ", and more will as its counter rises. Give the store initial data that passes it.";
   for (const DataUse& check : uses)
-    if (const ActionCount count = load.actions.of(check.step);
-        count.stopped > count.reached / 10 && checks_accumulating_rows(uses, check))
+    if (const double missing = final_share_of_missing_rows(uses, check);
+        missing < 1 &&
+        load.actions.of(check.step).stopped > load.actions.of(check.step).reached * (0.1 + missing))
       return "But many requests stop at " + describe_action(check.step, check.action) +
              ", and more may pass once its keys are written. Give the store initial data that "
              "passes it.";

@@ -481,6 +481,7 @@ const KnownDesign kKnownDesigns[] = {
     {"price-list-is-read-all-day", "budget", "for traffic"},
     {"topic-overflows-at-the-peak", "rules", "dies at the peak"},
     {"broadcast-to-a-distant-node", "rules", "behind"},
+    {"members-can-also-leave", "", "more may pass"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
