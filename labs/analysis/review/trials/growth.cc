@@ -230,6 +230,14 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
   return gap_in_amounts(uses);
 }
 
+// A kind that speaks the queue's own protocol may take its messages without a subscription.
+bool is_unread_queue(const world::System& system, const world::Group& queue) {
+  return queue.contract.offer.has_one_topic && !is_log(queue) && queue.to.empty() &&
+         std::ranges::all_of(system.groups, [&](const world::Group& other) {
+           return other.kind->calls_interfaces() || std::ranges::count(other.to, queue.name) == 0;
+         });
+}
+
 }  // namespace
 
 std::optional<double> age_limit(const world::Group& log) {
@@ -282,6 +290,11 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
     if (is_log(group) && full_node(system, group, uses, design.requirements, usual))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
+  for (const DataUse& use : uses)
+    if (use.function == core::Function::send && use.store != nullptr &&
+        is_unread_queue(system, *use.store))
+      return "But nothing takes the messages from " + wording::group(use.store->name) +
+             ", so it fills up. Give it a subscriber.";
   return gap_in_reads(design, uses, usual);
 }
 

@@ -482,6 +482,7 @@ const KnownDesign kKnownDesigns[] = {
     {"topic-overflows-at-the-peak", "rules", "dies at the peak"},
     {"broadcast-to-a-distant-node", "rules", "behind"},
     {"members-can-also-leave", "", "more may pass"},
+    {"queue-that-nobody-reads", "", "nothing takes the messages"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
