@@ -108,11 +108,28 @@ world::System system_before_growth(const Design& design) {
   return system;
 }
 
+// As if each node of that service were as busy as its busiest, since the others may be standbys.
+DataUses as_on_busiest_node(DataUses uses, const world::Group& group,
+                            const outcome::Outcome& outcome) {
+  double most = 0, mean = 0;
+  for (const outcome::NodeLoad& node : outcome.nodes) {
+    if (node.group != group.name) continue;
+    most = std::max(most, static_cast<double>(node.answered));
+    mean += static_cast<double>(node.answered) / static_cast<double>(group.count);
+  }
+  if (group.cluster_count() > 1 || most <= mean + 4 * std::sqrt(mean)) return uses;
+  for (DataUse& use : uses)
+    if (use.store == nullptr && use.service == &group && use.origin != &group)
+      use.rate *= most / mean;
+  return uses;
+}
+
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
-                               const DataUses& uses, const Requirements& required,
+                               const DataUses& all, const Requirements& required,
                                const LoadResult& usual) {
   const double capacity = free_bytes(system, group);
   if (capacity <= 0) return std::nullopt;
+  const DataUses uses = as_on_busiest_node(all, group, usual.outcome);
   const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
   const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
   const double key_share = usual.key_skew.same_key_chance;

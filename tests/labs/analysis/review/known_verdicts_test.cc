@@ -483,6 +483,7 @@ const KnownDesign kKnownDesigns[] = {
     {"broadcast-to-a-distant-node", "rules", "behind"},
     {"members-can-also-leave", "", "more may pass"},
     {"queue-that-nobody-reads", "", "nothing takes the messages"},
+    {"active-node-keeps-all-drafts", "load", "`memory`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
