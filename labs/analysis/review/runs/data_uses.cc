@@ -176,6 +176,7 @@ class DataTracer {
   }
 
   void forward(const CallGraph::Visit& visit, Flow& flow) {
+    if (flow.service->kind->has_local_store && flow.extends()) flow.extension = uses_.size() - 1;
     for (const CallGraph::Call& call : visit.calls) {
       if (flow.reads() && !call.is_awaited) continue;
       Flow own = flow;

@@ -37,9 +37,14 @@ struct DataUse {
   std::optional<std::size_t>
       returns{};  // For a call: the index of the read that its answer comes from.
 
+  // The index of an append that a change feed has passed on, with the whole value of its key.
+  std::optional<std::size_t> extension{};
   bool is_answer = false;  // The user gets what it reads.
 
   bool searches() const { return core::is_search(function); }
+  bool extends() const {
+    return function == core::Function::append || function == core::Function::insert;
+  }
   bool reads() const { return function == core::Function::get || searches(); }
   bool writes() const { return core::is_store_function(function) && !reads(); }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }

@@ -270,6 +270,10 @@ double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& 
       for (const DataUse& copy : uses)
         if (copy.writes() && mentions(copy.value, "{result}") && copy.meets(current))
           bytes = std::max(bytes, follow(copy));
+    } else if (current.extension && current.function != Function::del &&
+               current.function != Function::add &&
+               mentions(current.value, uses[*current.extension].value)) {
+      bytes = aged_read(uses[*current.extension], inflows, key_share).bytes;
     } else if (current.source && current.function != Function::del) {
       for (const DataUse& read : uses)
         if (mentions(current.value, "{result}") && read.is_returned_with(uses[*current.source]))

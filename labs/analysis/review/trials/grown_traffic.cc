@@ -58,6 +58,12 @@ Usage grown_traffic(const Design& design, const LoadResult& usual) {
     if (!use.reads() && !use.store->kind->calls_interfaces() && use.store->copies() > 1)
       add_calls(callees, callees, /*stays_near=*/false, bytes * use.store->copies(), usage);
   }
+  for (const world::Group& backup : system.groups)
+    for (const DataUse& use : uses)
+      if (backup.kind->descriptor.archives_store && use.extends() && use.store != nullptr &&
+          std::ranges::count(backup.to, use.store->name) > 0)
+        add_calls(places_of_nodes(system, *use.store), places_of_nodes(system, backup),
+                  /*stays_near=*/false, use.rate * aged_read(use, inflows, key_share).bytes, usage);
   return usage;
 }
 

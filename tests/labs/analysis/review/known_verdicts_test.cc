@@ -484,6 +484,8 @@ const KnownDesign kKnownDesigns[] = {
     {"members-can-also-leave", "", "more may pass"},
     {"queue-that-nobody-reads", "", "nothing takes the messages"},
     {"active-node-keeps-all-drafts", "load", "`memory`"},
+    {"feed-of-growing-values", "load", "each disk"},
+    {"backup-of-growing-values", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
