@@ -135,6 +135,24 @@ std::string doubt_about_rare_messages(const world::System& system) {
   return "";
 }
 
+// A store without a leader may keep a write across a restart, and yet have it on one disk only.
+std::string doubt_about_rare_writes(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses) {
+    if (!write.writes() || write.is_volatile() || !write.store->kind->has_local_store ||
+        !write.store->kind->leading_role.empty() ||
+        write.store->kind->descriptor.properties.contains(core::Property::linearizable))
+      continue;
+    if (std::ranges::all_of(uses, [&](const DataUse& other) {
+          return !other.writes() || other.store != write.store || is_seldom_under_way(uses, other);
+        }))
+      return "no fault has met a write to " + wording::group(write.store->name) +
+             ", which may confirm one before it has a copy. Give that write an endpoint too, so "
+             "that it is tried.";
+  }
+  return "";
+}
+
 bool is_locked_by_requests(const world::System& system, const world::Group& lock) {
   return std::ranges::any_of(system.groups, [&](world::Group group) {
     bool does = false;
@@ -202,8 +220,11 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
-  return design.requirements.survival->may_lose_writes ? ""
-                                                       : doubt_about_rare_messages(design.system);
+  if (design.requirements.survival->may_lose_writes) return "";
+  const std::string doubt = doubt_about_rare_messages(design.system);
+  return doubt.empty() && types.front() != FaultType::restart
+             ? doubt_about_rare_writes(design.system)
+             : doubt;
 }
 
 }  // namespace

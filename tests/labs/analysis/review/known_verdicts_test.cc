@@ -486,6 +486,7 @@ const KnownDesign kKnownDesigns[] = {
     {"active-node-keeps-all-drafts", "load", "`memory`"},
     {"feed-of-growing-values", "load", "each disk"},
     {"backup-of-growing-values", "budget", "for traffic"},
+    {"timer-write-on-one-disk", "", "no fault has met a write"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
