@@ -196,9 +196,11 @@ void parse_latency(Phrase& phrase, Requirements& into) {
 double parse_downtime(Phrase& phrase) {
   const double down = phrase.seconds();
   phrase.skip_words("of|downtime|down|outage|/|per|an|a|each|every");
-  const double share = down / phrase.period();
+  const double period = phrase.period();
+  if (period < Phrase::kSecondsInMonth)
+    phrase.refuse("it is a mean over many months, so limit a single outage under `survive`");
   phrase.skip_words("of|downtime");
-  return share;
+  return down / period;
 }
 
 void parse_availability(Phrase& phrase, Requirements& into) {

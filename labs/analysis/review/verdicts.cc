@@ -174,7 +174,8 @@ Judgment judge_availability(Examination& examination) {
                             ? Status::missed
                             : Status::not_measured;
   const std::string sentence =
-      wording::nines(figures.estimate) + " of the " + figures.requests + " are served" +
+      wording::nines(figures.estimate) + " of the " + figures.requests +
+      " are served in the long run" +
       (figures.low < figures.estimate ? ", and at worst " + wording::nines(figures.low) : "") +
       ", by " + strings::format_integer(runs, "run") + " with faults.";
   Judgment result{.verdict = verdict_of(

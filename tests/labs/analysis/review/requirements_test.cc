@@ -173,6 +173,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "1M users a day"},
       {"load", "5 hundred a second"},
       {"load", "100/s, 80-95 % reads"},
+      {"availability", "5 minutes of downtime a day"},
       {"load", "100/s per region"},
       {"load", "100 orders/s, 500 views/s"},
       {"load", "10/s, peaks of 50/s for 8 hours"},
