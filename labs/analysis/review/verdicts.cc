@@ -173,11 +173,12 @@ Judgment judge_availability(Examination& examination) {
                         : figures.estimate < std::min(required, kMaxAvailability)
                             ? Status::missed
                             : Status::not_measured;
-  const std::string sentence =
-      wording::nines(figures.estimate) + " of the " + figures.requests +
-      " are served in the long run" +
-      (figures.low < figures.estimate ? ", and at worst " + wording::nines(figures.low) : "") +
-      ", by " + strings::format_integer(runs, "run") + " with faults.";
+  const std::string sentence = wording::nines(figures.estimate) + " of the " + figures.requests +
+                               " are served in the long run" +
+                               (wording::nines(figures.low) != wording::nines(figures.estimate)
+                                    ? ", and at worst " + wording::nines(figures.low)
+                                    : "") +
+                               ", by " + strings::format_integer(runs, "run") + " with faults.";
   Judgment result{.verdict = verdict_of(
                       status, wording::nines(figures.estimate), sentence,
                       worst.empty() ? examination.usual().point.run : worst.front().second.run)};
