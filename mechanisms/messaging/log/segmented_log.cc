@@ -16,9 +16,27 @@ struct Frame {
   FIELDS(Frame, checksum, body)
 };
 
-std::uint64_t checksum_of(const core::Bytes& body) {
+std::uint64_t checksum_of(core::BytesView body) {
   return core::fingerprint(
       0, std::string_view(reinterpret_cast<const char*>(body.data()), body.size()));
+}
+
+// The size of the first frame, if it is intact and its record comes before that offset. Otherwise 0.
+// It copies nothing, since a read passes dozens of records on its way from the index point.
+std::size_t bytes_to_skip(core::BytesView frames, Offset wanted) try {
+  core::Reader in(frames);
+  std::uint64_t checksum = 0, length = 0;
+  in.get(checksum);
+  in.get(length);
+  if (length > in.bytes_left()) return 0;
+  const std::size_t header = frames.size() - in.bytes_left();
+  Offset offset = 0;  // The first field of a record.
+  in.get(offset);
+  return offset < wanted && checksum_of(frames.subspan(header, length)) == checksum
+             ? header + length
+             : 0;
+} catch (const core::Malformed&) {
+  return 0;
 }
 
 // The rest of a damaged segment from the intact record at this offset. It is empty if there is
@@ -72,7 +90,10 @@ std::size_t Segment::position_before(Offset offset) const {
   const auto after =
       std::upper_bound(index_.begin(), index_.end(), offset,
                        [](Offset o, const IndexPoint& point) { return o < point.offset; });
-  return after == index_.begin() ? 0 : std::prev(after)->at;
+  std::size_t at = after == index_.begin() ? 0 : std::prev(after)->at;
+  for (std::size_t skipped = 1; skipped > 0 && at < data_.size(); at += skipped)
+    skipped = bytes_to_skip(core::BytesView(data_).subspan(at), offset);
+  return at;
 }
 
 std::optional<Record> Segment::read_record(std::size_t& at) const {
