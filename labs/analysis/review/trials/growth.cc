@@ -91,9 +91,10 @@ bool keeps_data_on_disk(const world::Group& group) {
          (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
 }
 
-Cause outgrown(const world::Group& group, const std::string& what, double capacity,
+// `group`: in which more room would help. No number of nodes makes room for a single value.
+Cause outgrown(const std::string& group, const std::string& what, double capacity,
                double bytes_per_second, double excess) {
-  return {.weakness = {Weakness::Type::too_much_data, group.name,
+  return {.weakness = {Weakness::Type::too_much_data, group,
                        what + " grows by about " + strings::format_bytes(bytes_per_second * 3600) +
                            " an hour, and reaches " + strings::format_bytes(capacity) + " after " +
                            wording::time(from_seconds(capacity / bytes_per_second)) +
@@ -143,8 +144,8 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
                                                       : "The `memory` of each node of ") +
                            wording::group(group.name);
   const Inflows inflows = inflows_of(uses, key_share);
-  Cause cause =
-      outgrown(group, what, capacity, share * bytes_per_node(group, inflows, 1), total / capacity);
+  Cause cause = outgrown(group.name, what, capacity, share * bytes_per_node(group, inflows, 1),
+                         total / capacity);
   if (share * bytes_per_node(group, inflows, length) <= capacity)
     cause.weakness.sentence = what + " grows to " + strings::format_bytes(total) +
                               " if the peak lasts an hour, but " + strings::format_bytes(capacity) +
@@ -161,7 +162,7 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
     if (use.reads() || use.rate == 0 || !use.action.uses_result()) continue;
     const auto limit = static_cast<double>(use.service->contract.max_built_value);
     if (const double bytes = grown_bytes(uses, inflows, use, key_share); bytes > limit)
-      return Cause{.weakness = {Weakness::Type::too_much_data, use.service->name,
+      return Cause{.weakness = {Weakness::Type::too_much_data, "",
                                 "Each write extends the value in " +
                                     describe_action(use.step, use.action) + ", to " +
                                     strings::format_bytes(bytes) +
@@ -287,8 +288,8 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
     const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
     if (hot.bytes_after(kWeek) > hot.max_value)
-      causes.push_back(outgrown(*hot.write.service, "A value that " + writer + " extends",
-                                hot.max_value, hot.bytes_after(1), 1));
+      causes.push_back(outgrown("", "A value that " + writer + " extends", hot.max_value,
+                                hot.bytes_after(1), 1));
     if (const auto quota = diagnose_quota(all, usual.key_skew)) causes.push_back(*quota);
   }
   for (const world::Group& group : system.groups)

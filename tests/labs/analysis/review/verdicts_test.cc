@@ -154,6 +154,14 @@ TEST(OverlappingFaults, CountAgainstTwoNodesAndAgainstAvailability) {
                    {{"zone_failures", "0"}, {"region_failures", "0"}, {"node_failures", "0"}})));
 }
 
+TEST(ReviewedFix, TriesNoMoreNodesForOneValueThatIsTooLarge) {
+  const Design design = design_of(edited(kOrders, "\"db.put\"", "\"db.get n; db.put n {result}x\""),
+                                  {{"load", "200/s"}});
+  const Report report = quick_review(design, /*tries_fixes=*/true);
+  EXPECT_TRUE(program::has(summary_of(report), "can build at most")) << summary_of(report);
+  EXPECT_EQ(report.runs, quick_review(design).runs);
+}
+
 TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
   const Report report = quick_review(small_design(
       "",
