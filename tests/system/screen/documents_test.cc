@@ -9,19 +9,35 @@
 namespace window {
 namespace {
 
-// Follows the document up to its last window, which may open what an earlier block has made.
+program::Words arguments_of(const docs::Command& command) {
+  program::Words arguments = program::words_of(command.text.substr(0, command.text.find(" #")));
+  arguments.erase(arguments.begin());
+  return arguments;
+}
+
+// Whether it names something that a window of its document opens.
+bool may_prepare_window(const docs::Document& document, const docs::CodeBlock& block) {
+  for (const docs::CodeBlock& window : document.blocks) {
+    if (window.info != "sh window") continue;
+    for (const docs::Command& command : window.commands())
+      if (const program::Words arguments = arguments_of(command);
+          !arguments.empty() && program::has(block.text, arguments.back()))
+        return true;
+  }
+  return false;
+}
+
+// Documents.CommandsWorkAsWritten runs all other commands.
 void open_windows_of(const docs::Document& document) {
   const docs::ReaderShell shell;
   std::vector<docs::CodeBlock> blocks = document.blocks;
   while (!blocks.empty() && blocks.back().info != "sh window") blocks.pop_back();
   for (const docs::CodeBlock& block : blocks) {
-    shell.follow(block);
+    if (block.info != "sh" || may_prepare_window(document, block)) shell.follow(block);
     if (block.info != "sh window") continue;
     for (const docs::Command& command : block.commands()) {
       SCOPED_TRACE(command.text);
-      program::Words arguments = program::words_of(command.text.substr(0, command.text.find(" #")));
-      arguments.erase(arguments.begin());
-      Screen screen(arguments, shell.folder().path());
+      Screen screen(arguments_of(command), shell.folder().path());
       EXPECT_TRUE(screen.quit());
     }
   }
