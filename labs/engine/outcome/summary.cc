@@ -28,6 +28,9 @@ std::string requests_to(const std::vector<std::string>& endpoints) {
                       : requests_noun(strings::join_list(endpoints));
 }
 
+// Its broker may have dropped some of them. That shows only once the subscriber has caught up.
+bool is_late(const Subscription& messages) { return messages.oldest_age > kLongWait; }
+
 class Narrator {
  public:
   Narrator(const Account& account, core::Time from, core::Time until)
@@ -150,9 +153,15 @@ class Narrator {
     }
     if (summary_.details.size() == before && all_.violations.empty() && all_.all.offered() > 0) {
       summary_.all_clear = before;
+      const bool have_all_arrived =
+          !all_.subscriptions.empty() && std::ranges::none_of(all_.subscriptions, is_late);
       say("No node noticed a lost write or a broken invariant" +
-          std::string(all_.subscriptions.empty() ? "." : ", and no message was lost."));
+          std::string(have_all_arrived ? ", and no message was lost." : "."));
     }
+    for (const Subscription& each : all_.subscriptions)
+      if (is_late(each))
+        say("At the end, " + strings::format_integer(each.waiting, "message") +
+            " had not reached " + each.subscriber + ".");
     if (all_.all.unknown > 0)
       say(strings::format_integer(all_.all.unknown) +
           " of the failed requests got no answer, and may have taken effect.");

@@ -45,6 +45,19 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
             "users +1ms`.");
 }
 
+TEST(Outcome, DoesNotVouchForMessagesThatAreStillMissing) {
+  SystemRun run(R"(group = [
+    { name = "users", kind = "users", count = 1, to = ["api"], settings.rate = 100 },
+    { name = "api", kind = "service", count = 1, on.pay = "events.publish paid" },
+    { name = "events", kind = "topic-broker", count = 1, settings.capacity = 300 },
+    { name = "mail", kind = "service", count = 1, settings.workers = 1, on."events.paid" = "wait 50ms" },
+  ])");
+  run.run_for(8s);
+  const std::string told = testing::PrintToString(summarize(run.stats.account()).details);
+  EXPECT_EQ(told.find("no message was lost"), told.npos) << told;
+  EXPECT_NE(told.find("had not reached mail"), told.npos) << told;
+}
+
 TEST(Outcome, TheWorstMomentLiesInTheOutageThatIsTold) {
   SystemRun run(users_of_api("rate = 100") + kPlainApi);
   run.run_for(2s);
