@@ -12,6 +12,7 @@
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -262,6 +263,24 @@ std::string gap_in_outage_quotas(Examination& examination) {
   return "";
 }
 
+// These are upper bounds, and so they are not on the bill.
+std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
+  const Design& design = examination.design();
+  const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
+  if (examination.cost().total() + soak.further_dollars + dead_letters <=
+      design.requirements.budget)
+    return "";
+  std::vector<std::string> doubts;
+  if (soak.further_dollars > 0)
+    doubts.push_back("the traffic between the servers keeps growing, and may cost " +
+                     wording::dollars(soak.further_dollars) +
+                     " more after a week. Look for messages that grow with the data.");
+  if (dead_letters > 0)
+    doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
+                     " more. Keep large values out of messages, or raise the budget.");
+  return "But " + strings::join(doubts, " Also, ");
+}
+
 std::string gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
@@ -271,18 +290,8 @@ std::string gap_in_soaks(Examination& examination, Topic topic) {
         return "But the lag of " + wording::group(rule.subscriber) +
                " varies so much that it may reach " + wording::time(lag->second) +
                " in a longer run. Give it more headroom, or allow a longer lag.";
-    if (topic == Topic::budget && examination.cost().total() + soak.further_dollars >
-                                      examination.design().requirements.budget)
-      return "But the traffic between the servers keeps growing, and may cost " +
-             wording::dollars(soak.further_dollars) +
-             " more after a week. Look for messages that grow with the data.";
-    if (const double dollars = soak.dead_bytes * kSecondsInYear / 12 / 1e9 *
-                               examination.design().assumptions.storage_price;
-        topic == Topic::budget &&
-        examination.cost().total() + dollars > examination.design().requirements.budget)
-      return "But a month of dead letters may cost " + wording::dollars(dollars) +
-             " more. Keep large values out of messages, or raise the budget.";
-    if (!soak.doubt.empty() && topic != Topic::budget) return soak.doubt;
+    if (topic == Topic::budget) return gap_in_later_costs(examination, soak);
+    if (!soak.doubt.empty()) return soak.doubt;
     if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
     if (!includes_peak(topic)) break;
   }

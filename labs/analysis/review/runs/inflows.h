@@ -3,10 +3,11 @@
 #include <limits>
 
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/guide/requirements/phrase.h"
 
 namespace review {
 
-inline constexpr double kWeek = 7 * 86'400;  // Seconds.
+inline constexpr double kWeek = 7 * 86'400, kMonth = guide::Phrase::kSecondsInMonth;  // Seconds.
 inline constexpr double kCountless = std::numeric_limits<double>::infinity();
 
 // All writes to the keys of one pattern.

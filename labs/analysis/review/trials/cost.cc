@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/cost.h"
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/grown_traffic.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/request_mix.h"
@@ -11,7 +12,7 @@
 namespace review {
 namespace {
 
-constexpr double kHoursInMonth = 730, kGigabyte = 1e9;
+constexpr double kGigabyte = 1e9;
 
 double stored_bytes(const Design& design) {
   double held = 0;
@@ -37,10 +38,10 @@ double price_of_nodes(const world::System& system, const world::Group& group,
 
 Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
   Usage usage = usual.usage;
-  double added = bytes_added(design, usual, kHoursInMonth * 3600);
+  double added = bytes_added(design, usual, kMonth);
   if (soak != nullptr) {
     keep_higher_traffic(soak->load.usage, usage);
-    added = std::max(added, soak->new_bytes * kHoursInMonth * 3600);
+    added = std::max(added, soak->new_bytes * kMonth);
   }
   const Assumptions& prices = design.assumptions;
   Cost cost{.outage_hour = design.requirements.load * 3600 * prices.failed_request_price,
@@ -61,29 +62,27 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
     cost.items.push_back({"Storage", "no size of the data is given", 0});
   if (added > kGigabyte)
     cost.storage += add_bytes("Storage for a month of new data", added, prices.storage_price);
-  const double runs_in_month =
-      usual.point.load_run.scale * kHoursInMonth * 3600 / seconds(usage.length);
+  const double runs_in_month = usual.point.load_run.scale * kMonth / seconds(usage.length);
   const double answers = usage.user_bytes * runs_in_month;
-  const double aged = std::max(answers, answer_bytes(design, usual) * kHoursInMonth * 3600);
+  const double aged = std::max(answers, answer_bytes(design, usual) * kMonth);
   // What answers gain with age takes the same way as those that were measured.
   const auto with_age = [&](double bytes) {
     return bytes * runs_in_month +
            (aged - answers) * std::min(1.0, bytes * runs_in_month / (answers + 1));
   };
   const Usage grown = grown_traffic(design, usual);
-  cost.traffic += add_bytes("Traffic between zones",
-                            with_age(usage.zone_bytes) + grown.zone_bytes * kHoursInMonth * 3600,
-                            prices.zone_traffic_price);
   cost.traffic +=
-      add_bytes("Traffic between regions",
-                with_age(usage.region_bytes) + grown.region_bytes * kHoursInMonth * 3600,
-                prices.region_traffic_price);
+      add_bytes("Traffic between zones", with_age(usage.zone_bytes) + grown.zone_bytes * kMonth,
+                prices.zone_traffic_price);
+  cost.traffic += add_bytes("Traffic between regions",
+                            with_age(usage.region_bytes) + grown.region_bytes * kMonth,
+                            prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;
 }
 
 double cost_of_outages(const Cost& cost, double availability) {
-  return cost.outage_hour * kHoursInMonth * (1 - availability);
+  return cost.outage_hour * kMonth / 3600 * (1 - availability);
 }
 
 }  // namespace review

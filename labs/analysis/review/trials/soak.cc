@@ -122,12 +122,11 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
 
 // In dollars a month. Traffic that grows as fast at the end of the soak as at its start is taken to go on for a week.
 double price_of_growing_traffic(const Assumptions& prices, const std::vector<LoadResult>& windows) {
-  constexpr double kSecondsInMonth = 730 * 3600;
   std::vector<double> dollars;
   for (const LoadResult& window : windows)
     dollars.push_back((window.usage.zone_bytes * prices.zone_traffic_price +
                        window.usage.region_bytes * prices.region_traffic_price) /
-                      1e9 * kSecondsInMonth / seconds(window.usage.length));
+                      1e9 * kMonth / seconds(window.usage.length));
   const double last_step = dollars.back() - dollars.end()[-2];
   if (!std::ranges::is_sorted(dollars) || dollars.back() < 1.25 * dollars[0] ||
       last_step < (dollars[1] - dollars[0]) / 2)
