@@ -7,6 +7,7 @@
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -281,6 +282,12 @@ Fault draw_victim(const world::World& world, const Fault& fault, const Nodes& do
   return choices.empty() ? fault : with_victim(world, fault, choices[rng.below(choices.size())]);
 }
 
+// A fault that strikes just after a health probe is noticed a whole interval later than one just before it.
+void await_any_phase(Experiment& experiment, const Design& design, core::Rng& rng) {
+  const core::Duration cycle = std::min<core::Duration>(longest_cycle(design.system), 2min);
+  if (cycle > 1s) run_lightly_for(experiment, 1ms + from_seconds(rng.uniform01() * seconds(cycle)));
+}
+
 Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::size_t number) {
   core::Rng rng(core::derive_seed(number, stratum.title));
   const bool meets_expiry =
@@ -298,6 +305,7 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   } else {
     // It is known to hold the full load afterwards. How long a failover takes shows under less.
     experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 300});
+    if (!meets_expiry) await_any_phase(experiment, baseline.design, rng);
     if (!fault.alike.empty() && number % 2 == 1) {
       fault.command = check::cut_off_command(world, fault.victims);
       fault.repair = "heal";

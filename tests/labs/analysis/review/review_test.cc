@@ -40,6 +40,15 @@ TEST(Review, AvailabilityAgreesWithTheRatesOfFaults) {
   EXPECT_NEAR(*report.cost->outages, 13.25 / 12 * 3600 * 150 * 0.002, 15);
 }
 
+// Three probes, 20 s apart, notice a dead node after 50 s on average. It dies 100 times a year.
+TEST(Review, AvailabilityCoversEveryPhaseOfAHealthCheck) {
+  const Availability found =
+      quick_review(design_in("draws-miss-the-active-node")).availability.value();
+  const double expected = 1 - 100 * 50 / (8766.0 * 3600);
+  EXPECT_LE(found.low, expected);
+  EXPECT_GE(found.high, expected);
+}
+
 TEST(Review, AnAnomalyHappensWithinItsRun) {
   for (const char* name : {"dynamo-cluster", "primary-with-failover", "cached-service"})
     for (const char* consistency : {"linearizable", "causal"}) {
