@@ -159,6 +159,20 @@ std::string doubt_about_availability(const std::string& unended_outage) {
          ", and requests go on failing even after the repair. Make it recover by itself.";
 }
 
+// The table of faults has a run of its own for each fault. A drawn incident is quoted only if it tells
+// another story, and then its title says so.
+Trial trial_to_quote(Examination& examination, Trial drawn) {
+  if (drawn.fault.type == FaultType::two_nodes_die) return drawn;
+  const auto outage = [](const Trial& trial) {
+    return trial.impact.outage().value_or(core::Duration::max());
+  };
+  for (const Trial& listed : examination.trials(drawn.fault.type))
+    if (listed.fault.title == drawn.fault.title && outage(listed) >= outage(drawn) / 2)
+      return listed;
+  drawn.fault.title += " or is cut off at a bad moment";
+  return drawn;
+}
+
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
@@ -201,7 +215,8 @@ Judgment judge_availability(Examination& examination) {
     const auto& [fault, impact] = worst[i];
     result.causes.push_back(fault.victims.empty()
                                 ? diagnose_calm_errors(calm)
-                                : diagnose_outage(examination.baseline(), {fault, impact}));
+                                : diagnose_outage(examination.baseline(),
+                                                  trial_to_quote(examination, {fault, impact})));
     excess -= figures.causes[i].downtime_seconds;
   }
   result.verdict.sentence +=

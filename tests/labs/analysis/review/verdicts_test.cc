@@ -162,6 +162,15 @@ TEST(ReviewedFix, TriesNoMoreNodesForOneValueThatIsTooLarge) {
   EXPECT_EQ(report.runs, quick_review(design).runs);
 }
 
+TEST(FaultTable, HasTheSameOutageAsTheVerdictOnAvailability) {
+  const Report report = quick_review(design_in("draws-miss-the-active-node"));
+  const std::string& notice = report.faults.at(0).notice;
+  EXPECT_TRUE(program::has(report.verdicts.at(1).sentence,
+                           "fail for " + notice.substr(0, notice.find(" of errors"))))
+      << notice << "\n"
+      << summary_of(report);
+}
+
 TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
   const Report report = quick_review(small_design(
       "",
