@@ -163,7 +163,9 @@ const std::vector<Examination::Variant>& Examination::worst_cases() {
   if (worst_cases_) return *worst_cases_;
   std::vector<Variant> variants;
   for (const WorstCase& worst : worst_cases_of(runner_, design_, usual()))
-    variants.push_back({std::make_unique<Examination>(runner_, worst.design), worst.gap});
+    variants.push_back(
+        {worst.design ? std::make_unique<Examination>(runner_, *worst.design) : nullptr,
+         worst.gap});
   return worst_cases_.emplace(std::move(variants));
 }
 

@@ -36,7 +36,7 @@ class Examination {
   const std::vector<OtherSeed>& other_seeds(double rate);
   // Of trials/worst_case.h.
   struct Variant {
-    std::unique_ptr<Examination> examination{};
+    std::unique_ptr<Examination> examination{};  // Null if it cannot be run.
     std::string gap{};
   };
   const std::vector<Variant>& worst_cases();

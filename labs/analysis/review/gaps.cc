@@ -37,22 +37,6 @@ bool checks_rising_counter(const DataUses& uses, const DataUse& check) {
          });
 }
 
-// Such as a membership, which other requests write and delete. In the long run, this share of those rows is
-// missing. It is 1 for any other kind of check.
-double final_share_of_missing_rows(const DataUses& uses, const DataUse& check) {
-  if (!check.reads() || !check.is_in_transaction()) return 1;
-  double written = 0, deleted = 0;
-  bool is_written = false;
-  for (const DataUse& write : uses) {
-    if (!write.writes() || !write.meets(check)) continue;
-    const bool deletes = write.function == core::Function::del;
-    if (!(deletes || sets_value(write.function)) || write.request == check.request) return 1;
-    (deletes ? deleted : written) += write.rate;
-    is_written |= !deletes;
-  }
-  return !is_written ? 1 : deleted > 0 ? deleted / (deleted + written) : 0;
-}
-
 // Being declined is no error, but then the run has not tried the work that comes after the check.
 std::string gap_in_reach(const LoadResult& load) {
   constexpr double kHardly = 0.002, kFew = 0.3;
@@ -67,13 +51,6 @@ std::string gap_in_reach(const LoadResult& load) {
         count.stopped > (1 - kFew) * count.reached && checks_rising_counter(uses, check))
       return "But few requests pass " + describe_action(check.step, check.action) +
              ", and more will as its counter rises. Give the store initial data that passes it.";
-  for (const DataUse& check : uses)
-    if (const double missing = final_share_of_missing_rows(uses, check);
-        missing < 1 &&
-        load.actions.of(check.step).stopped > load.actions.of(check.step).reached * (0.1 + missing))
-      return "But many requests stop at " + describe_action(check.step, check.action) +
-             ", and more may pass once its keys are written. Give the store initial data that "
-             "passes it.";
   return "";
 }
 
@@ -337,7 +314,8 @@ std::string gap_in_seeds(Examination& examination, Topic topic) {
 
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
   for (const Examination::Variant& worst : examination.worst_cases())
-    if (judge(*worst.examination, topic).verdict.status != Status::met) return worst.gap;
+    if (!worst.examination || judge(*worst.examination, topic).verdict.status != Status::met)
+      return worst.gap;
   return "";
 }
 

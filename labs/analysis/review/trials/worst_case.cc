@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -21,18 +22,6 @@ bool tests(const handlers::Action& action, handlers::Placeholder placeholder) {
   return (action.when + action.unless)
              .find(handlers::kPlaceholders[static_cast<std::size_t>(placeholder)]) !=
          std::string::npos;
-}
-
-// Returns whether any users had more keys than that, or were more people.
-bool limit_keys_and_users(world::System& system, double most) {
-  bool has_changed = false;
-  for (world::Group& users : system.groups)
-    for (const std::string_view setting :
-         {controls_of(users).key_count, controls_of(users).user_count})
-      if (is_users(users) && number_of(users, setting) > most)
-        has_changed |=
-            change_settings(users, {{std::string(setting), std::to_string(std::lround(most))}});
-  return has_changed;
 }
 
 // With only two keys, each is used as often in a minute as it would otherwise be in hours.
@@ -312,36 +301,6 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
   return gap;
 }
 
-// Whether that step does far more once this write has been made: it follows a pointer to a large
-// value, adds an amount that it has read, or fans out over a list that is written as a whole.
-bool grows_with(const DataUses& uses, const DataUse& step, const DataUse& write) {
-  constexpr double kLarge = 20e3;
-  if (!sets_value(write.function)) return false;
-  if (step.function == core::Function::add && mentions(step.value, "{result}") && step.source &&
-      write.request != step.request)
-    return write.meets(uses[*step.source]) && mentions(write.key, "{");
-  if (step.action.each && step.source && uses[*step.source].function == core::Function::get &&
-      write.meets(uses[*step.source]))
-    return !mentions(write.value, "{result}") && !write.value.empty() && mentions(write.key, "{");
-  return step.reads() && mentions(step.key, "{result}") && write.meets(step) &&
-         value_bytes(uses, write) >= kLarge;
-}
-
-// Such values cannot be preloaded. With few keys, the users soon have written them all themselves.
-std::string fill_keys(const Design& design, const ActionCounts& measured, world::System& system) {
-  constexpr double kFewestKeys = 20;
-  const world::System loaded = system_under_load(design, design.requirements.load);
-  const DataUses uses = trace_data(loaded, measured);
-  for (const DataUse& step : uses)
-    for (const DataUse& write : uses)
-      if (const double keys = std::max(kFewestKeys, std::floor(write.rate));
-          grows_with(uses, step, write) && limit_keys_and_users(system, keys))
-        return "But few keys of " + wording::group(write.key) +
-               " were written in these runs. Once all are, this is no longer met. Try it with " +
-               std::to_string(std::lround(keys)) + " keys and users to see why.";
-  return "";
-}
-
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -389,9 +348,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   world::System idler = design.system;
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
-  world::System fuller = design.system;
-  if (const std::string gap = fill_keys(design, measured, fuller); !gap.empty())
-    cases.push_back({with_system(design, fuller), gap});
+  if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
   add_widened_routes(design, cases);
   return cases;
 }

@@ -7,8 +7,8 @@
 namespace review {
 
 struct WorstCase {
-  Design design;
-  std::string gap;  // What to say if a requirement is not met there.
+  std::optional<Design> design;  // Nullopt if no affordable run gets there.
+  std::string gap;               // What to say if a requirement is not met there.
 };
 // Empty if the trial has seen the design as it will always be.
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
