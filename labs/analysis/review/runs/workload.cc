@@ -71,24 +71,6 @@ std::map<std::string, double> request_weights(const world::Group& users) {
   return weights;
 }
 
-// Among themselves, the endpoints that write keep their weights, and so do the others.
-void set_write_share(world::Group& users, double share) {
-  const auto& known = controls_of(users);
-  change_settings(users, {{std::string(known.read_share), core::text(1 - share)}});
-  std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
-  for (const auto& [endpoint, weight] : request_weights(users))
-    weights[is_writing_endpoint(users, endpoint)][std::string(known.weights) + endpoint] = weight;
-  if (weights[0].empty() || weights[1].empty()) return;
-  for (const bool writes : {false, true}) {
-    double sum = 0;
-    for (const auto& [setting, weight] : weights[writes]) sum += weight;
-    for (const auto& [setting, weight] : weights[writes]) {
-      const double part = sum > 0 ? weight / sum : 1 / static_cast<double>(weights[writes].size());
-      change_settings(users, {{setting, core::text(part * (writes ? share : 1 - share))}});
-    }
-  }
-}
-
 // Users who are in those regions already stay as they are.
 void place_users(const std::vector<world::Group*>& users,
                  const std::vector<core::Region>& regions) {
@@ -177,6 +159,24 @@ world::System system_under_load(const Design& design, double rate) {
     if (design.requirements.write_share) set_write_share(*group, *design.requirements.write_share);
   }
   return system;
+}
+
+void set_write_share(world::Group& users, double share, const std::set<std::string>& also_reads) {
+  const auto& known = controls_of(users);
+  change_settings(users, {{std::string(known.read_share), core::text(1 - share)}});
+  std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
+  for (const auto& [endpoint, weight] : request_weights(users))
+    weights[is_writing_endpoint(users, endpoint) && !also_reads.contains(endpoint)]
+           [std::string(known.weights) + endpoint] = weight;
+  if (weights[0].empty() || weights[1].empty()) return;
+  for (const bool writes : {false, true}) {
+    double sum = 0;
+    for (const auto& [setting, weight] : weights[writes]) sum += weight;
+    for (const auto& [setting, weight] : weights[writes]) {
+      const double part = sum > 0 ? weight / sum : 1 / static_cast<double>(weights[writes].size());
+      change_settings(users, {{setting, core::text(part * (writes ? share : 1 - share))}});
+    }
+  }
 }
 
 void shorten_long_work(world::System& system) {

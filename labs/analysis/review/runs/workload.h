@@ -2,6 +2,7 @@
 // they are, since a smaller model would hide every limit that it does not know how to scale.
 #pragma once
 #include <limits>
+#include <set>
 
 #include "labs/analysis/review/design.h"
 
@@ -18,6 +19,9 @@ struct Pace {
 
 // Its users are where the requirements say, and keep their shares of the rate. Throws guide::BadLab.
 world::System system_under_load(const Design& design, double rate);
+// Among themselves, the endpoints that write keep their weights, and so do the others.
+void set_write_share(world::Group& users, double share,
+                     const std::set<std::string>& also_reads = {});
 // A fault does harm while a call is under way. If requests spend most of their time working, it seldom meets one.
 void shorten_long_work(world::System& system);
 // The stores that have no `data` of their own share the rest of the required data. It may not fit.

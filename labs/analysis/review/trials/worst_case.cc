@@ -224,6 +224,30 @@ void add_widened_routes(const Design& design, std::vector<WorstCase>& cases) {
     }
 }
 
+// A page that counts its views is a write to its store, and a read to its user. A share of writes may mean either.
+void add_other_mix(const Design& design, std::vector<WorstCase>& cases) {
+  if (!design.requirements.write_share) return;
+  world::System system = design.system;
+  std::set<std::string> unclear;
+  bool has_plain_writes = false;
+  for (world::Group& users : system.groups) {
+    if (!is_active(users)) continue;
+    for (const auto& [endpoint, rate] : request_rates(users)) {
+      if (!is_timed(design.system, endpoint, {.of = Requirements::Latency::Of::reads}))
+        has_plain_writes = true;
+      else if (is_writing_endpoint(users, endpoint)) unclear.insert(endpoint);
+    }
+    set_write_share(users, *design.requirements.write_share, unclear);
+  }
+  if (unclear.empty() || !has_plain_writes) return;
+  Design other = with_system(design, system);
+  other.requirements.write_share.reset();
+  cases.push_back(
+      {other, "But the " + wording::group(*unclear.begin()) +
+                  " requests were counted as writes. If they are reads, this is no longer met. "
+                  "Give the users their mix, and leave the share out of the load."});
+}
+
 // The few keys that users have by default fit in any cache, whatever the size of the data.
 std::string spread_over_data(const Design& design, world::System& system) {
   constexpr double kMuchData = 1e9;
@@ -350,6 +374,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
     cases.push_back({with_system(design, idler), gap});
   if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
   add_widened_routes(design, cases);
+  add_other_mix(design, cases);
   return cases;
 }
 

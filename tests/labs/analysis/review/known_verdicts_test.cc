@@ -492,6 +492,7 @@ const KnownDesign kKnownDesigns[] = {
     {"upgrades-outnumber-downgrades", "", "Once all are"},
     {"created-files-cross-regions", "", "Once all are"},
     {"few-keys-fit-the-cache", "", "Once all are"},
+    {"view-counter-shifts-the-mix", "", "counted as writes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
