@@ -300,6 +300,21 @@ std::string gap_in_later_writes(Examination& examination) {
   return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";
 }
 
+// A search makes each value unique, so that a read tells which write it has seen.
+std::string gap_in_repeated_values(const world::System& system) {
+  for (const OwnSetting& own : own_settings(system)) {
+    if (!controls_of(*own.group).traceable.starts_with(own.name + "=")) continue;
+    for (const DataUse& use : trace_data(system))
+      if (use.origin == own.group &&
+          mentions(use.key + use.action.when + use.action.unless, "{value}"))
+        return "But no value came twice in those runs, and " +
+               describe_action(use.step, use.action) +
+               " depends on that. Use `{id}` there, or remove " + wording::group(own.full_name()) +
+               ".";
+  }
+  return "";
+}
+
 std::string gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
@@ -329,6 +344,8 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (!can_trace_all_data(design.system))
     return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
            "time.";
+  if (topic == Topic::consistency || topic == Topic::rules)
+    if (std::string gap = gap_in_repeated_values(design.system); !gap.empty()) return gap;
   if (topic == Topic::consistency ||
       (topic == Topic::rules &&
        std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values)))

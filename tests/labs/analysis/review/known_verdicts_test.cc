@@ -493,6 +493,7 @@ const KnownDesign kKnownDesigns[] = {
     {"created-files-cross-regions", "", "Once all are"},
     {"few-keys-fit-the-cache", "", "Once all are"},
     {"view-counter-shifts-the-mix", "", "counted as writes"},
+    {"view-dedupes-by-content", "", "no value came twice"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
