@@ -102,6 +102,19 @@ bool spares_some_keys(const DataUse& clearing, const DataUse& write) {
                              });
 }
 
+// Users with favorite keys of their own seldom get to those that other users write.
+bool prefers_other_keys(const DataUse& clearing, const DataUse& write) {
+  if (clearing.origin == write.origin || !is_users(*clearing.origin) || !is_users(*write.origin) ||
+      !mentions(clearing.key, "{key}"))
+    return false;
+  const std::string_view count = controls_of(*write.origin).key_count,
+                         section = count.substr(0, count.find('.') + 1);
+  return std::ranges::any_of(write.origin->kind->settings, [&](const core::SettingInfo& setting) {
+    return setting.name.starts_with(section) && setting.name != count &&
+           number_of(*clearing.origin, setting.name) > number_of(*write.origin, setting.name);
+  });
+}
+
 // By a delete, by a put over a value that grows, or by counting a quota down.
 void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflow) {
   const DataUse& write = inflow.write;
@@ -135,7 +148,9 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const bool comes_too_early = write.has_new_keys() && other.key == write.key &&
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
-  if (!clears || comes_too_early || spares_some_keys(other, write)) return;
+  if (!clears || comes_too_early || spares_some_keys(other, write) ||
+      prefers_other_keys(other, write))
+    return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
       inflow.keys > clients::kMaxScanRows * variants_of(sweep->key, *sweep->origin))

@@ -494,6 +494,7 @@ const KnownDesign kKnownDesigns[] = {
     {"few-keys-fit-the-cache", "", "Once all are"},
     {"view-counter-shifts-the-mix", "", "counted as writes"},
     {"view-dedupes-by-content", "", "no value came twice"},
+    {"only-hot-drafts-are-deleted", "load", "`memory`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
