@@ -61,6 +61,15 @@ double Census::kept_bytes(core::NodeId node, const world::Group& group,
   return std::max(bytes / 2, bytes - 2 * std::sqrt(squares));
 }
 
+double Census::imbalance(core::NodeId node, const world::Nodes& peers) const {
+  const auto keys_on = [&](core::NodeId id) {
+    return rows_.contains(id) ? static_cast<double>(rows_.at(id).size()) : 0;
+  };
+  double mean = 0;
+  for (const core::NodeId peer : peers) mean += keys_on(peer) / static_cast<double>(peers.size());
+  return mean > 0 ? (keys_on(node) - 3 * std::sqrt(mean)) / mean : 1;
+}
+
 std::optional<Census::FullQuota> Census::find_full_quota(const world::System& system,
                                                          const Inflows& inflows,
                                                          double horizon) const {

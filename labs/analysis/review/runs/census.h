@@ -16,6 +16,8 @@ class Census final : public record::Listener {
   // Without the keys of which there can only be so many, and less what may be chance.
   double kept_bytes(core::NodeId node, const world::Group& group, const Inflows& known) const;
 
+  // How many times as many keys that node has as the average of these, less what may be chance.
+  double imbalance(core::NodeId node, const world::Nodes& peers) const;
   struct FullQuota {
     double seconds = 0;  // From an empty counter.
     std::string clause;

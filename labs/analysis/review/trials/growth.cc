@@ -40,28 +40,6 @@ bool has_one_shard_per_key(const DataUse& write) {
   return !write.shard_key.empty() && mentions(write.key, write.shard_key);
 }
 
-// A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
-double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
-  const auto nodes = static_cast<double>(group.count);
-  core::Duration history{};
-  core::parse(setting_of(group, group.kind->descriptor.data.history), history);
-  double bytes = logged_bytes(group, inflows, length);
-  for (Inflow inflow : inflows) {
-    if (inflow.write.store == &group && !group.kind->calls_interfaces())
-      bytes += std::max(inflow.bytes_after(length),
-                        inflow.gross_rate * inflow.bytes * std::min(length, seconds(history))) *
-               group.copies() / nodes;
-    if (inflow.write.store != nullptr)
-      bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
-    if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
-    const double shards = shards_in_use(inflow.write);
-    inflow.rate /= shards * static_cast<double>(group.shard_size());
-    if (has_one_shard_per_key(inflow.write)) inflow.keys /= shards;
-    bytes += inflow.bytes_after(length);
-  }
-  return bytes;
-}
-
 // A log keeps what has been processed, and a queue does not.
 bool is_log(const world::Group& group) { return !group.kind->descriptor.data.max_age.empty(); }
 
@@ -257,6 +235,28 @@ bool is_unread_queue(const world::System& system, const world::Group& queue) {
 }
 
 }  // namespace
+
+// A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
+double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
+  const auto nodes = static_cast<double>(group.count);
+  core::Duration history{};
+  core::parse(setting_of(group, group.kind->descriptor.data.history), history);
+  double bytes = logged_bytes(group, inflows, length);
+  for (Inflow inflow : inflows) {
+    if (inflow.write.store == &group && !group.kind->calls_interfaces())
+      bytes += std::max(inflow.bytes_after(length),
+                        inflow.gross_rate * inflow.bytes * std::min(length, seconds(history))) *
+               group.copies() / nodes;
+    if (inflow.write.store != nullptr)
+      bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
+    if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
+    const double shards = shards_in_use(inflow.write);
+    inflow.rate /= shards * static_cast<double>(group.shard_size());
+    if (has_one_shard_per_key(inflow.write)) inflow.keys /= shards;
+    bytes += inflow.bytes_after(length);
+  }
+  return bytes;
+}
 
 std::optional<double> age_limit(const world::Group& log) {
   const std::string_view unless = log.kind->descriptor.data.ignores_age;

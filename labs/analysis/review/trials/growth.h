@@ -2,11 +2,14 @@
 // handlers, under the usual load.
 #pragma once
 #include "labs/analysis/review/diagnosis.h"
+#include "labs/analysis/review/runs/inflows.h"
 
 namespace review {
 
 // On each of its nodes, at the start. Not positive if there is no limit.
 double free_bytes(const world::System& system, const world::Group& group);
+// What its average node gains in that many seconds.
+double bytes_per_node(const world::Group& group, const Inflows& inflows, double length);
 // After how many seconds a log drops its messages, if it does.
 std::optional<double> age_limit(const world::Group& log);
 

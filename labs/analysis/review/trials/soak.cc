@@ -44,6 +44,12 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
              strings::format_bytes(rate) + " a second, and would be full after " +
              wording::time(from_seconds(room / rate)) +
              ". Delete old keys, and spread new ones over all nodes.";
+    if (const double imbalance = census.imbalance(node, nodes_of(system, group.name));
+        group.kind->has_local_store && imbalance > 1 &&
+        imbalance * bytes_per_node(group, inflows, kWeek) > room)
+      return "But one node of " + wording::group(group.name) +
+             " gets more than its share of the keys, and may be full within a week. Give each zone "
+             "as many nodes, or give them larger disks.";
   }
   return "";
 }

@@ -495,6 +495,7 @@ const KnownDesign kKnownDesigns[] = {
     {"view-counter-shifts-the-mix", "", "counted as writes"},
     {"view-dedupes-by-content", "", "no value came twice"},
     {"only-hot-drafts-are-deleted", "load", "`memory`"},
+    {"uneven-zones-fill-a-disk", "", "more than its share"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
