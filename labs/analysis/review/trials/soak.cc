@@ -252,23 +252,33 @@ core::Duration further_wait(std::vector<double> maxima, core::Duration watched,
   return from_seconds(scale * std::log(std::max(1.0, seconds(horizon) / seconds(watched))));
 }
 
+// The batch of a slow timer is no chance event.
+bool meets_batch(const LoadResult& run, const std::string& subscriber, core::Time from,
+                 core::Duration block, core::Duration lag) {
+  for (const DataUse& use : trace_data(run.system))
+    for (const outcome::Subscription& messages : run.outcome.subscriptions) {
+      if (use.function != core::Function::send || use.period <= block ||
+          strings::to_lower(messages.subscriber) != subscriber ||
+          std::ranges::count(use.action.arguments, messages.topic) == 0)
+        continue;
+      const core::Duration age = from + block - core::kStart;
+      if (age >= use.period && age % use.period <= 2 * (block + lag)) return true;
+    }
+  return false;
+}
+
 check::Lags project_lags(const Experiment& experiment, const LoadResult& run,
                          core::Duration horizon) {
   const core::Duration block = run.usage.length / kBlocks;
+  check::Lags projected = run.lags;
   std::map<std::string, std::vector<double>> maxima;
   for (int i = 0; i < kBlocks; ++i) {
     const core::Time from = run.outcome.from + i * block;
     for (const auto& [subscriber, lag] :
          check::longest_lags(experiment.account(), from, from + block))
-      maxima[subscriber].push_back(seconds(lag));
+      if (!meets_batch(run, subscriber, from, block, projected[subscriber]))
+        maxima[subscriber].push_back(seconds(lag));
   }
-  // The batch of a slow timer is no chance event.
-  for (const DataUse& use : trace_data(run.system))
-    for (const outcome::Subscription& messages : run.outcome.subscriptions)
-      if (use.function == core::Function::send && use.period > block &&
-          std::ranges::count(use.action.arguments, messages.topic) > 0)
-        maxima.erase(strings::to_lower(messages.subscriber));
-  check::Lags projected = run.lags;
   for (const auto& [subscriber, lags] : maxima)
     projected[subscriber] += further_wait(lags, run.usage.length, horizon);
   return projected;

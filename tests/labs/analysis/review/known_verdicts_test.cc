@@ -496,6 +496,7 @@ const KnownDesign kKnownDesigns[] = {
     {"view-dedupes-by-content", "", "no value came twice"},
     {"only-hot-drafts-are-deleted", "load", "`memory`"},
     {"uneven-zones-fill-a-disk", "", "more than its share"},
+    {"hourly-mail-hides-the-lag-tail", "", "varies so much"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
