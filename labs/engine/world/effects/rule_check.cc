@@ -6,6 +6,7 @@
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/audit.h"
+#include "mechanisms/interfaces/endpoint/handler.h"
 
 namespace world {
 namespace {
@@ -24,6 +25,13 @@ std::int64_t effects_of(const ByStore& counts, std::int64_t possible) {
     least = std::min(least, count);
   }
   return sum > possible ? least : sum;
+}
+
+// The gets and puts of users reach the handlers `read` and `write`.
+bool is_request_to(const std::string& endpoint, const core::Invocation& call) {
+  if (core::is_store_function(call.function))
+    return endpoint == (core::is_read(call.function) ? handlers::kRead : handlers::kWrite);
+  return call.function == core::Function::call && strings::to_lower(call.value) == endpoint;
 }
 
 // An absent key counts as 0, and a fenced value follows its token. The limit keeps the sum of all entries from overflowing.
@@ -77,8 +85,7 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
 
 void RuleCheck::on_invocation(const core::Invocation& call) {
   std::optional<std::string>& tally = requests_[call.id];
-  if (call.function != core::Function::call || strings::to_lower(call.value) != rule_.endpoint)
-    return;
+  if (!is_request_to(rule_.endpoint, call)) return;
   tally = rule_.is_per_key ? call.key : "";
   ++tallies_[*tally].offered;
 }

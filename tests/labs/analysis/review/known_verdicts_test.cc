@@ -497,6 +497,7 @@ const KnownDesign kKnownDesigns[] = {
     {"only-hot-drafts-are-deleted", "load", "`memory`"},
     {"uneven-zones-fill-a-disk", "", "more than its share"},
     {"hourly-mail-hides-the-lag-tail", "", "varies so much"},
+    {"each-write-is-charged", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
