@@ -28,7 +28,9 @@ void VersionStore::set_initial_data(const storage::InitialData& initial) {
 }
 
 void VersionStore::write(const std::string& key, Version version) {
-  keys_[key].push_back(std::move(version));
+  std::vector<Version>& versions = keys_[key];
+  versions.push_back(std::move(version));
+  if (versions.size() == 2) overwritten_.insert(key);
   ++versions_;
 }
 
@@ -60,12 +62,14 @@ std::vector<core::KeyState> IndexedVersionStore::version_chains() const {
 }
 
 void VersionStore::collect_garbage(Timestamp oldest) {
-  for (auto& [key, versions] : keys_) {
+  std::erase_if(overwritten_, [&](const std::string& key) {
+    std::vector<Version>& versions = keys_.at(key);
     const auto next = first_version_after(versions, oldest);
-    if (next - versions.begin() < 2) continue;
+    if (next - versions.begin() < 2) return false;
     versions_ -= static_cast<std::size_t>(next - 1 - versions.begin());
     versions.erase(versions.begin(), next - 1);
-  }
+    return versions.size() == 1;
+  });
 }
 
 }  // namespace transactions

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,7 @@ class VersionStore {
 
  private:
   std::map<std::string, std::vector<Version>> keys_;
+  std::set<std::string> overwritten_;  // The keys with several versions. No other can have garbage.
   std::size_t versions_ = 0;
   storage::InitialData initial_data_;
   Version initial_version_;
