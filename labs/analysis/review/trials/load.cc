@@ -77,6 +77,29 @@ void add_expiry_under_load(Experiment experiment, const Design& design, core::Du
   add_stretch(all, std::move(whole), design);
 }
 
+// When a popular value expires, all requests for it miss until the first has its answer. A light load has
+// too few of them to show that, so the full load meets the moment when the first cached values expire.
+void add_stampede(Experiment experiment, const Design& design, core::Time users_began,
+                  const Period& ttl, LoadResult& all) {
+  const core::Duration wait = ttl.length - (experiment.now() - users_began) % ttl.length;
+  const core::Duration lead = std::min(wait, design.assumptions.warm_up);
+  if (wait > lead) run_lightly_for(experiment, wait - lead);
+  experiment.run_for(lead);
+  const core::Duration length =
+      (spans_regions(all.system) ? 5s : 3s) + 3 * longest_work(all.system);
+  const StretchStart start(experiment);
+  LoadResult window = measure_window(experiment, design, length);
+  for (int more = 0; more < 3 && !is_good(window.point, design); ++more)
+    window = measure_window(experiment, design, length);
+  const LoadResult during = measure_since(experiment, design, start);
+  keep_longer_lags(during, all);
+  if (const double share = periodic_failures_of(during, ttl.length, all); share > 0)
+    all.periodic_failures[ttl.length] = std::max(all.periodic_failures[ttl.length], share);
+  if (const double share = seconds(during.usage.length) / seconds(ttl.length);
+      delays_too_many(design, experiment, all, during, 2 * share))
+    all.slow_expiry = ttl;
+}
+
 // Caches are colder under a light load. So this stretch tells only whether misses are too slow, and thus
 // whether a longer run under the full load is worth its time.
 void add_horizon(Experiment& experiment, const Design& design, LoadResult& all) {
@@ -150,6 +173,15 @@ bool fails_for_certain(const LoadResult& load) {
 bool is_good(const LoadPoint& point, const Design& design) {
   const auto& latency = design.requirements.latency;
   return point.holds && (!latency || point.tail_ms <= core::to_ms(latency->limit));
+}
+
+bool delays_too_many(const Design& design, const Experiment& experiment, const LoadResult& calm,
+                     const LoadResult& during, double share) {
+  Requirements diluted = design.requirements;
+  if (!diluted.latency || calm.tail.ms > core::to_ms(diluted.latency->limit)) return false;
+  diluted.latency->share = 1 - (1 - diluted.latency->share) / share;
+  return diluted.latency->share > 0 && share < 0.5 &&
+         slowest_tail(experiment, during.outcome, diluted).ms > core::to_ms(diluted.latency->limit);
 }
 
 core::Duration affordable_time(const Experiment& experiment) {
@@ -320,6 +352,10 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
     correct_rare_traffic(experiment, all.outcome, all.usage);
   if (all.point.holds) add_rare_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
+  for (const Period& ttl : cache_lifetimes(all.system))
+    if (all.point.holds && ttl.length > 2 * affordable_time(experiment) &&
+        ttl.length <= design.assumptions.longest_run)
+      add_stampede(experiment, design, began, ttl, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;

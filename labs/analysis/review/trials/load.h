@@ -26,6 +26,7 @@ struct LoadResult {
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
+  std::optional<Period> slow_expiry{};  // A TTL at whose end too many requests are slow.
   ActionCounts actions{};
   KeySkew key_skew{};
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
@@ -44,6 +45,9 @@ struct LoadResult {
 bool is_good(const LoadPoint& point, const Design& design);
 // Too many requests fail, or a queue grows, beyond what chance explains.
 bool fails_for_certain(const LoadResult& load);
+// Whether the latency is missed if that share of the time is like `during`, and the rest like `calm`.
+bool delays_too_many(const Design& design, const Experiment& experiment, const LoadResult& calm,
+                     const LoadResult& during, double share);
 // Keeps the figures of the steady state, unless this stretch is worse.
 void add_stretch(LoadResult& all, LoadResult stretch, const Design& design);
 void keep_longer_lags(const LoadResult& stretch, LoadResult& all);

@@ -169,15 +169,12 @@ void add_at_real_rate(Experiment experiment, const Design& design, const RareEnd
 // `share`: of the time that is like this stretch.
 bool hurts_too_often(const Design& design, const Experiment& experiment, const LoadResult& calm,
                      const LoadResult& during, double share) {
-  Requirements diluted = design.requirements;
-  const double allowed = std::min(kMaxFailedShare, 1 - diluted.availability.value_or(0));
+  const double allowed =
+      std::min(kMaxFailedShare, 1 - design.requirements.availability.value_or(0));
   if (during.failures.requests.failed > 10 &&
       share * during.failures.requests.failed_share() > allowed)
     return true;
-  if (!diluted.latency || calm.tail.ms > core::to_ms(diluted.latency->limit)) return false;
-  diluted.latency->share = 1 - (1 - diluted.latency->share) / share;
-  return diluted.latency->share > 0 && share < 0.5 &&
-         slowest_tail(experiment, during.outcome, diluted).ms > core::to_ms(diluted.latency->limit);
+  return delays_too_many(design, experiment, calm, during, share);
 }
 
 }  // namespace

@@ -498,6 +498,9 @@ const KnownDesign kKnownDesigns[] = {
     {"uneven-zones-fill-a-disk", "", "more than its share"},
     {"hourly-mail-hides-the-lag-tail", "", "varies so much"},
     {"each-write-is-charged", "", ""},
+    {"stampede-delays-requests", "", "miss at once"},
+    {"stampede-delays-messages", "rules", "behind"},
+    {"stampede-fails-requests", "availability", "something expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
