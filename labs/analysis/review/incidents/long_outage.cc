@@ -1,6 +1,8 @@
 #include "labs/analysis/review/incidents/long_outage.h"
 
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/soak.h"
 #include "labs/analysis/review/trials/wear.h"
 
 namespace review {
@@ -61,6 +63,20 @@ bool add_late_failures(Experiment& experiment, const outcome::Outcome& late,
   return true;
 }
 
+// The survivors are busier, and there is no other node to turn to when their breakers open.
+std::string bad_luck_after(const Experiment& experiment, const Design& design, const Fault& fault,
+                           const LoadResult& degraded, bool is_strained) {
+  const std::string gap =
+      is_strained ? gap_in_stability(experiment, design, degraded, design.assumptions.repair_time)
+                  : "";
+  if (!gap.empty()) return gap;
+  for (const OwnSetting& chance : own_settings(design.system, core::LateEffect::chance))
+    for (const core::NodeId victim : fault.victims)
+      if (group_of(experiment.system(), victim).name == chance.group->name)
+        return gap_in_rare_failures(experiment, design, {});
+  return "";
+}
+
 // Callers may trust the node again only after several probes, and it may take its old role back even later.
 std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline& baseline) {
   const core::Duration within =
@@ -111,9 +127,10 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   if (has_failed_again || is_strained)
     experiment.run_for(from_seconds(std::min(6000 / experiment.rate(), 300.0)));
   measure_up_to(experiment, design, length, events);
-  if (add_late_failures(experiment, measure_since(experiment, design, start).outcome, baseline,
-                        began, impact))
-    return;
+  const LoadResult degraded = measure_since(experiment, design, start);
+  if (add_late_failures(experiment, degraded.outcome, baseline, began, impact)) return;
+  if (is_decisive)
+    impact.bad_luck = bad_luck_after(experiment, design, fault, degraded, is_strained);
   if (const core::Duration wait = began + baseline.patience + relapse - experiment.now();
       wait > 0s) {
     Experiment light = experiment;

@@ -9,10 +9,10 @@ namespace review {
 namespace {
 
 // Empty if there is none.
-std::string lasting_harm(const Design& design, const LoadResult& usual, const LoadResult& load) {
+std::string lasting_harm(const Design& design, const check::Lags& usual, const LoadResult& load) {
   for (const world::Rule& rule : design.requirements.rules)
     if (load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag &&
-        usual.lags.contains(rule.subscriber) && usual.lags.at(rule.subscriber) <= rule.lag)
+        usual.contains(rule.subscriber) && usual.at(rule.subscriber) <= rule.lag)
       return wording::group(rule.subscriber) + " is " +
              wording::time(load.lags.at(rule.subscriber)) + " behind. Let it retry sooner.";
   if (load.queue.grows() && load.queue.subscription)
@@ -58,21 +58,22 @@ std::vector<std::string> raise_small_chances(Experiment& experiment, double leas
   for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
     const double chance = number_of(*setting.group, setting.name);
     const double small = serves_messages(experiment.system(), *setting.group) ? 0.2 : 0.05;
-    if (chance <= 0 || chance >= small) continue;
+    if (chance <= 0 || chance >= 0.2) continue;
     experiment.give("set " + setting.group->name + " " + setting.name + "=" +
-                    core::text(std::max(3 * chance, least)));
+                    core::text(std::max((chance < small ? 3 : 1.5) * chance, least)));
     names.push_back(wording::group(setting.full_name()));
   }
   return names;
 }
 
-std::string gap_in_rare_failures(const Design& design, const LoadResult& usual) {
+std::string gap_in_rare_failures(const Experiment& settled, const Design& design,
+                                 const check::Lags& usual) {
   constexpr double kRequestsInWindow = 2000;
-  const int windows = has_long_penalty(usual.system)                                 ? 100
-                      : own_settings(usual.system, core::LateEffect::chance).empty() ? 0
-                                                                                     : 15;
+  const int windows = has_long_penalty(settled.system())                                 ? 100
+                      : own_settings(settled.system(), core::LateEffect::chance).empty() ? 0
+                                                                                         : 15;
   if (windows == 0) return "";
-  Experiment experiment = *usual.settled;
+  Experiment experiment = settled;
   const std::vector<std::string> raised = raise_small_chances(experiment, 0.005);
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));

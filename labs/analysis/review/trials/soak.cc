@@ -297,38 +297,6 @@ void add_lags_of_rare_requests(Experiment experiment, const Design& design, core
     soak.rare_lags[subscriber] = std::max(soak.rare_lags[subscriber], lag);
 }
 
-// A system may hold its load, and yet never recover once a queue is long enough for retries to feed it
-// (Bronson et al., Metastable Failures in Distributed Systems, 2021). So a burst builds the longest
-// queue that chance would within that horizon.
-std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
-                             core::Duration horizon) {
-  constexpr double kBusy = 0.3;
-  if (!run.point.holds || run.point.utilization < kBusy) return "";
-  const core::Duration block = run.usage.length / kBlocks;
-  std::vector<double> maxima;
-  for (core::Time from = run.outcome.from; maxima.size() < kBlocks; from += block)
-    maxima.push_back(experiment.requests(from, from + block).percentile_ms(1).value_or(0) / 1000);
-  // What every slow request spends, such as a trip to another region, is no queue.
-  const core::Duration wait = std::min(
-      further_wait(maxima, from_seconds(1 / experiment.rate()), horizon),
-      from_seconds(std::ranges::max(maxima)) + further_wait(maxima, run.usage.length, horizon));
-  if (wait < 50ms) return "";
-  // At twice its capacity, a queue gains a second of work in each second.
-  const Pace pace = experiment.pace();
-  experiment.set_pace({.factor = pace.factor * 2 / run.point.utilization});
-  experiment.run_for(std::min<core::Duration>(wait * 3 / 2, affordable_time(experiment)));
-  experiment.set_pace(pace);
-  LoadResult after;
-  for (core::Duration window = 2s + wait; window < 8 * (2s + wait); window *= 2) {
-    after = measure_window(experiment, design, window);
-    if (!after.failures.are_too_many() && !after.queue.rises()) return "";
-  }
-  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return "";
-  return "But chance alone may build a queue of " + wording::time(wait) + " at " +
-         wording::group(run.point.busiest) + ". Long after such a burst, " +
-         after.failures.clause() + ". Give retries a budget, or shed load.";
-}
-
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -402,6 +370,35 @@ std::string gap_in_cold_start(Runner& runner, const Design& design, const world:
 
 }  // namespace
 
+std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
+                             core::Duration horizon) {
+  constexpr double kBusy = 0.3;
+  if (!run.point.holds || run.point.utilization < kBusy) return "";
+  const core::Duration block = run.usage.length / kBlocks;
+  std::vector<double> maxima;
+  for (core::Time from = run.outcome.from; maxima.size() < kBlocks; from += block)
+    maxima.push_back(experiment.requests(from, from + block).percentile_ms(1).value_or(0) / 1000);
+  // What every slow request spends, such as a trip to another region, is no queue.
+  const core::Duration wait = std::min(
+      further_wait(maxima, from_seconds(1 / experiment.rate()), horizon),
+      from_seconds(std::ranges::max(maxima)) + further_wait(maxima, run.usage.length, horizon));
+  if (wait < 50ms) return "";
+  // At twice its capacity, a queue gains a second of work in each second.
+  const Pace pace = experiment.pace();
+  experiment.set_pace({.factor = pace.factor * 2 / run.point.utilization});
+  experiment.run_for(std::min<core::Duration>(wait * 3 / 2, affordable_time(experiment)));
+  experiment.set_pace(pace);
+  LoadResult after;
+  for (core::Duration window = 2s + wait; window < 8 * (2s + wait); window *= 2) {
+    after = measure_window(experiment, design, window);
+    if (!after.failures.are_too_many() && !after.queue.rises()) return "";
+  }
+  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return "";
+  return "But chance alone may build a queue of " + wording::time(wait) + " at " +
+         wording::group(run.point.busiest) + ". Long after such a burst, " +
+         after.failures.clause() + ". Give retries a budget, or shed load.";
+}
+
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,
                             const std::vector<LoadResult>& loads) {
   const double usual_rate = loads.front().point.rate;
@@ -427,7 +424,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     if (!soak.load.point.holds) return soak;
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
-    if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(design, load);
+    if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
     return soak;
   });

@@ -24,4 +24,10 @@ struct Soak {
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,
                             const std::vector<LoadResult>& loads);
 
+// A system may hold its load, and yet never recover once a queue is long enough for retries to feed it
+// (Bronson et al., Metastable Failures in Distributed Systems, 2021). So a burst builds the longest
+// queue that chance would within that horizon.
+std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
+                             core::Duration horizon);
+
 }  // namespace review

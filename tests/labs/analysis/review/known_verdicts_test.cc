@@ -501,6 +501,8 @@ const KnownDesign kKnownDesigns[] = {
     {"stampede-delays-requests", "", "miss at once"},
     {"stampede-delays-messages", "rules", "behind"},
     {"stampede-fails-requests", "availability", "something expires"},
+    {"survivor-starts-a-storm", "", "chance alone"},
+    {"last-breaker-opens", "", "breakers"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
