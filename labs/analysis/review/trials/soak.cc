@@ -346,6 +346,17 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   return soak;
 }
 
+// An autoscaler may have added nodes for the cold start. A later peak does not find those in service.
+void await_scaling_in(Experiment& experiment, const Design& design) {
+  core::Duration wait{};
+  for (const OwnSetting& own : own_settings(design.system))
+    if (own.callee == nullptr && own.group->kind->works && !holds_data(*own.group) &&
+        !is_cache(*own.group) && own.time() > std::max<core::Duration>(own.default_time(), 10s))
+      wait = std::max(wait, own.time());
+  if (wait > 0s)
+    measure_up_to(experiment, design, wait * 3 / 2, 1e6 * (2 + design.assumptions.soak_events));
+}
+
 // Every other run waits for the first elections, and warms its caches by a ramp. A person who presses Run gets neither.
 std::string gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
                               core::Duration patience) {
@@ -418,6 +429,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
   return runner.map(loads, [&](const LoadResult& load) {
     const double factor = load.point.rate / usual_rate;
     Experiment experiment = warm;
+    if (factor > 1) await_scaling_in(experiment, design);
     experiment.set_pace({.factor = factor});
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);

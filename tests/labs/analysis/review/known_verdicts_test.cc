@@ -503,6 +503,7 @@ const KnownDesign kKnownDesigns[] = {
     {"stampede-fails-requests", "availability", "something expires"},
     {"survivor-starts-a-storm", "", "chance alone"},
     {"last-breaker-opens", "", "breakers"},
+    {"still-scaled-out", "load", "`api`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
