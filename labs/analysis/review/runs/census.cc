@@ -24,6 +24,8 @@ void Census::on_event(const record::Event& event, core::BytesView body) {
   const auto fact = core::decode<core::KeyFact>(body);
   if (fact.proposed || fact.key.empty()) return;
   std::map<std::string, Row>& rows = rows_[event.node];
+  if ((fact.value.empty() || fact.value == "0") && rows.contains(fact.key))
+    end_cycle(fact.key, rows[fact.key], event.at);
   if (fact.value.empty()) rows.erase(fact.key);
   if (fact.value.empty() || (event.at > until_ && !rows.contains(fact.key))) return;
   const auto [entry, is_new] = rows.try_emplace(fact.key, Row{event.at});
@@ -32,6 +34,24 @@ void Census::on_event(const record::Event& event, core::BytesView body) {
   if (event.at <= until_) core::parse(fact.value, row.number);
   if (!is_new && event.at >= from_ && event.at <= until_) ++row.writes;
   if (is_new || event.at < from_) row.first_number = row.number;
+}
+
+void Census::end_cycle(const std::string& key, const Row& row, core::Time at) {
+  constexpr double kTelling = 20;
+  if (row.number > kTelling && at > row.written && at <= until_)
+    cycles_.emplace(key, Cycle{row.number, seconds(at - row.written)});
+}
+
+std::optional<double> Census::time_to_fill_cycle(const Inflow& inflow, double horizon,
+                                                 double load_factor) const {
+  for (const auto& [key, cycle] : cycles_) {
+    const double writes = cycle.number / inflow.write.amount();
+    const double rate = load_factor * (writes - 4 * std::sqrt(writes)) / cycle.seconds;
+    if (rate * std::min(horizon, cycle.seconds) > inflow.quota &&
+        can_be_same_key(inflow.write.key, key))
+      return inflow.quota / rate;
+  }
+  return std::nullopt;
 }
 
 double Census::largest_gain(core::NodeId node, const DataUse& write) const {
@@ -71,19 +91,22 @@ double Census::imbalance(core::NodeId node, const world::Nodes& peers) const {
 }
 
 std::optional<Census::FullQuota> Census::find_full_quota(const world::System& system,
-                                                         const Inflows& inflows,
-                                                         double horizon) const {
+                                                         const Inflows& inflows, double horizon,
+                                                         double load_factor) const {
   for (const Inflow& inflow : inflows) {
     if (!inflow.write.action.limit || mentions(inflow.write.key, "{second}")) continue;
+    const double factor = is_users(*inflow.write.origin) ? load_factor : 1;
+    std::optional<double> time = time_to_fill_cycle(inflow, horizon, factor);
     for (const core::NodeId node : nodes_of(system, inflow.home().name)) {
       const double writes = largest_gain(node, inflow.write) / inflow.write.amount();
-      const double rate = (writes - 4 * std::sqrt(writes)) / seconds(until_ - from_);
-      if (rate * std::min(horizon, inflow.lifetime) > inflow.quota)
-        return FullQuota{
-            inflow.quota / rate,
-            "one counter of " + describe_action(inflow.write.step, inflow.write.action) +
-                " would reach its limit after " + wording::time(from_seconds(inflow.quota / rate))};
+      const double rate = factor * (writes - 4 * std::sqrt(writes)) / seconds(until_ - from_);
+      if (!time && rate * std::min(horizon, inflow.lifetime) > inflow.quota)
+        time = inflow.quota / rate;
     }
+    if (time)
+      return FullQuota{*time,
+                       "one counter of " + describe_action(inflow.write.step, inflow.write.action) +
+                           " would reach its limit after " + wording::time(from_seconds(*time))};
   }
   return std::nullopt;
 }

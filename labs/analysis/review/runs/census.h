@@ -24,7 +24,7 @@ class Census final : public record::Listener {
   };
   // A counter with a limit that it would reach within that many seconds, at the rate that it has gained.
   std::optional<FullQuota> find_full_quota(const world::System& system, const Inflows& inflows,
-                                           double horizon) const;
+                                           double horizon, double load_factor = 1) const;
 
   // A value that nothing clears, and that is extended so often that it is too large within a week. It
   // is a clause, or else empty.
@@ -37,11 +37,20 @@ class Census final : public record::Listener {
     double writes = 0;                    // Between `from` and `until`.
     double first_number = 0, number = 0;  // If it is a counter: at `from`, and by `until`.
   };
+  // Of a counter, from its first write until it is deleted or set to 0.
+  struct Cycle {
+    double number = 0, seconds = 0;
+  };
+  void end_cycle(const std::string& key, const Row& row, core::Time at);
+  // In how many seconds one of those would have reached the limit under that much more load. Nullopt: not within that horizon.
+  std::optional<double> time_to_fill_cycle(const Inflow& inflow, double horizon,
+                                           double load_factor) const;
   // Of all counters that such a write may have reached: how much the fastest has gained.
   double largest_gain(core::NodeId node, const DataUse& write) const;
 
   core::Time from_, until_;
   std::map<core::NodeId, std::map<std::string, Row>> rows_;
+  std::map<std::string, Cycle> cycles_;  // The first of each key.
 };
 
 }  // namespace review

@@ -87,11 +87,13 @@ std::string gap_in_dead_letters(const world::System& system, const Inflows& infl
 
 // The handlers do not tell how many requests end up at the same key.
 std::string gap_in_shared_keys(const world::System& system, const Inflows& inflows,
-                               const Census& census) {
+                               const Census& census, const Requirements& required) {
   if (const std::string value = census.find_overgrown_value(system, inflows); !value.empty())
     return "But " + value + ". Add a step that clears it.";
-  const auto full = census.find_full_quota(system, inflows, kWeek);
-  return full ? "But " + full->clause + ". Add a step that resets it." : "";
+  if (const auto full = census.find_full_quota(system, inflows, kWeek))
+    return "But " + full->clause + ". Add a step that resets it.";
+  const auto at_peak = census.find_full_quota(system, inflows, 3600, required.peak / required.load);
+  return at_peak ? "But at the peak, " + at_peak->clause + ". Raise that limit." : "";
 }
 
 // A few messages that can never succeed make no backlog that would show. Their retries do.
@@ -331,7 +333,8 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
       soak.dead_bytes += dead_letter_bytes(system, inflows, soak.load.outcome, messages) *
                          system.find(messages.broker)->copies();
     if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
-    if (soak.doubt.empty()) soak.doubt = gap_in_shared_keys(system, inflows, census);
+    if (soak.doubt.empty())
+      soak.doubt = gap_in_shared_keys(system, inflows, census, design.requirements);
     if (soak.doubt.empty()) soak.doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
   }
   const bool has_rules = !experiment.system().rules.empty();

@@ -504,6 +504,7 @@ const KnownDesign kKnownDesigns[] = {
     {"survivor-starts-a-storm", "", "chance alone"},
     {"last-breaker-opens", "", "breakers"},
     {"still-scaled-out", "load", "`api`"},
+    {"shared-quota-at-the-peak", "", "at the peak, one counter"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
