@@ -1,7 +1,7 @@
 // A verdict, with what a search for a fix needs to know about it.
 #pragma once
+#include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/examination.h"
-#include "labs/analysis/review/runs/blind_spots.h"
 
 namespace review {
 

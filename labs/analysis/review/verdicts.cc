@@ -4,12 +4,13 @@
 #include <utility>
 
 #include "labs/analysis/fuzz/system_target.h"
+#include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/blind_spots/rule_blind_spots.h"
+#include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
-#include "labs/analysis/review/runs/blind_spots.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/runs/rule_blind_spots.h"
 #include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/growth.h"

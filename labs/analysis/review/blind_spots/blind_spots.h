@@ -18,11 +18,6 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
 // A row that a handler uses as a lock, and that nothing removes if its node dies.
 std::optional<BlindSpot> abandoned_claim(const world::System& system);
-// One that is longer than any fault, so that no run shows what happens when it ends.
-std::optional<BlindSpot> untried_timeout(const world::System& system);
-
-// A call whose condition has always or never held, in the runs with these counts.
-std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 

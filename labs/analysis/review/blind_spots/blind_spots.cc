@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/blind_spots.h"
+#include "labs/analysis/review/blind_spots/blind_spots.h"
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -451,22 +451,6 @@ std::optional<BlindSpot> choice_between_stores(const world::System& system, cons
   return std::nullopt;
 }
 
-// `k1*` and `k1` are the same for the first few keys, and differ for later ones.
-std::optional<BlindSpot> nested_conditions(const world::System& system) {
-  std::map<std::string, std::string> groups;  // By condition.
-  for (const auto& [id, action] : varying_actions(system))
-    if (!action.is_work()) groups[action.when] = groups[action.unless] = id.group;
-  for (const auto& [wide, group] : groups)
-    for (const auto& [narrow, other] : groups)
-      if (wide != narrow && wide.ends_with('*') &&
-          narrow.starts_with(wide.substr(0, wide.size() - 1)))
-        return BlindSpot{group,
-                         "those runs may have no request that matches " + wording::group(wide) +
-                             " and not " + wording::group(narrow),
-                         "Use conditions that are equal, or that exclude each other."};
-  return std::nullopt;
-}
-
 std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
   std::ranges::stable_sort(spots, std::greater(), &BlindSpot::is_certain);
   return spots;
@@ -534,21 +518,6 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   return certain_first(std::move(spots));
 }
 
-std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts) {
-  if (const auto spot = nested_conditions(system)) return spot;
-  for (const auto& [id, action] : varying_actions(system)) {
-    const ActionCount count = counts.of(id);
-    if (!action.is_conditional() || action.is_work() || count.reached == 0) continue;
-    if (count.begun == 0 || count.begun == count.reached)
-      return BlindSpot{
-          id.group,
-          std::string("those runs never ") + (count.begun == 0 ? "reach " : "skip ") +
-              describe_action(id, action),
-          "Try it with a condition that changes within a hundred requests to the first few keys."};
-  }
-  return std::nullopt;
-}
-
 bool reads_written_store(const world::System& system) {
   const DataUses uses = handlers_uses(system);
   for (const world::Group& users : system.groups)
@@ -577,19 +546,6 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system) {
                          " behind if its node dies before it gives that back, and later requests "
                          "are then declined",
                      "Use a lock, which expires.");
-  }
-  return std::nullopt;
-}
-
-std::optional<BlindSpot> untried_timeout(const world::System& system) {
-  for (const OwnSetting& own : own_settings(system)) {
-    const bool is_of_store = own.callee == nullptr && own.group->kind->has_local_store &&
-                             own.group->shard_size() > 1 &&
-                             own.declared->late_effect == core::LateEffect::none &&
-                             own.name != own.group->kind->descriptor.data.history;
-    if ((own.is_of_protocol() || is_of_store) && own.time() > kLongestPatience)
-      return BlindSpot{own.group->name, "no fault has outlasted " + wording::group(own.full_name()),
-                       "Try it with at most " + wording::time(kLongestPatience) + "."};
   }
   return std::nullopt;
 }

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/rule_blind_spots.h"
+#include "labs/analysis/review/blind_spots/rule_blind_spots.h"
 
 #include <cmath>
 

@@ -1,6 +1,6 @@
 // Ways to break a business rule that a search is unlikely to meet, and that the handlers show.
 #pragma once
-#include "labs/analysis/review/runs/blind_spots.h"
+#include "labs/analysis/review/blind_spots/blind_spots.h"
 
 namespace review {
 

@@ -1,0 +1,13 @@
+// Cases that a design provides for, and that no run has come to.
+#pragma once
+#include "labs/analysis/review/blind_spots/blind_spots.h"
+
+namespace review {
+
+// One that is longer than any fault, so that no run shows what happens when it ends.
+std::optional<BlindSpot> untried_timeout(const world::System& system);
+
+// A call whose condition has always or never held, in the runs with these counts.
+std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
+
+}  // namespace review
