@@ -451,6 +451,21 @@ std::optional<BlindSpot> choice_between_stores(const world::System& system, cons
   return std::nullopt;
 }
 
+// The users' own gets and puts are checked as they are. But the last reads are made with empty caches, and a
+// search has too few keys to show what a timer leaves out.
+std::vector<BlindSpot> doubts_behind_store(const world::System& system, const DataUses& uses,
+                                           Consistency required) {
+  for (const DataUse& use : uses) {
+    if (const auto renewal = doubt_about_renewal(system, uses, use)) return {*renewal};
+    if (!use.reads() || use.is_volatile() || use.timing != Timing::awaited) continue;
+    for (const DataUse& write : uses)
+      if (write.writes() && write.timing != Timing::awaited && write.meets(use))
+        if (const auto spot = doubt_about_derived(system, uses, use, write, required))
+          return {*spot};
+  }
+  return {};
+}
+
 std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
   std::ranges::stable_sort(spots, std::greater(), &BlindSpot::is_certain);
   return spots;
@@ -501,12 +516,7 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   if (auto routed = routes_for_some_keys(system); !routed.empty()) return routed;
   const DataUses uses = handlers_uses(system);
   if (const auto choice = choice_between_stores(system, uses)) return {*choice};
-  // The users' own gets and puts are checked as they are, but the last reads are made with empty caches.
-  if (!has_named_endpoints(system)) {
-    for (const DataUse& use : uses)
-      if (const auto renewal = doubt_about_renewal(system, uses, use)) return {*renewal};
-    return {};
-  }
+  if (!has_named_endpoints(system)) return doubts_behind_store(system, uses, required);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::linearizable, spots);
   for (const DataUse& use : uses) {

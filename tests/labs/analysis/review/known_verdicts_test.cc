@@ -505,6 +505,7 @@ const KnownDesign kKnownDesigns[] = {
     {"last-breaker-opens", "", "breakers"},
     {"still-scaled-out", "load", "`api`"},
     {"shared-quota-at-the-peak", "", "at the peak, one counter"},
+    {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
