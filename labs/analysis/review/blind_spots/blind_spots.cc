@@ -219,6 +219,13 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (write.timing == Timing::awaited && write.stores_count())
     return spot("goes back if two requests copy their counts out of order",
                 "Read the counter itself.");
+  if (write.timing != Timing::awaited && write.function == Function::create &&
+      !write.has_new_keys() && mentions(write.value, "{") &&
+      std::ranges::any_of(uses, [&](const DataUse& original) {
+        return original.function == Function::put && original.timing == Timing::awaited &&
+               !original.has_new_keys();
+      }))
+    return spot("keeps its first value when its original changes", "Write it with `put`.");
   if (write.timing != Timing::message) return std::nullopt;
   if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);
   if (write.function == Function::put && misses_deletes(uses, write))
