@@ -248,7 +248,7 @@ void parse_consistency(Phrase& phrase, Requirements& into) {
 }
 
 bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
-                           std::set<core::Duration>& times) {
+                           std::set<core::Duration>& times, bool& names_peak) {
   phrase.skip_words("with|and|recover|recovery|back|failover");
   if (phrase.take("within|in|rto")) {
     phrase.take("of|=");
@@ -271,9 +271,11 @@ bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
     if (!phrase.take("data|writes|write|messages|message|events|orders"))
       phrase.expected("errors or data loss");
     phrase.take("loss|lost");
+  } else if (phrase.take(
+                 "at the peak|at peak load|at peak|during the peak|during peak load|during peak")) {
+    names_peak = true;
   } else {
-    return phrase.take(
-        "at the peak|at peak load|at peak|during the peak|during peak load|during peak");  // That is the default.
+    return false;
   }
   return true;
 }
@@ -317,7 +319,10 @@ void parse_survival(Phrase& phrase, Requirements& into) {
     survival.disaster = larger;
   }
   std::set<core::Duration> times;
-  while (take_term_of_survival(phrase, survival, times)) {}
+  bool names_peak = false;
+  while (take_term_of_survival(phrase, survival, times, names_peak)) {}
+  if (names_peak && !survival.includes_peak)
+    phrase.refuse("the usual load and the peak have the same terms, so name only one of them");
   if (!times.empty()) survival.within = *times.begin();
   if (times.erase(core::Duration{}) > 0 && !times.empty()) survival.longest_wait = *times.begin();
 }

@@ -169,6 +169,7 @@ TEST(Requirements, MeanTheSameInOtherWords) {
 TEST(Requirements, AreRefusedRatherThanReadAsLess) {
   const std::pair<std::string, std::string> cases[] = {
       {"load", "1.500 req/s"},
+      {"survive", "one node, within 10 s at the usual load, within 30 s at the peak"},
       {"load", "2B requests a day"},
       {"load", "1M users a day"},
       {"load", "5 hundred a second"},
