@@ -250,7 +250,9 @@ std::string gap_in_outage_quotas(Examination& examination) {
 std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   const Design& design = examination.design();
   const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
-  if (examination.cost().total() + soak.further_dollars + dead_letters <=
+  const double peaks = examination.cost().traffic *
+                       (design.requirements.peak / design.requirements.load - 1) * 3600 / kWeek;
+  if (examination.cost().total() + soak.further_dollars + dead_letters + peaks <=
       design.requirements.budget)
     return "";
   std::vector<std::string> doubts;
@@ -261,6 +263,9 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");
+  if (peaks > 0)
+    doubts.push_back("an hour of the peak in each week may cost " + wording::dollars(peaks) +
+                     " more. Raise the budget.");
   return "But " + strings::join(doubts, " Also, ");
 }
 
@@ -340,6 +345,31 @@ std::string gap_in_worst_case(Examination& examination, Topic topic) {
   return "";
 }
 
+std::string premise_of_keys(const Design& design) {
+  if (cache_lifetimes(design.system).empty()) return "";
+  std::vector<std::string> stores;
+  std::uint64_t keys = 0;
+  const world::System filled = system_with_data(design);
+  for (const world::Group& store : filled.groups) {
+    if (store.preload <= design.system.find(store.name)->preload) continue;
+    stores.push_back(wording::group(store.name));
+    keys = store.preload;
+  }
+  if (stores.empty()) return "";
+  return " The runs gave " + strings::join_list(stores) + " the users' " +
+         strings::format_integer(keys, "key") + ", since a cache keeps only keys that exist.";
+}
+
+std::string premise_of_peak(const Design& design) {
+  const auto adds_data = [](const DataUse& use) {
+    return use.extends() || (use.writes() && use.has_new_keys());
+  };
+  return design.requirements.peak > design.requirements.load &&
+                 std::ranges::any_of(trace_data(design.system), adds_data)
+             ? " A week of new data fits if the peak lasts an hour."
+             : "";
+}
+
 }  // namespace
 
 std::string gap_in_trials(Examination& examination, Topic topic) {
@@ -391,18 +421,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
 }
 
 std::string premises_of_load(const Design& design) {
-  if (cache_lifetimes(design.system).empty()) return "";
-  std::vector<std::string> stores;
-  std::uint64_t keys = 0;
-  const world::System filled = system_with_data(design);
-  for (const world::Group& store : filled.groups) {
-    if (store.preload <= design.system.find(store.name)->preload) continue;
-    stores.push_back(wording::group(store.name));
-    keys = store.preload;
-  }
-  if (stores.empty()) return "";
-  return " The runs gave " + strings::join_list(stores) + " the users' " +
-         strings::format_integer(keys, "key") + ", since a cache keeps only keys that exist.";
+  return premise_of_keys(design) + premise_of_peak(design);
 }
 
 }  // namespace review

@@ -507,6 +507,7 @@ const KnownDesign kKnownDesigns[] = {
     {"shared-quota-at-the-peak", "", "at the peak, one counter"},
     {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
     {"view-only-creates", "", "keeps its first value"},
+    {"peak-is-billed", "", "an hour of the peak"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
