@@ -26,6 +26,10 @@ void read_audited_key(TrialRun& run, const std::string& key) {
 }  // namespace
 
 void add_contention(world::System& system, std::uint64_t seed) {
+  const auto only_reads = [](const world::Group& users) { return users.contract.read_share == 1; };
+  const bool has_writers = std::ranges::any_of(system.groups, [&](const world::Group& users) {
+    return is_active(users) && !only_reads(users);
+  });
   for (world::Group& users : system.groups) {
     const core::WorkloadControls& controls = controls_of(users);
     if (!is_active(users) || controls.contention[0].empty()) continue;
@@ -33,6 +37,8 @@ void add_contention(world::System& system, std::uint64_t seed) {
     apply_setting_list(users, controls.own_mix);
     apply_setting_list(
         users, controls.contention[core::derive_seed(seed, "users") % controls.contention.size()]);
+    if (has_writers && only_reads(users))
+      change_settings(users, {{std::string(controls.read_share), "1"}});
     for (auto& [setting, weight] : users.settings)
       if (is_weight(users, setting) && weight != "0") weight = "1";
   }

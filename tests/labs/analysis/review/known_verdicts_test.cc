@@ -508,6 +508,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
     {"view-only-creates", "", "keeps its first value"},
     {"peak-is-billed", "", "an hour of the peak"},
+    {"analysts-only-read", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
