@@ -503,7 +503,7 @@ const KnownDesign kKnownDesigns[] = {
     {"stampede-fails-requests", "availability", "something expires"},
     {"survivor-starts-a-storm", "", "chance alone"},
     {"last-breaker-opens", "", "breakers"},
-    {"still-scaled-out", "load", "`api`"},
+    {"still-scaled-out", "load", "At 600/s"},
     {"shared-quota-at-the-peak", "", "at the peak, one counter"},
     {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
     {"view-only-creates", "", "keeps its first value"},
