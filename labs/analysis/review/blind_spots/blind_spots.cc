@@ -353,20 +353,27 @@ bool may_miss_a_cause(const world::System& system, const DataUses& uses, const D
 
 // What this read finds in its cache is put back there, perhaps by way of other caches.
 bool renews_cached_value(const world::System& system, const DataUse& read) {
-  if (read.action.via.empty() || !read.reads()) return false;
+  if (!read.reads() || read.store == nullptr || (read.action.via.empty() && !read.is_volatile()))
+    return false;
   using Entry = std::pair<std::string, std::string>;  // A cache and a key.
   const auto entry_of = [](const DataUse& use) {
     return Entry(use.action.via.empty() ? use.action.group : use.action.via, use.key);
   };
   const DataUses uses = trace_data(system);
+  // A read that is skipped leaves the result of the one before it.
+  const auto comes_from = [&](const DataUse& copy, const Entry& entry) {
+    const DataUse& last = uses[*copy.source];
+    return entry_of(last) == entry ||
+           (last.action.is_conditional() && !copy.action.is_conditional() && last.source &&
+            entry_of(uses[*last.source]) == entry);
+  };
   std::set<Entry> reached;
   for (std::vector open{entry_of(read)}; !open.empty();) {
     const Entry from = open.back();
     open.pop_back();
     for (const DataUse& copy : uses)
       if (copy.function == Function::put && copy.is_volatile() && copy.value == "{result}" &&
-          copy.source && entry_of(uses[*copy.source]) == from &&
-          reached.insert(entry_of(copy)).second)
+          copy.source && comes_from(copy, from) && reached.insert(entry_of(copy)).second)
         open.push_back(entry_of(copy));
   }
   return reached.contains(entry_of(read));

@@ -325,6 +325,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
     {"peak-is-billed", "", "an hour of the peak"},
     {"analysts-only-read", "", ""},
+    {"hand-written-sliding-cache", "", "never expires"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
