@@ -433,6 +433,16 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   return std::nullopt;
 }
 
+// The checkers judge a counter by its gets. Users who only see what `add` returns may see it go back.
+bool returns_unchecked_count(const DataUses& uses, const DataUse& count) {
+  return count.function == Function::add && count.timing == Timing::awaited &&
+         !count.is_volatile() && !count.has_new_keys() &&
+         !guarantees(*count.store, core::Property::linearizable) && !is_read_again(uses, count) &&
+         std::none_of(&count + 1, uses.data() + uses.size(), [&](const DataUse& later) {
+           return later.request == count.request && later.reads();
+         });
+}
+
 // A search uses only the first few keys, so it may never take such a route.
 std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   std::vector<BlindSpot> spots;
@@ -535,6 +545,10 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   add_unseen_state(system, core::Property::linearizable, spots);
   for (const DataUse& use : uses) {
     if (use.is_volatile() && !is_read_again(uses, use)) continue;
+    if (required > Consistency::eventual && returns_unchecked_count(uses, use))
+      spots.push_back(spot_at(
+          use, "answers with the count of " + wording::group(use.key) + ", which is not checked",
+          "Add an endpoint that gets it, or count in a linearizable store."));
     if (const auto spot = use.writes() ? doubt_about_write(uses, use)
                                        : doubt_about_read(system, uses, use, required))
       spots.push_back(*spot);

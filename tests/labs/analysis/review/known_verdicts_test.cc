@@ -326,6 +326,7 @@ const KnownDesign kKnownDesigns[] = {
     {"peak-is-billed", "", "an hour of the peak"},
     {"analysts-only-read", "", ""},
     {"hand-written-sliding-cache", "", "never expires"},
+    {"counter-read-by-add", "", "answers with the count"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
