@@ -13,6 +13,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -338,6 +339,19 @@ std::string gap_in_seeds(Examination& examination, Topic topic) {
   return "";
 }
 
+// The other runs have the new version from the start. The old one serves until then, and after a rollback.
+std::string gap_in_old_versions(Examination& examination, Topic topic) {
+  const Design& written = examination.written_design();
+  if (written.text == examination.design().text) return "";
+  world::System system = written.system;
+  for (world::Group& group : system.groups)
+    change_settings(group, {{versions::kWantedSetting, "1"}});
+  Examination old(examination.runner(), with_system(written, system));
+  if (judge(old, topic).verdict.status == Status::met) return "";
+  return "But version 1 does not meet this, and it serves until the release has succeeded. To "
+         "review only the new version, make that version 1.";
+}
+
 std::string gap_in_worst_case(Examination& examination, Topic topic) {
   for (const Examination::Variant& worst : examination.worst_cases())
     if (!worst.examination || judge(*worst.examination, topic).verdict.status != Status::met)
@@ -380,6 +394,7 @@ std::string gap_in_trials(Examination& examination, Topic topic) {
   if (!can_trace_all_data(design.system))
     return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
            "time.";
+  if (std::string gap = gap_in_old_versions(examination, topic); !gap.empty()) return gap;
   if (topic == Topic::consistency || topic == Topic::rules)
     if (std::string gap = gap_in_repeated_values(design.system); !gap.empty()) return gap;
   if (topic == Topic::consistency ||

@@ -327,6 +327,7 @@ const KnownDesign kKnownDesigns[] = {
     {"analysts-only-read", "", ""},
     {"hand-written-sliding-cache", "", "never expires"},
     {"counter-read-by-add", "", "answers with the count"},
+    {"canary-is-rolled-back", "", "version 1 does not"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
