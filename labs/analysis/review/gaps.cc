@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/quotas.h"
@@ -247,12 +248,21 @@ std::string gap_in_outage_quotas(Examination& examination) {
   return "";
 }
 
+// What an hour of the peak in each week adds to a month's traffic and storage.
+double price_of_peaks(Examination& examination) {
+  if (&examination.peak() == &examination.usual()) return 0;
+  Design busy = examination.design();
+  busy.requirements.load = busy.requirements.peak;
+  const std::vector<Soak>& soaks = examination.soaks();
+  const Cost always = cost_of(busy, examination.peak(), soaks.size() > 1 ? &soaks.back() : nullptr);
+  return std::max(0.0, always.total() - examination.cost().total()) * 3600 / kWeek;
+}
+
 // These are upper bounds, and so they are not on the bill.
 std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   const Design& design = examination.design();
   const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
-  const double peaks = examination.cost().traffic *
-                       (design.requirements.peak / design.requirements.load - 1) * 3600 / kWeek;
+  const double peaks = price_of_peaks(examination);
   if (examination.cost().total() + soak.further_dollars + dead_letters + peaks <=
       design.requirements.budget)
     return "";
