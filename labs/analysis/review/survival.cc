@@ -205,9 +205,9 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
       const Baseline& start = is_at_peak ? examination.peak_baseline() : examination.baseline();
       if (const auto full = find_full_quota(start, trial.fault, trial.impact))
         return describe_full_quota(trial.fault, *full);
-      if (!trial.impact.bad_luck.empty())
+      if (!trial.impact.later_risk.empty())
         return "that may not last. " + trial.fault.title + ", and then" +
-               trial.impact.bad_luck.substr(trial.impact.bad_luck.find(' '));
+               trial.impact.later_risk.substr(trial.impact.later_risk.find(' '));
       if (is_at_peak) continue;
       if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
         return doubt;

@@ -194,7 +194,7 @@ std::vector<Stratum> single_strata(const Baseline& baseline,
     if (!impact.late_seconds.empty() && !stratum.late) stratum.late = impact;
     if (!impact.recovery) stratum.is_settled = true;
     stratum.may_fail_later |=
-        (!impact.unmissed.empty() && !stratum.is_settled) || !impact.bad_luck.empty() ||
+        (!impact.unmissed.empty() && !stratum.is_settled) || !impact.later_risk.empty() ||
         prepares_for_requests(design.system, impact.stopped_job) ||
         (impact.backlog && can_refuse_handlers(design.system, impact.backlog->broker));
   }

@@ -63,6 +63,17 @@ bool add_late_failures(Experiment& experiment, const outcome::Outcome& late,
   return true;
 }
 
+// A broker may keep messages for one dead node, while the rest of that group has processed them.
+std::string gap_in_brokers(const world::System& system, const Gauges& gauges) {
+  const std::optional<Gauges::Gauge> rising = gauges.find_rising();
+  const world::Group* const broker = rising ? system.find(rising->group) : nullptr;
+  if (broker == nullptr || !broker->contract.offer.is_topic() ||
+      !broker->kind->descriptor.data.max_age.empty())
+    return "";
+  return "But " + wording::group(rising->name) + " of " + wording::group(broker->name) +
+         " keeps rising. Let it keep no messages for a node that is gone.";
+}
+
 // The survivors are busier, and there is no other node to turn to when their breakers open.
 std::string bad_luck_after(const Experiment& experiment, const Design& design, const Fault& fault,
                            const LoadResult& degraded, bool is_strained) {
@@ -126,11 +137,15 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   // However large the system is, it takes thousands of requests to show a trickle of failures.
   if (has_failed_again || is_strained)
     experiment.run_for(from_seconds(std::min(6000 / experiment.rate(), 300.0)));
+  Gauges gauges(experiment.system());
+  experiment.add_listener(gauges);
   measure_up_to(experiment, design, length, events);
+  experiment.remove_listener(gauges);
   const LoadResult degraded = measure_since(experiment, design, start);
   if (add_late_failures(experiment, degraded.outcome, baseline, began, impact)) return;
-  if (is_decisive)
-    impact.bad_luck = bad_luck_after(experiment, design, fault, degraded, is_strained);
+  impact.later_risk = gap_in_brokers(experiment.system(), gauges);
+  if (is_decisive && impact.later_risk.empty())
+    impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
   if (const core::Duration wait = began + baseline.patience + relapse - experiment.now();
       wait > 0s) {
     Experiment light = experiment;

@@ -329,6 +329,7 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-read-by-add", "", "answers with the count"},
     {"canary-is-rolled-back", "", "version 1 does not"},
     {"peak-costs-storage", "", "an hour of the peak"},
+    {"broadcast-blocks-later", "", "at worst"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
