@@ -79,15 +79,17 @@ void add_late_coincidence(Experiment& experiment, const Design& design, LoadResu
   add_job(experiment, design, together, all);
 }
 
-// Such as a mailing to a list that another job makes. Its first run finds nothing to do.
-bool has_dependent_jobs(const world::System& system) {
+// A job may read what another writes, as a mailing does with its list. Each such job has work one night later.
+std::size_t nights_until_all_jobs_work(const world::System& system) {
+  constexpr std::size_t kNightsInWeek = 7;
   const DataUses uses = trace_data(system);
+  std::set<std::size_t> dependent;
   for (const DataUse& read : uses)
     for (const DataUse& write : uses)
       if (read.reads() && write.writes() && write.meets(read) && read.request != write.request &&
           read.period > 0s && is_started_early({.length = write.period}))
-        return true;
-  return false;
+        dependent.insert(read.request);
+  return std::min(1 + dependent.size(), kNightsInWeek);
 }
 
 // They start together, as at midnight. But each is billed by itself, since each has its own period.
@@ -97,7 +99,7 @@ void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all
   if (timers.empty()) return;
   const Usage steady = all.usage;
   std::optional<Experiment> apart;
-  for (int round = has_dependent_jobs(experiment.system()) ? 2 : 1; round > 0; --round) {
+  for (std::size_t round = nights_until_all_jobs_work(experiment.system()); round > 0; --round) {
     if (design.requirements.budget && timers.front().length != timers.back().length)
       apart.emplace(experiment);
     const Usage first = std::exchange(all.usage, steady);

@@ -330,6 +330,7 @@ const KnownDesign kKnownDesigns[] = {
     {"canary-is-rolled-back", "", "version 1 does not"},
     {"peak-costs-storage", "", "an hour of the peak"},
     {"broadcast-blocks-later", "", "at worst"},
+    {"three-nightly-stages", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
