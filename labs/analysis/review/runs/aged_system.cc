@@ -14,11 +14,15 @@ constexpr double kLargeValue = 1000;  // Bytes.
 // If they do not fit, the verdict on the load says so.
 void add_week_of_rows(const Inflows& inflows, const world::System& system, world::Group& store) {
   const std::uint64_t initial = store.data;
+  const double preloaded = static_cast<double>(store.preload) *
+                           static_cast<double>(core::full_size(store.preload_value));
   double bytes = 0;
   for (const Inflow& inflow : inflows)
-    if (inflow.write.store != nullptr && inflow.write.store->name == store.name &&
-        inflow.write.key != "{key}")
-      bytes += inflow.bytes_after(kWeek);
+    if (inflow.write.store != nullptr && inflow.write.store->name == store.name)
+      bytes += std::max(
+          0.0, inflow.bytes_after(kWeek) - (inflow.write.key == "{key}"
+                                                ? std::max(preloaded, static_cast<double>(initial))
+                                                : 0));
   if (bytes < 1e9) return;
   store.data += static_cast<std::uint64_t>(std::min(bytes, 1e17));
   const std::uint64_t disk = system.machine_of(store).disk;

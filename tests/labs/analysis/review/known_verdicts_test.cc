@@ -331,6 +331,7 @@ const KnownDesign kKnownDesigns[] = {
     {"peak-costs-storage", "", "an hour of the peak"},
     {"broadcast-blocks-later", "", "at worst"},
     {"three-nightly-stages", "rules", "behind"},
+    {"plain-keys-outgrow-memory", "latency", "p90"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
