@@ -191,7 +191,9 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
       return known.write.has_same_store(use) && known.write.key == use.key &&
              known.write.meets(use) &&
              (known.write.origin == use.origin || !mentions(use.key, "{tenant}")) &&
-             known.entries == own.entries && known.write.function == use.function;
+             known.entries == own.entries &&
+             (known.keys == own.keys || own.entries > 1 || use.function == Function::add) &&
+             known.write.function == use.function;
     });
     if (same == inflows.end()) {
       inflows.push_back(own);

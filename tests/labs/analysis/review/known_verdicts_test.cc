@@ -332,6 +332,7 @@ const KnownDesign kKnownDesigns[] = {
     {"broadcast-blocks-later", "", "at worst"},
     {"three-nightly-stages", "rules", "behind"},
     {"plain-keys-outgrow-memory", "latency", "p90"},
+    {"small-writes-dilute-large", "budget", "for storage"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
