@@ -331,6 +331,11 @@ std::string describe_repair(const Impact& impact) {
          wording::because(impact.outcome.all.reason);
 }
 
+std::string describe_later_risk(const Trial& trial) {
+  const std::string& risk = trial.impact.later_risk;
+  return trial.fault.title + ", and then" + risk.substr(risk.find(' '));
+}
+
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const auto& [fault, impact, loss] = trial;

@@ -32,6 +32,7 @@ Cause diagnose_staleness(const world::System& system, const Finding& search);
 std::string describe_harm(const Impact& impact);
 // A sentence, for an impact that has `repaired_after`.
 std::string describe_repair(const Impact& impact);
+std::string describe_later_risk(const Trial& trial);  // Likewise, for one that has such a risk.
 // For a lost node, zone or region, or a partition, from which the users have recovered late or never.
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
 Cause diagnose_loss(const world::System& system, const Trial& trial);

@@ -206,8 +206,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
       if (const auto full = find_full_quota(start, trial.fault, trial.impact))
         return describe_full_quota(trial.fault, *full);
       if (!trial.impact.later_risk.empty())
-        return "that may not last. " + trial.fault.title + ", and then" +
-               trial.impact.later_risk.substr(trial.impact.later_risk.find(' '));
+        return "that may not last. " + describe_later_risk(trial);
       if (is_at_peak) continue;
       if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
         return doubt;

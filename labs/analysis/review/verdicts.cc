@@ -153,7 +153,12 @@ Cause diagnose_calm_errors(const LoadResult& calm) {
                        calm.point.load_run}};
 }
 
-std::string doubt_about_availability(const std::string& unended_outage) {
+std::string doubt_about_availability(const Examination& examination,
+                                     const std::string& unended_outage) {
+  for (const auto& [type, trials] : examination.known_trials())
+    for (const Trial& trial : trials)
+      if (unended_outage.empty() && !trial.impact.later_risk.empty())
+        return describe_later_risk(trial);
   if (unended_outage.empty())
     return "That is too close to tell. Remove the largest cause of downtime.";
   return unended_outage +
@@ -222,7 +227,7 @@ Judgment judge_availability(Examination& examination) {
   }
   result.verdict.sentence +=
       " " + (status == Status::missed ? result.causes.front().weakness.sentence
-                                      : doubt_about_availability(unended_outage));
+                                      : doubt_about_availability(examination, unended_outage));
   return result;
 }
 

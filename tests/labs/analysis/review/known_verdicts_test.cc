@@ -329,7 +329,7 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-read-by-add", "", "answers with the count"},
     {"canary-is-rolled-back", "", "version 1 does not"},
     {"peak-costs-storage", "", "an hour of the peak"},
-    {"broadcast-blocks-later", "", "at worst"},
+    {"broadcast-blocks-later", "", "keeps rising"},
     {"three-nightly-stages", "rules", "behind"},
     {"plain-keys-outgrow-memory", "latency", "p90"},
     {"small-writes-dilute-large", "budget", "for storage"},
