@@ -94,11 +94,6 @@ std::string gap_in_shares(const world::System& system) {
 
 // Each key that is in use misses once in each TTL.
 std::string gap_in_expiry(const Design& design, const LoadResult& load) {
-  if (load.slow_expiry)
-    return "But each time " +
-           wording::group(load.slow_expiry->group + "." + load.slow_expiry->setting) +
-           " ends, many requests miss at once, and those may be too many. Let only one of them "
-           "fetch the value, or make a miss faster.";
   if (!load.has_untried_expiry) return "";
   std::map<std::string, double> keys;  // By pattern.
   bool is_by_request =
@@ -120,6 +115,14 @@ std::string gap_in_expiry(const Design& design, const LoadResult& load) {
              " of the requests miss once cached values expire. Raise " +
              wording::group(ttl.group + "." + ttl.setting) + ", or make a miss faster.";
   return "";
+}
+
+std::string gap_in_stampedes(const LoadResult& load) {
+  if (!load.slow_expiry) return "";
+  return "But each time " +
+         wording::group(load.slow_expiry->group + "." + load.slow_expiry->setting) +
+         " ends, many requests miss at once, and those may be too many. Let only one of them "
+         "fetch the value, or make a miss faster.";
 }
 
 // What is not run is not billed.
@@ -189,8 +192,10 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (std::string gap = gap_in_sessions(design, load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
-  if (topic == Topic::latency)
-    return gap_in_expiry(design, load.slow_expiry ? load : examination.usual());
+  if (topic == Topic::latency) {
+    const std::string gap = gap_in_expiry(design, examination.usual());
+    return gap.empty() ? gap_in_stampedes(load.slow_expiry ? load : examination.usual()) : gap;
+  }
   if (!is_at_peak &&
       examination.baseline().warm->rarest_rate() * seconds(examination.baseline().quiet) < 5)
     return "But some requests are too rare to meet a fault, and too costly to send more often. "
