@@ -11,9 +11,10 @@ struct KnownDesign {
   }
 };
 class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
+class CostlyKnownVerdict : public KnownVerdict {};
 
-TEST_P(KnownVerdict, IsGivenForTheRightReason) {
-  const auto& [file, expected, cause] = GetParam();
+void expect_known_verdict(const KnownDesign& known) {
+  const auto& [file, expected, cause] = known;
   const Report report = quick_review(design_in(file));
   std::vector<std::string> missed;
   for (const Verdict& verdict : report.verdicts)
@@ -22,6 +23,8 @@ TEST_P(KnownVerdict, IsGivenForTheRightReason) {
   EXPECT_EQ(report.passes(), cause.empty()) << summary_of(report);
   EXPECT_TRUE(program::has(summary_of(report), cause)) << summary_of(report);
 }
+
+TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"hedge-ignored", "", ""},
     {"insufficient-funds", "", ""},
@@ -338,6 +341,7 @@ INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
 // Each of these takes more than four seconds, and so they are in the long tier.
+TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
     {"two-topics", "survive", "lost"},
     {"unread-memory", "", ""},
@@ -522,7 +526,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"still-scaled-out", "load", "At 600/s"},
     {"shared-quota-at-the-peak", "", "at the peak, one counter"},
     {"view-only-creates", "", "keeps its first value"}};
-INSTANTIATE_TEST_SUITE_P(Costly, KnownVerdict, testing::ValuesIn(kCostlyDesigns),
+INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
 }  // namespace
