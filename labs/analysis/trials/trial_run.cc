@@ -26,19 +26,21 @@ void read_audited_key(TrialRun& run, const std::string& key) {
 }  // namespace
 
 void add_contention(world::System& system, std::uint64_t seed) {
-  const auto only_reads = [](const world::Group& users) { return users.contract.read_share == 1; };
+  const auto only_reads = [](const world::Group& users) {
+    return users.contract.read_share == 1 && number_of(users, controls_of(users).read_share) == 1;
+  };
   const bool has_writers = std::ranges::any_of(system.groups, [&](const world::Group& users) {
     return is_active(users) && !only_reads(users);
   });
   for (world::Group& users : system.groups) {
     const core::WorkloadControls& controls = controls_of(users);
     if (!is_active(users) || controls.contention[0].empty()) continue;
+    const bool stays_reader = has_writers && only_reads(users);
     change_settings(users, {{std::string(users.kind->descriptor.load.rate), "0"}});
     apply_setting_list(users, controls.own_mix);
     apply_setting_list(
         users, controls.contention[core::derive_seed(seed, "users") % controls.contention.size()]);
-    if (has_writers && only_reads(users))
-      change_settings(users, {{std::string(controls.read_share), "1"}});
+    if (stays_reader) change_settings(users, {{std::string(controls.read_share), "1"}});
     for (auto& [setting, weight] : users.settings)
       if (is_weight(users, setting) && weight != "0") weight = "1";
   }
