@@ -322,7 +322,7 @@ void parse_survival(Phrase& phrase, Requirements& into) {
   bool names_peak = false;
   while (take_term_of_survival(phrase, survival, times, names_peak)) {}
   if (names_peak && !survival.includes_peak)
-    phrase.refuse("the usual load and the peak have the same terms, so name only one of them");
+    phrase.refuse("it names both the usual load and the peak, so review them one at a time");
   if (!times.empty()) survival.within = *times.begin();
   if (times.erase(core::Duration{}) > 0 && !times.empty()) survival.longest_wait = *times.begin();
 }

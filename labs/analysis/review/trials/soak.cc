@@ -49,7 +49,7 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
         imbalance * bytes_per_node(group, inflows, kWeek) > room)
       return "But one node of " + wording::group(group.name) +
              " gets more than its share of the keys, and may be full within a week. Give each zone "
-             "as many nodes, or give them larger disks.";
+             "the same number of nodes, or use larger disks.";
   }
   return "";
 }
