@@ -41,6 +41,8 @@ struct LoadSettings {
 // How a trial makes a load generator send what it needs. What a kind cannot do stays empty.
 struct WorkloadControls {
   std::string_view read_share{}, key_count{}, user_count{}, value_size{};  // Names of settings.
+  // The higher these are, the more it favors some keys.
+  std::array<std::string_view, 2> key_skew{};
   std::string_view weights{};  // The prefix of those that give each endpoint its share.
   std::string_view more_writes{}, no_more_writes{};  // Admin commands.
   // The rest are settings with their values: `think=10ms keys.count=2`.
@@ -57,8 +59,9 @@ struct WorkloadControls {
 
 // The names of the settings that, beside its machine, limit how many requests a node can serve.
 struct WorkerSettings {
-  std::string_view count{};  // How many requests it works on at once.
-  std::string_view time{};   // The CPU time of one.
+  std::string_view count{};     // How many requests it works on at once.
+  std::string_view time{};      // The CPU time of one.
+  std::string_view cooldown{};  // How long an autoscaler keeps the nodes that it no longer needs.
 };
 
 // The names of the settings that say what a kind holds at first, and for how long it keeps data.

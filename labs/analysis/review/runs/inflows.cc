@@ -107,11 +107,8 @@ bool prefers_other_keys(const DataUse& clearing, const DataUse& write) {
   if (clearing.origin == write.origin || !is_users(*clearing.origin) || !is_users(*write.origin) ||
       !mentions(clearing.key, "{key}"))
     return false;
-  const std::string_view count = controls_of(*write.origin).key_count,
-                         section = count.substr(0, count.find('.') + 1);
-  return std::ranges::any_of(write.origin->kind->settings, [&](const core::SettingInfo& setting) {
-    return setting.name.starts_with(section) && setting.name != count &&
-           number_of(*clearing.origin, setting.name) > number_of(*write.origin, setting.name);
+  return std::ranges::any_of(controls_of(*clearing.origin).key_skew, [&](std::string_view skew) {
+    return number_of(*clearing.origin, skew) > number_of(*write.origin, skew);
   });
 }
 

@@ -353,9 +353,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
 void await_scaling_in(Experiment& experiment, const Design& design) {
   core::Duration wait{};
   for (const OwnSetting& own : own_settings(design.system))
-    if (own.callee == nullptr && own.group->kind->works && !holds_data(*own.group) &&
-        !is_cache(*own.group) && own.time() > std::max<core::Duration>(own.default_time(), 10s))
-      wait = std::max(wait, own.time());
+    if (own.name == own.group->kind->descriptor.workers.cooldown) wait = std::max(wait, own.time());
   if (wait > 0s)
     measure_up_to(experiment, design, wait * 3 / 2, 1e6 * (2 + design.assumptions.soak_events));
 }
