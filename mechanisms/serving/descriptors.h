@@ -25,6 +25,7 @@ inline constexpr core::Descriptor kUsers{
          .user_count = "users",
          .value_size = "value_bytes",
          .key_skew = {"keys.skew", "keys.hot_share"},
+         .regional_keys = "regional_keys",
          .weights = "request.",
          .more_writes = "surge 100 put",
          .no_more_writes = "surge off",

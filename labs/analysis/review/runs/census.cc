@@ -10,11 +10,21 @@
 namespace review {
 namespace {
 
+// A regional key, such as `doc:eu-west-1/k7`, matches the same patterns as `doc:k7`.
+bool can_write(const DataUse& write, std::string key) {
+  for (const core::Location& place : write.origin->place) {
+    const std::string prefix = std::string(core::name_of(place.region)) + "/";
+    if (const std::size_t at = key.find(prefix); at != key.npos && !mentions(write.key, prefix))
+      key.erase(at, prefix.size());
+  }
+  return can_be_same_key(write.key, key);
+}
+
 bool explains(const Inflow& inflow, const std::string& key) {
   double number = 0;  // Some users insert keys beyond those that they begin with.
   const bool is_beyond =
       inflow.write.key == "{key}" && core::parse(key.substr(1), number) && number > inflow.keys;
-  return !is_beyond && can_be_same_key(inflow.write.key, key);
+  return !is_beyond && can_write(inflow.write, key);
 }
 
 }  // namespace
@@ -47,8 +57,7 @@ std::optional<double> Census::time_to_fill_cycle(const Inflow& inflow, double ho
   for (const auto& [key, cycle] : cycles_) {
     const double writes = cycle.number / inflow.write.amount();
     const double rate = load_factor * (writes - 4 * std::sqrt(writes)) / cycle.seconds;
-    if (rate * std::min(horizon, cycle.seconds) > inflow.quota &&
-        can_be_same_key(inflow.write.key, key))
+    if (rate * std::min(horizon, cycle.seconds) > inflow.quota && can_write(inflow.write, key))
       return inflow.quota / rate;
   }
   return std::nullopt;
@@ -58,8 +67,7 @@ double Census::largest_gain(core::NodeId node, const DataUse& write) const {
   double largest = 0;
   if (rows_.contains(node))
     for (const auto& [key, row] : rows_.at(node))
-      if (row.written < from_ && row.number - row.first_number > largest &&
-          can_be_same_key(write.key, key))
+      if (row.written < from_ && row.number - row.first_number > largest && can_write(write, key))
         largest = row.number - row.first_number;
   return largest;
 }
@@ -126,7 +134,7 @@ std::string Census::find_overgrown_value(const world::System& system,
       for (const auto& [key, row] : rows)
         if (const double rate =
                 (row.writes - 4 * std::sqrt(row.writes)) * inflow.bytes / seconds(until_ - from_);
-            row.written < from_ && rate * kWeek > limit && can_be_same_key(write.key, key))
+            row.written < from_ && rate * kWeek > limit && can_write(write, key))
           return describe_action(write.step, write.action) + " extends " + wording::group(key) +
                  " so often that it would be too large after about " +
                  wording::time(from_seconds(limit / rate));

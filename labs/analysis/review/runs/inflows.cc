@@ -211,6 +211,16 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
   return inflows;
 }
 
+double key_count_of(const world::Group& users) {
+  bool is_regional = false;
+  core::parse(setting_of(users, controls_of(users).regional_keys), is_regional);
+  std::set<core::Region> regions;
+  for (std::size_t i = 0; is_regional && i < std::min(users.count, users.place.size()); ++i)
+    regions.insert(users.place[i].region);
+  return number_of(users, controls_of(users).key_count) *
+         std::max(1.0, static_cast<double>(regions.size()));
+}
+
 }  // namespace
 
 double variants_of(const std::string& pattern, const world::Group& origin) {
@@ -220,8 +230,7 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
   double variants = mentions(pattern, "{user}")
                         ? std::max(1.0, number_of(origin, controls_of(origin).user_count))
                         : 1;
-  const double keys =
-      is_users(origin) ? number_of(origin, controls_of(origin).key_count) : clients::kMaxScanRows;
+  const double keys = is_users(origin) ? key_count_of(origin) : clients::kMaxScanRows;
   if (mentions(pattern, "{tenant}") && is_users(origin))
     variants *= static_cast<double>(origin.count);
   for (const char* const like_key : {"{key}", "{item}", "{result}"})

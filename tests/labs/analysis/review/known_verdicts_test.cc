@@ -336,6 +336,7 @@ const KnownDesign kKnownDesigns[] = {
     {"three-nightly-stages", "rules", "behind"},
     {"plain-keys-outgrow-memory", "latency", "p90"},
     {"small-writes-dilute-large", "budget", "for storage"},
+    {"regional-keys-multiply", "load", "each disk of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
