@@ -71,8 +71,9 @@ struct DataSettings {
   std::string_view max_age{};              // Of the messages in a log; 0: it keeps them forever.
   std::string_view
       ignores_age{};  // A setting and the value that turns `max_age` off: `cleanup=compact`.
-  std::string_view history{};    // For how long it keeps the values that were overwritten.
-  std::string_view snapshots{};  // How many full copies of its store an archive keeps.
+  std::string_view history{};       // For how long it keeps the values that were overwritten.
+  std::string_view snapshots{};     // How many full copies of its store an archive keeps.
+  std::string_view chain_length{};  // Each of those begins a chain of this many snapshots.
   std::string_view
       max_bytes{};  // Of the rows that are written to one node, however large its disk.
   std::string_view

@@ -14,7 +14,7 @@ inline constexpr core::Descriptor kBackup{
                    "A damaged snapshot is never restored"},
     .usual_role = "archiving",
     .main_settings = {"snapshot_every", "full_every", "keep"},
-    .data = {.snapshots = "keep"},
+    .data = {.snapshots = "keep", .chain_length = "full_every"},
     .uses = {core::Interface::store},
     .archives_store = true,
     .reads_change_feed = true,

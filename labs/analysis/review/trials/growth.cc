@@ -18,15 +18,20 @@ double snapshots_of(const world::Group& store, const world::Group& backup) {
              : 0;
 }
 
-// A backup also keeps every change since its oldest snapshot, even of keys that are overwritten.
+// A backup also keeps all that has come since its oldest full snapshot. Its log has every change, and each
+// incremental snapshot has the keys that have changed.
 double logged_bytes(const world::Group& backup, const Inflows& inflows, double length) {
   if (!backup.kind->descriptor.archives_store) return 0;
   const double period = seconds(horizon_of({.groups = {backup}}).length);
+  const double chain = std::max(1.0, number_of(backup, backup.kind->descriptor.data.chain_length));
   double bytes = 0;
-  for (const Inflow& inflow : inflows)
-    if (inflow.write.store != nullptr)
-      bytes += inflow.gross_rate * inflow.bytes *
-               std::min(length, period * snapshots_of(*inflow.write.store, backup));
+  for (const Inflow& inflow : inflows) {
+    if (inflow.write.store == nullptr) continue;
+    const double kept =
+        std::min(length, period * chain * snapshots_of(*inflow.write.store, backup));
+    const double increments = kept / period * (chain - 1) / chain;
+    bytes += kept * inflow.gross_rate * inflow.bytes + increments * inflow.bytes_after(period);
+  }
   return bytes;
 }
 

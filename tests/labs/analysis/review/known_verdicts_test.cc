@@ -337,6 +337,7 @@ const KnownDesign kKnownDesigns[] = {
     {"plain-keys-outgrow-memory", "latency", "p90"},
     {"small-writes-dilute-large", "budget", "for storage"},
     {"regional-keys-multiply", "load", "each disk of `db`"},
+    {"backup-keeps-incrementals", "load", "each disk of `bk`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
