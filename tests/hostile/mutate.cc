@@ -76,9 +76,11 @@ class Mutator {
   void repeat() {
     const std::size_t at = place();
     const std::string piece = text_.substr(at, length(at));
+    std::string copies;
     for (std::size_t times = below(20) == 0 ? 5000 : 1 + below(3);
-         times > 0 && text_.size() + piece.size() < kLargest; --times)
-      text_.insert(at, piece);
+         times > 0 && text_.size() + copies.size() + piece.size() < kLargest; --times)
+      copies += piece;
+    text_.insert(at, copies);
   }
   void swap() {
     std::size_t at = place(), other = place();
