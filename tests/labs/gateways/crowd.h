@@ -78,6 +78,15 @@ class Crowd {
     }
   }
 
+  // The noise is drawn once. Under a sanitizer, drawing it each time would starve the gateway.
+  std::string_view babble() {
+    while (noise_.size() < 2 * kChunk)
+      noise_ += rng_.chance(0.5) ? static_cast<char>(rng_.below(256))
+                                 : requests_[rng_.below(requests_.size())];
+    const std::size_t start = rng_.below(kChunk);
+    return std::string_view(noise_).substr(start, 1 + rng_.below(kChunk));
+  }
+
   void turn(Member& member) {
     if (member.socket < 0) {
       member.socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -90,12 +99,7 @@ class Crowd {
     }
     char bytes[kChunk];
     std::string_view wanted = std::string_view(requests_).substr(member.at, sizeof bytes);
-    if (habit_ == Habit::babbling) {
-      for (char& c : bytes)
-        c = rng_.chance(0.5) ? static_cast<char>(rng_.below(256))
-                             : requests_[rng_.below(requests_.size())];
-      wanted = {bytes, 1 + rng_.below(sizeof bytes)};
-    }
+    if (habit_ == Habit::babbling) wanted = babble();
     const ssize_t sent = ::send(member.socket, wanted.data(), wanted.size(), MSG_NOSIGNAL);
     if (sent > 0) {
       member.at += static_cast<std::size_t>(sent);
@@ -116,6 +120,7 @@ class Crowd {
   const Habit habit_;
   const std::size_t greeting_;  // The length of the greeting, with which these begin:
   std::string requests_;
+  std::string noise_;
   sockaddr_in where_{};
   std::vector<Member> members_;
   core::Rng rng_{7};
