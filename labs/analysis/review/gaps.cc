@@ -253,14 +253,15 @@ std::string gap_in_outage_quotas(Examination& examination) {
   return "";
 }
 
-// What an hour of the peak in each week adds to a month's traffic and storage.
+// What the peak of each week adds to a month's traffic and storage.
 double price_of_peaks(Examination& examination) {
   if (&examination.peak() == &examination.usual()) return 0;
   Design busy = examination.design();
   busy.requirements.load = busy.requirements.peak;
   const std::vector<Soak>& soaks = examination.soaks();
   const Cost always = cost_of(busy, examination.peak(), soaks.size() > 1 ? &soaks.back() : nullptr);
-  return std::max(0.0, always.total() - examination.cost().total()) * 3600 / kWeek;
+  return std::max(0.0, always.total() - examination.cost().total()) *
+         busy.requirements.peak_seconds / kWeek;
 }
 
 // These are upper bounds, and so they are not on the bill.
@@ -280,7 +281,8 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");
   if (peaks > 0)
-    doubts.push_back("an hour of the peak in each week may cost " + wording::dollars(peaks) +
+    doubts.push_back(wording::time(from_seconds(design.requirements.peak_seconds)) +
+                     " of the peak in each week may cost " + wording::dollars(peaks) +
                      " more. Raise the budget.");
   return "But " + strings::join(doubts, " Also, ");
 }
@@ -395,7 +397,8 @@ std::string premise_of_peak(const Design& design) {
   };
   return design.requirements.peak > design.requirements.load &&
                  std::ranges::any_of(trace_data(design.system), adds_data)
-             ? " A week of new data fits if the peak lasts an hour."
+             ? " A week of new data fits if the peak lasts " +
+                   wording::time(from_seconds(design.requirements.peak_seconds)) + "."
              : "";
 }
 

@@ -28,23 +28,55 @@ void skip_hedges(Phrase& phrase) {
   while (phrase.take_limit() || phrase.take("tops|or less|or so|in total|total|all in|all-in"));
 }
 
-// After its number. With no unit, a peak has that of the usual load. It may name its occasion.
-double parse_peak(Phrase& phrase, double number, bool is_named, double load, double usual_unit) {
+constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
+
+// `2 hours`, or `2 hours a day`. It returns the seconds in a week.
+double parse_peak_time(Phrase& phrase) {
+  skip_hedges(phrase);
+  double time = phrase.seconds();
+  if (phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly"))
+    time *= std::max(1.0, kWeekSeconds / phrase.period());
+  if (time > kWeekSeconds)
+    phrase.refuse("that peak fills a whole week, so give it as the usual load");
+  return time;
+}
+
+// `weekends` or `the launch`. It returns the seconds in a week, or 0 if the words do not tell.
+double parse_occasion(Phrase& phrase) {
+  constexpr std::pair<std::string_view, double> kHoursInWeek[] = {
+      {"weekdays|workdays|week|season|holidays", 120},
+      {"night|nights|daytime|the day", 84},
+      {"weekend|weekends", 48},
+      {"business|office|working|trading|market", 40},
+      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 28},
+      {"day|days|payday|monday|tuesday|wednesday|thursday|friday|saturday|sunday|mondays|tuesdays|"
+       "wednesdays|thursdays|fridays|saturdays|sundays",
+       24},
+      {"noon|lunch|lunchtime|dinner|rush", 14}};
+  double most = 0;
+  do {
+    for (const auto& [words, hours] : kHoursInWeek)
+      if (phrase.has_next(words)) most = std::max(most, hours);
+  } while (phrase.skip_word_of_remark());
+  return most * kHourSeconds;
+}
+
+// After its number. With no unit, a peak has that of the usual load. It may name its occasion and its length.
+void parse_peak(Phrase& phrase, double number, bool is_named, double usual_unit,
+                Requirements& into) {
   const bool is_factor = phrase.take(kTimes);
-  const double peak = number * (is_factor ? load : phrase.take_rate_unit().value_or(usual_unit));
-  if (peak < load) phrase.refuse("the peak cannot be below the usual load");
+  const double peak =
+      number * (is_factor ? into.load : phrase.take_rate_unit().value_or(usual_unit));
+  if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
-  if (phrase.take("for")) {
-    skip_hedges(phrase);
-    if (phrase.seconds() > 3600)
-      phrase.refuse("a peak lasts at most an hour, so give a longer one as the usual load");
-  } else if (!phrase.has_next(kUsually) && phrase.take("at|on|during|when")) {
-    phrase.skip_remark();
-  } else if (!is_named && !is_factor) {
-    phrase.expected("\"at peak\"");
-  }
-  return peak;
+  std::optional<double> time;
+  if (!phrase.has_next(kUsually) && phrase.take("at|on|in|during|when"))
+    time = parse_occasion(phrase);
+  if (phrase.take("for")) time = parse_peak_time(phrase);
+  if (!time && !is_named && !is_factor) phrase.expected("\"at peak\"");
+  into.peak = std::max(into.peak, peak);
+  into.peak_seconds = std::max(into.peak_seconds, time.value_or(0));
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.
@@ -122,7 +154,7 @@ void parse_load(Phrase& phrase, Requirements& into) {
       into.write_share = share;
       continue;
     }
-    into.peak = std::max(into.peak, parse_peak(phrase, number, is_peak, into.load, unit));
+    parse_peak(phrase, number, is_peak, unit, into);
   }
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");

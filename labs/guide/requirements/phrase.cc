@@ -83,8 +83,8 @@ bool Phrase::take_limit() {
   return take_upper_bound() || take("under|below|within|less than|sub-|sub|<");
 }
 
-void Phrase::skip_remark() {
-  while (!begins_clause() && !has_next("per|each|reads|writes") && take_word()) {}
+bool Phrase::skip_word_of_remark() {
+  return !begins_clause() && !has_next("per|each|for|reads|writes") && take_word();
 }
 
 double Phrase::digits() {

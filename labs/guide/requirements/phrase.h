@@ -49,8 +49,8 @@ class Phrase {
   bool take_upper_bound();                // `at most`, `never exceeds`
   bool take_lower_bound();
   bool take_limit();  // Also `under`, for a figure at which equality does not matter.
-  // Words of any kind, up to the next number or the end of the clause.
-  void skip_remark();
+  // A word of any kind. A remark ends at the next number, or with its clause.
+  bool skip_word_of_remark();
   bool has_next(std::string_view spellings) const { return Phrase(*this).take(spellings); }
 
   // `2,000`, `99.9`, `50k`, `half a`

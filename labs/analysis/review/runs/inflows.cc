@@ -311,11 +311,12 @@ Inflows inflows_of(const DataUses& uses, double key_share) {
   return collect_inflows(uses, collect_inflows(uses, {}, key_share), key_share);
 }
 
-Inflows inflows_with_peak(DataUses uses, double key_share, double peak_factor, double length) {
-  const double peak_length = std::min(3600.0, length);
+Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& required,
+                          double length) {
+  const double peak_length = std::min(required.peak_seconds, length);
   Inflows inflows = inflows_of(uses, key_share);
   for (DataUse& use : uses)
-    if (is_users(*use.origin)) use.rate *= peak_factor;
+    if (is_users(*use.origin)) use.rate *= required.peak / required.load;
   const Inflows peak = inflows_of(uses, key_share);
   for (std::size_t i = 0; i < inflows.size(); ++i) {
     Inflow& inflow = inflows[i];

@@ -2,6 +2,7 @@
 #pragma once
 #include <limits>
 
+#include "labs/analysis/review/requirements.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/guide/requirements/phrase.h"
 
@@ -38,8 +39,8 @@ using Inflows = std::vector<Inflow>;
 
 // In these, `key_share` is the share of the users' requests that go to the key in question. 0: an average key.
 Inflows inflows_of(const DataUses& uses, double key_share = 0);
-// The mean rates over that many seconds, if the users send `peak_factor` times as much for one hour of them.
-Inflows inflows_with_peak(DataUses uses, double key_share, double peak_factor,
+// The mean rates over that many seconds, which include the required peak.
+Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& required,
                           double length = kWeek);
 Inflow hottest_key_of(Inflow inflow, double key_share);
 

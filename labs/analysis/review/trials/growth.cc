@@ -118,9 +118,7 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
   const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
   const double key_share = usual.key_skew.same_key_chance;
   const double total =
-      share *
-      bytes_per_node(
-          group, inflows_with_peak(uses, key_share, required.peak / required.load, length), length);
+      share * bytes_per_node(group, inflows_with_peak(uses, key_share, required, length), length);
   if (total <= capacity) return std::nullopt;
 
   const std::string what = (keeps_data_on_disk(group) ? "The new data on each disk of "
@@ -131,8 +129,9 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
                          total / capacity);
   if (share * bytes_per_node(group, inflows, length) <= capacity)
     cause.weakness.sentence = what + " grows to " + strings::format_bytes(total) +
-                              " if the peak lasts an hour, but " + strings::format_bytes(capacity) +
-                              " is all that fits.";
+                              " if the peak lasts " +
+                              wording::time(from_seconds(required.peak_seconds)) + ", but " +
+                              strings::format_bytes(capacity) + " is all that fits.";
   return cause;
 }
 
@@ -284,8 +283,8 @@ double free_bytes(const world::System& system, const world::Group& group) {
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
-  const Inflows inflows = inflows_with_peak(uses, usual.key_skew.same_key_chance,
-                                            design.requirements.peak / design.requirements.load);
+  const Inflows inflows =
+      inflows_with_peak(uses, usual.key_skew.same_key_chance, design.requirements);
   Causes causes;
   if (const auto oversized = oversized_argument(uses, inflows, usual.key_skew.hottest_share))
     causes.push_back(*oversized);

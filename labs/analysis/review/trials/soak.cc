@@ -92,7 +92,8 @@ std::string gap_in_shared_keys(const world::System& system, const Inflows& inflo
     return "But " + value + ". Add a step that clears it.";
   if (const auto full = census.find_full_quota(system, inflows, kWeek))
     return "But " + full->clause + ". Add a step that resets it.";
-  const auto at_peak = census.find_full_quota(system, inflows, 3600, required.peak / required.load);
+  const auto at_peak =
+      census.find_full_quota(system, inflows, required.peak_seconds, required.peak / required.load);
   return at_peak ? "But at the peak, " + at_peak->clause + ". Raise that limit." : "";
 }
 
@@ -308,7 +309,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak);
   if (soak.doubt.empty()) soak.doubt = gap_in_pauses(experiment, design);
-  const core::Duration horizon = from_seconds(is_peak ? 3600 : kWeek);
+  const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                          &world::Rule::type) > 0) {

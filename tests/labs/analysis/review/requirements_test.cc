@@ -177,7 +177,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"availability", "5 minutes of downtime a day"},
       {"load", "100/s per region"},
       {"load", "100 orders/s, 500 views/s"},
-      {"load", "10/s, peaks of 50/s for 8 hours"},
+      {"load", "10/s, peaks of 50/s for 8 days"},
       {"load", "10/s, 50 at peak per region"},
       {"consistency", "eventual is fine, but users must see their own posts"},
       {"latency", "reads 100 ms, writes 300 ms (p99.9)"},
@@ -266,6 +266,20 @@ TEST(DesignText, AnEditKeepsTheRest) {
   EXPECT_EQ(read_entries(with, kRequirementsBlock), entries);
   EXPECT_EQ(with_block(with, kSystemBlock, "new"), edited(with, "# a comment", "new"));
   EXPECT_TRUE(with.starts_with("# Mine\n\nBefore.\n") && with.ends_with("After.\n"));
+}
+
+TEST(Requirements, SayHowLongThePeakLasts) {
+  for (const auto& [peak, hours] : {std::pair{"50 at peak", 1},
+                                    {"3x for 5 min", 1},
+                                    {"peaks of 50/s for 8 hours", 8},
+                                    {"3x for 2 hours a day, 10 % writes", 14},
+                                    {"3x for 10 minutes every hour", 28},
+                                    {"peaks of 50/s on weekends", 48},
+                                    {"10x on Black Friday", 24},
+                                    {"10x on Black Friday for 3 hours", 3},
+                                    {"50 during business hours", 40}})
+    EXPECT_DOUBLE_EQ(read_one("load", std::string("10/s, ") + peak).peak_seconds, hours * 3600)
+        << peak;
 }
 
 }  // namespace
