@@ -112,8 +112,19 @@ bool prefers_other_keys(const DataUse& clearing, const DataUse& write) {
   });
 }
 
+// A scan returns its keys in order. This many rows a second come before those of that inflow.
+double rows_ahead_of(const Inflow& inflow, const Inflows& all, const DataUse& sweep) {
+  double rows = 0;
+  for (const Inflow& other : all)
+    if (sweep.searches() && sweep.meets(other.write) && sweep.meets(inflow.write) &&
+        std::pair(other.write.key, &other) < std::pair(inflow.write.key, &inflow))
+      rows += std::min(other.gross_rate, other.keys * sweep.rate);
+  return rows;
+}
+
 // By a delete, by a put over a value that grows, or by counting a quota down.
-void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflow) {
+void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& other,
+                       Inflow& inflow) {
   const DataUse& write = inflow.write;
   const DataUse* const sweep =
       mentions(other.key, "{item}") && other.source ? &uses[*other.source] : nullptr;
@@ -157,7 +168,9 @@ void subtract_clearing(const DataUses& uses, const DataUse& other, Inflow& inflo
   const bool share_rows = period > 0 && write.store != nullptr;
   const double rate = sweep == nullptr ? other.rate
                                        : static_cast<double>(clients::kMaxScanRows) *
-                                             (share_rows ? 1 / period : sweep->rate);
+                                                 (share_rows ? 1 / period : sweep->rate) -
+                                             rows_ahead_of(inflow, all, *sweep);
+  if (rate <= 0) return;
   const double before = inflow.lifetime;
   if (sweep != nullptr && rate >= inflow.rate)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, 1 / sweep->rate));
@@ -203,9 +216,9 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
     same->quota = std::min(same->quota, weight * own.quota);
     same->keys = std::max(same->keys, own.keys);
   }
+  for (Inflow& inflow : inflows) inflow.gross_rate = inflow.rate;
   for (Inflow& inflow : inflows) {
-    inflow.gross_rate = inflow.rate;
-    for (const DataUse& use : uses) subtract_clearing(uses, use, inflow);
+    for (const DataUse& use : uses) subtract_clearing(uses, inflows, use, inflow);
     if (inflow.rate < 1e-6 * inflow.gross_rate) inflow.rate = 0;
   }
   return inflows;

@@ -339,6 +339,7 @@ const KnownDesign kKnownDesigns[] = {
     {"regional-keys-multiply", "load", "each disk of `db`"},
     {"backup-keeps-incrementals", "load", "each disk of `bk`"},
     {"peak-on-weekends", "load", "if the peak lasts"},
+    {"two-prefixes-share-a-sweep", "load", "each disk of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
