@@ -39,6 +39,18 @@ bool checks_rising_counter(const DataUses& uses, const DataUse& check) {
          });
 }
 
+// The model with few keys (filled_keys.h) speeds up only the users' writes.
+bool is_opened_by_timer(const DataUses& uses, const DataUse& check) {
+  const bool needs_no_row = check.function == core::Function::create;
+  return (needs_no_row || (check.reads() && check.is_in_transaction())) &&
+         is_users(*check.origin) && std::ranges::any_of(uses, [&](const DataUse& write) {
+           return !is_users(*write.origin) && write.meets(check) &&
+                  (needs_no_row ? write.function == core::Function::del && write.store != nullptr &&
+                                      write.store->preload > 0
+                                : sets_value(write.function));
+         });
+}
+
 // Being declined is no error, but then the run has not tried the work that comes after the check.
 std::string gap_in_reach(const LoadResult& load) {
   constexpr double kHardly = 0.002, kFew = 0.3;
@@ -53,6 +65,12 @@ std::string gap_in_reach(const LoadResult& load) {
         count.stopped > (1 - kFew) * count.reached && checks_rising_counter(uses, check))
       return "But few requests pass " + describe_action(check.step, check.action) +
              ", and more will as its counter rises. Give the store initial data that passes it.";
+  for (const DataUse& check : uses)
+    if (const ActionCount count = load.actions.of(check.step);
+        count.stopped > 0.1 * count.reached && is_opened_by_timer(uses, check))
+      return "But many requests stop at " + describe_action(check.step, check.action) +
+             ", and more may pass once a timer has changed its keys. Give the store initial data "
+             "that passes it.";
   return "";
 }
 

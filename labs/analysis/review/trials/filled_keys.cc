@@ -139,7 +139,11 @@ std::optional<WorstCase> with_filled_keys(Runner& runner, const Design& design,
   const DataUses uses = trace_data(loaded, measured);
   const std::optional<KeyScale> scale = key_scale_for(uses);
   Design model = design;
-  if (!scale || !limit_keys_and_users(model.system, scale->keys)) return std::nullopt;
+  if (!scale) return std::nullopt;
+  // A design with so few keys is its own model, and may only need more time.
+  if (!limit_keys_and_users(model.system, scale->keys) &&
+      scale->time_to_fill <= 3 * seconds(design.assumptions.warm_up))
+    return std::nullopt;
   std::string step = step_that_carries_more(uses);
   scale_data(*scale, model.system);
   if (step.empty()) step = handler_that_does_more(runner, model, *scale, measured);

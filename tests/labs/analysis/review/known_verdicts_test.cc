@@ -340,6 +340,8 @@ const KnownDesign kKnownDesigns[] = {
     {"backup-keeps-incrementals", "load", "each disk of `bk`"},
     {"peak-on-weekends", "load", "if the peak lasts"},
     {"two-prefixes-share-a-sweep", "load", "each disk of `db`"},
+    {"timer-admits-members", "", "once a timer has changed"},
+    {"few-tenants-join-slowly", "", "Once all are"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
