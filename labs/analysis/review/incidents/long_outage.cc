@@ -65,13 +65,12 @@ bool add_late_failures(Experiment& experiment, const outcome::Outcome& late,
 
 // A broker may keep messages for one dead node, while the rest of that group has processed them.
 std::string gap_in_brokers(const world::System& system, const Gauges& gauges) {
-  const std::optional<Gauges::Gauge> rising = gauges.find_rising();
-  const world::Group* const broker = rising ? system.find(rising->group) : nullptr;
-  if (broker == nullptr || !broker->contract.offer.is_topic() ||
-      !broker->kind->descriptor.data.max_age.empty())
-    return "";
-  return "But " + wording::group(rising->name) + " of " + wording::group(broker->name) +
-         " keeps rising. Let it keep no messages for a node that is gone.";
+  for (const auto& [group, gauge] : gauges.rising())
+    if (const world::Group& broker = *system.find(group);
+        broker.contract.offer.is_topic() && broker.kind->descriptor.data.max_age.empty())
+      return "But " + wording::group(gauge) + " of " + wording::group(group) +
+             " keeps rising. Let it keep no messages for a node that is gone.";
+  return "";
 }
 
 // The survivors are busier, and there is no other node to turn to when their breakers open.

@@ -46,13 +46,14 @@ void Gauges::on_event(const record::Event& event, core::BytesView) {
   lowest = std::min(lowest, event.value);
 }
 
-std::optional<Gauges::Gauge> Gauges::find_rising() const {
+std::vector<Gauges::Gauge> Gauges::rising() const {
   constexpr double kNoticeable = 25;
+  std::vector<Gauge> found;
   for (const auto& [which, series] : series_)
     if (const world::Group& group = group_of(system_, which.second);
         !is_users(group) && rises_beyond(series, kNoticeable))
-      return Gauge{group.name, std::string(names_[which.first])};
-  return std::nullopt;
+      found.push_back({group.name, std::string(names_[which.first])});
+  return found;
 }
 
 std::optional<Gauges::Gauge> Gauges::find_lagging_store() const {

@@ -18,8 +18,7 @@ class Gauges final : public record::Listener {
   explicit Gauges(const world::System& system);  // Which must outlive it.
   void on_name(record::NameId id, std::string_view name) override;
   void on_event(const record::Event& event, core::BytesView body) override;
-  // Any one that has risen all along.
-  std::optional<Gauge> find_rising() const;
+  std::vector<Gauge> rising() const;  // Those that have risen all along.
   // Only a key metric of a store that is also beyond its limit, by the title of its plot.
   std::optional<Gauge> find_lagging_store() const;
 

@@ -113,8 +113,8 @@ std::string gap_in_retries(const std::vector<LoadResult>& windows) {
 }
 
 std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& windows) {
-  if (const auto rising = gauges.find_rising())
-    return "But " + wording::group(rising->name) + " of " + wording::group(rising->group) +
+  if (const auto rising = gauges.rising(); !rising.empty())
+    return "But " + wording::group(rising[0].name) + " of " + wording::group(rising[0].group) +
            " keeps rising. Open the run, and plot it.";
   for (const world::Group& group : windows.front().system.groups) {
     std::vector<double> work;  // For each request.
