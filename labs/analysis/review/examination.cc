@@ -5,6 +5,7 @@
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/worst_case.h"
+#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -167,6 +168,16 @@ const std::vector<Examination::Variant>& Examination::worst_cases() {
         {worst.design ? std::make_unique<Examination>(runner_, *worst.design) : nullptr,
          worst.gap});
   return worst_cases_.emplace(std::move(variants));
+}
+
+Examination* Examination::before_releases() {
+  if (before_releases_ == nullptr && written_.text != design_.text) {
+    world::System system = written_.system;
+    for (world::Group& group : system.groups)
+      change_settings(group, {{versions::kWantedSetting, "1"}});
+    before_releases_ = std::make_unique<Examination>(runner_, with_system(written_, system));
+  }
+  return before_releases_.get();
 }
 
 const std::vector<Soak>& Examination::soaks() {

@@ -40,6 +40,8 @@ class Examination {
     std::string gap{};
   };
   const std::vector<Variant>& worst_cases();
+  Examination*
+  before_releases();  // With version 1 of each service. Null if that is the design itself.
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
@@ -58,6 +60,7 @@ class Examination {
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<std::vector<Variant>> worst_cases_;
+  std::unique_ptr<Examination> before_releases_;
   std::map<double, std::vector<OtherSeed>> other_seeds_;  // By rate.
   std::optional<std::vector<Soak>> soaks_;
 };

@@ -14,7 +14,6 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
-#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -376,13 +375,8 @@ std::string gap_in_seeds(Examination& examination, Topic topic) {
 
 // The other runs have the new version from the start. The old one serves until then, and after a rollback.
 std::string gap_in_old_versions(Examination& examination, Topic topic) {
-  const Design& written = examination.written_design();
-  if (written.text == examination.design().text) return "";
-  world::System system = written.system;
-  for (world::Group& group : system.groups)
-    change_settings(group, {{versions::kWantedSetting, "1"}});
-  Examination old(examination.runner(), with_system(written, system));
-  if (judge(old, topic).verdict.status == Status::met) return "";
+  Examination* const old = examination.before_releases();
+  if (old == nullptr || judge(*old, topic).verdict.status == Status::met) return "";
   return "But version 1 does not meet this, and it serves until the release has succeeded. To "
          "review only the new version, make that version 1.";
 }
