@@ -173,7 +173,7 @@ Trial trial_to_quote(Examination& examination, Trial drawn) {
     return trial.impact.outage().value_or(core::Duration::max());
   };
   for (const Trial& listed : examination.trials(drawn.fault.type))
-    if (listed.fault.title == drawn.fault.title && outage(listed) >= outage(drawn) / 2)
+    if (listed.fault.title == drawn.fault.title && outage(listed) >= outage(drawn) / 5 * 4)
       return listed;
   drawn.fault.title += " or is cut off at a bad moment";
   return drawn;
