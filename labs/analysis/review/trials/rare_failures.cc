@@ -106,7 +106,7 @@ std::string gap_in_slow_draws(Runner& runner, const Design& design) {
           .lags;
   for (const world::Rule& rule : design.requirements.rules)
     if (lags.contains(rule.subscriber) && lags.at(rule.subscriber) > rule.lag)
-      return "But when a random time is as long as it gets in a long run,  " +
+      return "But when a random time is as long as it gets in a long run, " +
              wording::group(rule.subscriber) + " is " + wording::time(lags.at(rule.subscriber)) +
              " behind. Check its timeouts and retries, or allow a longer lag.";
   return "";
