@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/quotas.h"
@@ -339,9 +340,13 @@ std::string gap_in_later_writes(Examination& examination) {
     return use.writes() && use.timing != DataUse::Timing::awaited;
   };
   const LoadResult& usual = examination.usual();
-  if (std::ranges::none_of(trace_data(usual.system), comes_later) ||
-      (usual.point.behind.empty() && examination.peak().point.behind.empty() &&
-       diagnose_growth(examination.design(), usual).empty()))
+  if (std::ranges::none_of(trace_data(usual.system), comes_later)) return "";
+  if (const auto grown = with_grown_values(examination.design(), usual);
+      grown &&
+      !measure_briefly(examination.runner(), *grown->design, usual.point.rate).point.behind.empty())
+    return grown->gap;
+  if (usual.point.behind.empty() && examination.peak().point.behind.empty() &&
+      diagnose_growth(examination.design(), usual).empty())
     return "";
   return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";
 }

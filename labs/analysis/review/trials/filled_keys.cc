@@ -6,6 +6,8 @@
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+#include "mechanisms/core/containers/sized_value.h"
 
 namespace review {
 namespace {
@@ -119,6 +121,32 @@ std::string step_that_carries_more(const DataUses& uses) {
   return "";
 }
 
+// Initial data has the keys k0, k1 and so on.
+std::string as_initial_key(const std::string& pattern) {
+  return mentions(pattern, "{key}") ? "{key}" : mentions(pattern, "{user}") ? "k{user}" : "k0";
+}
+
+// Its keys can be swapped for initial ones, and no step looks into its values.
+bool can_preload(const DataUses& uses, const DataUse& write) {
+  return std::ranges::none_of(uses, [&](const DataUse& other) {
+    const bool looks_inside = other.source && uses[*other.source].meets(write) &&
+                              (other.action.varies() || mentions(other.key, "{result}"));
+    return looks_inside || (other.has_same_store(write) && !other.meets(write) &&
+                            can_be_same_key(other.key, "{key}"));
+  });
+}
+
+void preload_grown(const DataUse& write, double bytes, world::Group& store, world::System& system) {
+  const std::string key = as_initial_key(write.key);
+  store.preload = 1 + static_cast<std::uint64_t>(std::min(1e6, variants_of(key, *write.origin)));
+  store.preload_value = "x" + core::size_mark(static_cast<std::uint64_t>(bytes));
+  store.change_machine("disk", "0");  // Rare keys are smaller, and growth.h knows what fits.
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](handlers::Action& action) {
+      std::ranges::replace(action.arguments, write.key, key);
+    });
+}
+
 }  // namespace
 
 bool limit_keys_and_users(world::System& system, double most) {
@@ -160,6 +188,38 @@ std::optional<WorstCase> with_filled_keys(Runner& runner, const Design& design,
   return WorstCase{model, gap + ", and this is no longer met. Try it with " +
                               std::to_string(std::lround(scale->keys)) +
                               " keys and users to see why."};
+}
+
+std::optional<WorstCase> with_grown_values(const Design& design, const LoadResult& usual) {
+  constexpr double kLarge = 10e3;
+  const world::System loaded = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(loaded, usual.actions);
+  const Inflows inflows = inflows_of(uses);
+  world::System system = design.system;
+  std::string gap;
+  for (world::Group& store : system.groups) {
+    const auto size_of = [&](const DataUse& write) {
+      return write.extends() && !write.has_new_keys() && write.store == loaded.find(store.name) &&
+                     can_preload(uses, write)
+                 ? aged_read(write, inflows, usual.key_skew.same_key_chance).bytes
+                 : 0;
+    };
+    const auto write = std::ranges::max_element(uses, {}, size_of);
+    const double bytes = write != uses.end() && store.kind->has_local_store ? size_of(*write) : 0;
+    if (bytes < std::max(kLarge, 1.5 * static_cast<double>(core::full_size(store.preload_value))))
+      continue;
+    preload_grown(*write, bytes, store, system);
+    gap = "But " + wording::group(write->key) + " in " + wording::group(store.name) + " grows to " +
+          strings::format_bytes(bytes) +
+          " in a week, and then this is no longer met. Add a step that clears it, or start with "
+          "such values to see why: `preload_value = \"" +
+          store.preload_value + "\"`.";
+  }
+  if (gap.empty()) return std::nullopt;
+  Design model = with_system(design, system);
+  if (model.requirements.budget)
+    model.requirements.budget = kCountless;  // The bill has that growth already.
+  return WorstCase{model, gap};
 }
 
 }  // namespace review

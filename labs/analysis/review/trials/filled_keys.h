@@ -12,4 +12,7 @@ bool limit_keys_and_users(world::System& system, double most);
 std::optional<WorstCase> with_filled_keys(Runner& runner, const Design& design,
                                           const ActionCounts& measured);
 
+// With the values that requests extend at the size that they have after a week, as initial data. Nullopt if none gets large.
+std::optional<WorstCase> with_grown_values(const Design& design, const LoadResult& usual);
+
 }  // namespace review

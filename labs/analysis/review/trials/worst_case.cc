@@ -373,6 +373,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
   if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
+  if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
   add_widened_routes(design, cases);
   add_other_mix(design, cases);
   return cases;

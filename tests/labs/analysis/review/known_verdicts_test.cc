@@ -342,6 +342,10 @@ const KnownDesign kKnownDesigns[] = {
     {"two-prefixes-share-a-sweep", "load", "each disk of `db`"},
     {"timer-admits-members", "", "once a timer has changed"},
     {"few-tenants-join-slowly", "", "Once all are"},
+    {"history-outgrows-its-messages", "", "and then this is no longer met"},
+    {"grown-threads-at-the-peak", "", "and then this is no longer met"},
+    {"grown-thread-times-out", "", "and then this is no longer met"},
+    {"view-behind-a-size-limit", "", "and then this is no longer met"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
