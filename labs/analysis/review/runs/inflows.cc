@@ -62,6 +62,17 @@ bool only_overwrites(const DataUses& uses, const DataUse& write) {
          uses[*write.source].searches() && uses[*write.source].has_same_store(write);
 }
 
+// A key may be made of an ID that another step has stored. This many new ones come each second.
+double new_names_for(const DataUses& uses, const DataUse& write) {
+  if (!write.source || !mentions(write.key, "{result}")) return 0;
+  double rate = 0;
+  for (const DataUse& other : uses)
+    if (other.function == Function::put && other.meets(uses[*write.source]) &&
+        variants_of(other.value, *other.origin) == kCountless)
+      rate += other.rate;
+  return rate;
+}
+
 Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   constexpr double kLargestValue = 100e6;  // No store hands out much more for one key in time.
   Inflow inflow{.write = write,
@@ -72,6 +83,11 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
     inflow.entries =
         mentions(write.value, "{second}") ? kCountless : variants_of(write.value, *write.origin);
   if (write.function == Function::append || rebuilds(uses, write)) inflow.entries = kCountless;
+  if (const double names = new_names_for(uses, write);
+      names > 0 && inflow.entries == 1 && !write.action.limit) {
+    inflow.rate = std::min(inflow.rate, names + inflow.keys / kWeek);
+    inflow.keys += names * kMonth;
+  }
   if (inflow.entries > 1) inflow.max_value = kLargestValue;
   else if (write.has_new_keys() && write.function != Function::send)
     inflow.rate = std::min(inflow.rate, variants_of(write.key, *write.origin) /

@@ -346,6 +346,7 @@ const KnownDesign kKnownDesigns[] = {
     {"grown-threads-at-the-peak", "", "and then this is no longer met"},
     {"grown-thread-times-out", "", "and then this is no longer met"},
     {"view-behind-a-size-limit", "", "and then this is no longer met"},
+    {"revisions-under-stored-ids", "load budget", "each disk of `blobs`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
