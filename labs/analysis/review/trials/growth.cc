@@ -247,6 +247,9 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
   core::parse(setting_of(group, group.kind->descriptor.data.history), history);
   double bytes = logged_bytes(group, inflows, length);
   for (Inflow inflow : inflows) {
+    // A request's cell follows from its key, so any other row comes to be in every cell.
+    if (inflow.write.store != nullptr && !mentions(inflow.write.key, "{key}"))
+      inflow.keys *= static_cast<double>(inflow.write.store->cells);
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += std::max(inflow.bytes_after(length),
                         inflow.gross_rate * inflow.bytes * std::min(length, seconds(history))) *

@@ -347,6 +347,7 @@ const KnownDesign kKnownDesigns[] = {
     {"grown-thread-times-out", "", "and then this is no longer met"},
     {"view-behind-a-size-limit", "", "and then this is no longer met"},
     {"revisions-under-stored-ids", "load budget", "each disk of `blobs`"},
+    {"profile-in-every-cell", "load", "each disk of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
