@@ -387,7 +387,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
     check_last_messages(experiment, began, impact);
   if (!impact.is_lasting() && fault.type != FaultType::restart &&
-      fault.type != FaultType::partition)
+      (fault.type != FaultType::partition || fault.alike.empty()))
     impact.unmissed = needed_group_among(experiment.system(), fault.victims);
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&

@@ -348,6 +348,7 @@ const KnownDesign kKnownDesigns[] = {
     {"view-behind-a-size-limit", "", "and then this is no longer met"},
     {"revisions-under-stored-ids", "load budget", "each disk of `blobs`"},
     {"profile-in-every-cell", "load", "each disk of `db`"},
+    {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
