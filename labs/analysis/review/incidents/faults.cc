@@ -276,11 +276,8 @@ std::optional<core::Duration> excessive_wait(const Experiment& experiment, const
   const outcome::Outcome& calm = baseline.calm.outcome;
   const core::Duration wait = stall_between(experiment, since, experiment.now(), calm);
   if (!required || required->within == 0s || wait <= required->within) return std::nullopt;
-  // A wait that goes on is not that of a failover. Nor is one that needs no fault, as behind a timer.
-  Experiment later = experiment, control = *baseline.warm;
-  later.set_pace(control.pace());
-  const outcome::Outcome next = measure_window(later, baseline.design, baseline.quiet).outcome;
-  if (stall_between(later, next.from, next.until, calm) > wait / 2) return std::nullopt;
+  // A wait may also need no fault, as behind a timer.
+  Experiment control = *baseline.warm;
   control.start_rare_jobs();
   run_lightly_for(control, experiment.now() - control.now());
   if (stall_between(control, baseline.warm->now(), control.now(), calm) > wait / 2)

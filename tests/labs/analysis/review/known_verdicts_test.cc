@@ -349,6 +349,7 @@ const KnownDesign kKnownDesigns[] = {
     {"revisions-under-stored-ids", "load budget", "each disk of `blobs`"},
     {"profile-in-every-cell", "load", "each disk of `db`"},
     {"clocks-are-cut-off", "", "takes all of `clock`"},
+    {"long-wait-goes-on", "survive", "wait"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
