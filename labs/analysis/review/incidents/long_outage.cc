@@ -87,10 +87,15 @@ std::string bad_luck_after(const Experiment& experiment, const Design& design, c
   return "";
 }
 
+core::Duration allowed_outage(const Design& design) {
+  return design.requirements.survival.value_or(Requirements::Survival{}).within;
+}
+
 // Callers may trust the node again only after several probes, and it may take its old role back even later.
-std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline& baseline) {
-  const core::Duration within =
-      baseline.design.requirements.survival.value_or(Requirements::Survival{}).within;
+// This is the longest outage of more than `least`.
+std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline& baseline,
+                                          core::Duration least) {
+  std::optional<Impact> longest;
   const core::Time repaired = experiment.now(),
                    until = repaired + baseline.patience + 3 * longest_cycle(baseline.design.system);
   const auto last_event = experiment.world().event_count() +
@@ -99,14 +104,64 @@ std::optional<Impact> outage_after_repair(Experiment& experiment, const Baseline
     const outcome::Outcome slice = measure_window(experiment, baseline.design, 250ms).outcome;
     if (experiment.requests(slice.from, experiment.now()).failed == 0) continue;
     const Impact impact = wait_out(experiment, baseline, slice.from, {});
-    if (impact.exceeds(within) && is_due_to_fault(impact.outcome, baseline, experiment.pace()))
-      return impact;
+    if (!impact.exceeds(least) || !is_due_to_fault(impact.outcome, baseline, experiment.pace()))
+      continue;
+    if (impact.exceeds(allowed_outage(baseline.design))) return impact;
+    longest = impact;
+    least = *impact.outage();
   }
   if (const auto wait = excessive_wait(experiment, baseline, repaired))
     return Impact{.outcome = experiment.account().between(repaired, experiment.now()),
                   .recovery = 0s,
                   .stall = *wait};
-  return std::nullopt;
+  return longest;
+}
+
+// A node that returns may have to catch up, which takes longer the longer it was away.
+std::string gap_in_catching_up(const Baseline& baseline, const Fault& fault, core::Duration away,
+                               core::Duration outage) {
+  Experiment brief = *baseline.warm;
+  brief.set_pace({});
+  brief.give(fault.command);
+  brief.run_for(away / 4);
+  brief.give(fault.repair);
+  if (outage_after_repair(brief, baseline, outage / 2)) return "";
+  return "But requests fail for " + wording::time(outage) + " if it returns after " +
+         wording::time(away) +
+         ", and for longer after a longer repair. Keep requests away from a node until it has "
+         "caught up.";
+}
+
+void check_repair(Experiment& experiment, const Baseline& baseline, const Fault& fault,
+                  core::Time began, Impact& impact) {
+  experiment.give(fault.repair);
+  const core::Time repaired = experiment.now();
+  const Design& design = baseline.design;
+  const core::Duration allowed = allowed_outage(design), away = repaired - began;
+  // A shorter outage would be too long if it grew with the time until the repair.
+  const core::Duration telling =
+      design.requirements.survival && away > 4 * baseline.patience
+          ? from_seconds(std::max(
+                1.0, seconds(allowed) * seconds(away) / seconds(design.assumptions.repair_time)))
+          : allowed;
+  const std::optional<Impact> again =
+      outage_after_repair(experiment, baseline, std::min(allowed, telling));
+  if (again && !again->exceeds(allowed)) {
+    if (impact.later_risk.empty())
+      impact.later_risk = gap_in_catching_up(baseline, fault, away, *again->outage());
+    return;
+  }
+  if (!again ||
+      (again->recovery && again->recovery <= impact.recovery && again->outage() <= impact.outage()))
+    return;
+  impact.repaired_after = repaired - began;
+  impact.outcome = again->outcome;
+  impact.recovery = again->recovery;
+  impact.stall = again->stall;
+  for (const auto& [name, downtime] : again->downtimes)
+    impact.late_seconds[name] += downtime.seconds;
+  if (!again->recovery) impact.downtimes = again->downtimes;
+  impact.run = experiment.evidence(fault.title + ", and is repaired", repaired + 1500ms);
 }
 
 }  // namespace
@@ -153,20 +208,7 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
                           impact))
       return;
   }
-  experiment.give(fault.repair);
-  const core::Time repaired = experiment.now();
-  const std::optional<Impact> again = outage_after_repair(experiment, baseline);
-  if (!again ||
-      (again->recovery && again->recovery <= impact.recovery && again->outage() <= impact.outage()))
-    return;
-  impact.repaired_after = repaired - began;
-  impact.outcome = again->outcome;
-  impact.recovery = again->recovery;
-  impact.stall = again->stall;
-  for (const auto& [name, downtime] : again->downtimes)
-    impact.late_seconds[name] += downtime.seconds;
-  if (!again->recovery) impact.downtimes = again->downtimes;
-  impact.run = experiment.evidence(fault.title + ", and is repaired", repaired + 1500ms);
+  check_repair(experiment, baseline, fault, began, impact);
 }
 
 void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) {

@@ -350,6 +350,7 @@ const KnownDesign kKnownDesigns[] = {
     {"profile-in-every-cell", "load", "each disk of `db`"},
     {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"long-wait-goes-on", "survive", "wait"},
+    {"hour-of-replay", "", "after a longer repair"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
