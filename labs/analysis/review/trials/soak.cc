@@ -350,6 +350,17 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   return soak;
 }
 
+// Initial data keeps its room when it is overwritten. The keys that the review has added must not count twice.
+void leave_room_for_preload(const Design& design, world::System& system) {
+  for (world::Group& store : system.groups) {
+    world::Group drawn = store;
+    drawn.preload = design.system.find(store.name)->preload;
+    const std::uint64_t disk = system.machine_of(store).disk,
+                        added = store.data_per_node() - drawn.data_per_node();
+    if (disk > 0 && added > disk / 100) store.change_machine("disk", std::to_string(disk + added));
+  }
+}
+
 // An autoscaler may have added nodes for the cold start. A later peak does not find those in service.
 void await_scaling_in(Experiment& experiment, const Design& design) {
   core::Duration wait{};
@@ -419,6 +430,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
   for (const world::Rule& rule : design.requirements.rules)
     if (rule.type != world::Rule::Type::max_lag) system.rules.push_back(rule);
   system.judge = !system.rules.empty();
+  leave_room_for_preload(design, system);
   Experiment warm(runner, system, design.assumptions.seed);
   warm_up(warm, design);
   const core::Time began = warm.now();

@@ -351,6 +351,7 @@ const KnownDesign kKnownDesigns[] = {
     {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"long-wait-goes-on", "survive", "wait"},
     {"hour-of-replay", "", "after a longer repair"},
+    {"large-rows-are-overwritten", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
