@@ -59,6 +59,12 @@ TEST(LiveEffects, ARuleAboutNoKeySaysSo) {
   EXPECT_NE(misspelled.alerts.find("nothing to check"), std::string::npos) << misspelled.alerts;
 }
 
+TEST(LiveEffects, ANumberThatIsTooLargeIsNotTakenForAMissingEffect) {
+  const EffectReports huge(
+      lab_with_rules("db.add micros 100000000000", "each buy adds 100000000000 to micros"));
+  EXPECT_NE(huge.alerts.find("too large to check"), std::string::npos) << huge.alerts;
+}
+
 TEST(LiveEffects, ASumIsWrongOnlyIfItStaysSo) {
   const std::string rule = "the sum of k* is constant";
   const std::vector<std::string> crash{"crash api", "restart api"};

@@ -34,12 +34,14 @@ bool is_request_to(const std::string& endpoint, const core::Invocation& call) {
   return call.function == core::Function::call && strings::to_lower(call.value) == endpoint;
 }
 
-// An absent key counts as 0, and a fenced value follows its token. The limit keeps the sum of all entries from overflowing.
+// It keeps the sum of all entries from overflowing.
+constexpr std::int64_t kLargestNumber = 10'000'000'000'000;
+
+// An absent key counts as 0, and a fenced value follows its token.
 std::optional<std::int64_t> stored_number(const std::string& text) {
-  constexpr std::int64_t kLimit = 10'000'000'000'000;
   std::int64_t number = 0;
   if (!text.empty() && !core::parse(text.substr(text.find(':') + 1), number)) return std::nullopt;
-  return std::clamp(number, -kLimit, kLimit);
+  return std::clamp(number, -kLargestNumber, kLargestNumber);
 }
 
 }  // namespace
@@ -61,6 +63,8 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
   for (const core::ActionFact& action : effects.actions)
     if (action.type == core::ActionFact::Type::read_back) on_read_back(action);
 
+  if (has_stopped_)
+    return Finding{step.node, "A number is too large to check \"" + name() + "\" any longer."};
   if (rule_.needs_final_values() && step.group.cells > 1 && values_.size() > known_keys) {
     has_stopped_ = true;
     return Finding{step.node, "The rule \"" + name() + "\" cannot be checked across cells."};
@@ -102,6 +106,7 @@ void RuleCheck::on_stored(const Group& store, const core::KeyFact& fact) {
     return;
   const std::optional<std::int64_t> number = stored_number(fact.value);
   if (!number) return;
+  if (rule_.needs_final_values() && std::abs(*number) == kLargestNumber) has_stopped_ = true;
   const std::int64_t initial =
       stored_number(initial_value(store, fact.key).value_or("")).value_or(0);
   const Value fresh{.store = store.name, .key = fact.key, .initial = initial, .latest = initial};
