@@ -247,6 +247,8 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
                               8 * (static_cast<int>(types.size()) - 1 - static_cast<int>(i)));
     Judgment missed = missed_for(causes, core::text(causes.front().weakness.type), shortfall);
     missed.disasters_survived = i;
+    if (first == 0 && i < types.size() && stages > types.size())
+      missed.verdict.sentence += " Faults at the peak are tried once this is fixed.";
     return missed;
   }
   Judgment survived = describe_survival(examination, types);
