@@ -33,10 +33,12 @@ std::vector<std::string> all_groups(const world::System& system) {
 
 // Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
 // But once one call has taken much of a request's time, the next may fail only because none is left.
-const world::Group& slowest_hop(const LoadResult& load, const world::Group& start) {
+const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
+                                bool counts_failures = true) {
   const double long_ms = core::to_ms(longest_deadline(load.system)) / 4;
   const auto badness = [&](const outcome::Connection& calls) {
-    const std::uint64_t failed = calls.failed_share() >= kMaxFailedShare ? calls.failed : 0;
+    const std::uint64_t failed =
+        counts_failures && calls.failed_share() >= kMaxFailedShare ? calls.failed : 0;
     return std::pair(long_ms > 0 && calls.mean_answer_ms() > long_ms ? calls.calls : failed,
                      calls.mean_answer_ms().value_or(1e9));
   };
@@ -65,6 +67,30 @@ const world::Group& slowest_users(const LoadResult& load) {
 
 std::string awaited(const world::Group& group) {
   return (group.contract.offer.is_lock() ? "a lock at " : "") + wording::group(group.name);
+}
+
+// Empty unless requests time out that would only have taken a little longer.
+std::string describe_short_timeout(const LoadResult& load) {
+  const outcome::Requests& worst = load.failures.requests;
+  const std::string advice = ", so each connection on the way to it needs a longer `timeout`.";
+  if (const core::Duration work = longest_work(load.system);
+      2 * worst.unknown > worst.ended() &&
+      worst.waited_ms < core::to_ms(work) * static_cast<double>(worst.ended()))
+    return " One step takes " + wording::time(work) + advice;
+  if (2 * worst.unknown <= worst.failed) return "";
+  double waited_ms = worst.waited_ms;
+  for (const auto& [length, count] : worst.latencies)
+    waited_ms -= core::to_ms(length) * static_cast<double>(count);
+  waited_ms /= static_cast<double>(worst.failed);
+  const core::Duration deadline = longest_deadline(load.system);
+  const double slow_ms = worst.percentile_ms(0.99).value_or(0);
+  if (waited_ms > 0.8 * core::to_ms(deadline) || waited_ms < 0.9 * slow_ms ||
+      waited_ms > 2 * slow_ms)
+    return "";
+  return " They end after " + wording::milliseconds(waited_ms) +
+         ", although the users would wait " + wording::time(deadline) +
+         ". Most of the time goes to " +
+         awaited(slowest_hop(load, slowest_users(load), /*counts_failures=*/false)) + advice;
 }
 
 std::string full_resource(const Busiest& busiest, const std::string& where) {
@@ -248,12 +274,7 @@ Cause diagnose_overload(const LoadResult& load) {
       sentence =
           at + load.failures.clause() +
           wording::because(hop.contract.offer.is_lock() ? "" : load.failures.requests.reason);
-    const outcome::Requests& worst = load.failures.requests;
-    if (const core::Duration work = longest_work(load.system);
-        2 * worst.unknown > worst.ended() &&
-        worst.waited_ms < core::to_ms(work) * static_cast<double>(worst.ended()))
-      sentence += " One step takes " + wording::time(work) +
-                  ", so each connection on the way to it needs a longer `timeout`.";
+    sentence += describe_short_timeout(load);
     if (hop.name == load.contended_store)
       sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                   ". Look for a key that they all change.";

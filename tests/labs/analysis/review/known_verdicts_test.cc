@@ -352,6 +352,7 @@ const KnownDesign kKnownDesigns[] = {
     {"long-wait-goes-on", "survive", "wait"},
     {"hour-of-replay", "", "after a longer repair"},
     {"large-rows-are-overwritten", "", ""},
+    {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
