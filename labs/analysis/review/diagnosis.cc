@@ -100,6 +100,16 @@ std::string full_resource(const Busiest& busiest, const std::string& where) {
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
 }
 
+// Those that do not wait for any other group, so that they need more room whatever else is done.
+std::vector<std::string> other_saturated_groups(const LoadResult& load) {
+  std::vector<std::string> names;
+  for (const world::Group& group : load.system.groups)
+    if (group.name != load.busiest.group && group.to.empty() &&
+        busiest_in(load.outcome, group.name).utilization >= kSaturated)
+      names.push_back(group.name);
+  return names;
+}
+
 // Empty unless the request has spent most of its time between regions.
 std::string describe_distance(const LoadResult& load, const SlowRequest& slow) {
   double in_nodes = 0;
@@ -289,10 +299,14 @@ Cause diagnose_overload(const LoadResult& load) {
                              ", while the group is " + wording::percent(busiest.group_utilization) +
                              " busy.",
                          run}};
-  return {.weakness = {Type::bottleneck, busiest.group,
-                       at + full_resource(busiest, name) +
-                           (fails ? ", and " + load.failures.clause() : "") + ".",
-                       run}};
+  Cause cause{.weakness = {Type::bottleneck, busiest.group,
+                           at + full_resource(busiest, name) +
+                               (fails ? ", and " + load.failures.clause() : "") + ".",
+                           run},
+              .suspects = other_saturated_groups(load)};
+  for (const std::string& other : cause.suspects)
+    cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
+  return cause;
 }
 
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load) {
