@@ -49,7 +49,13 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
   std::set<std::string> groups(cause.suspects.begin(), cause.suspects.end());
   groups.insert(cause.weakness.group);
   std::vector<Changes> alternatives;
-  for (const Remedy* remedy : remedies_for(design.system, cause.weakness.type)) {
+  std::vector<const Remedy*> remedies = remedies_for(design.system, cause.weakness.type);
+  if (const world::Group* const group = design.system.find(cause.weakness.group);
+      group != nullptr && has_idle_cores(design.system, *group))
+    std::stable_partition(remedies.begin(), remedies.end(), [](const Remedy* remedy) {
+      return remedy->action == Remedy::Action::add_workers;
+    });
+  for (const Remedy* remedy : remedies) {
     Design changed = design;
     Changes changes;
     for (const std::string& group : groups)

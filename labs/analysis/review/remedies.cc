@@ -121,13 +121,32 @@ std::size_t spread_over_regions(world::System& system, const std::vector<core::L
   return regions.size();
 }
 
-// Each gets a core of its own.
+// Of the time that its workers are busy, the share in which they need a core. It is that of its hardest handler.
+double cpu_share_of(world::Group group) {
+  std::map<std::string, std::pair<double, double>> times;  // By handler: of work and of waits.
+  change_actions(group,
+                 [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                   auto& [work, wait] = times[handler];
+                   if (action.is_work())
+                     (action.needs_core() ? work : wait) += core::to_ms(action.work_time().mean());
+                 });
+  double most = times.empty() ? 1 : 0;
+  for (const auto& [handler, time] : times) {
+    const double work = time.first + core::to_ms(service_time(group));
+    most = std::max(most, time.second > 0 ? work / (work + time.second) : 1);
+  }
+  return most;
+}
+
+// With enough cores to keep them all busy.
 std::size_t set_workers(const world::System& system, world::Group& group, std::size_t count) {
   const std::string setting(group.kind->descriptor.workers.count);
   change_settings(group, {{setting, std::to_string(count)}});
   const auto workers = static_cast<std::size_t>(number_of(group, setting));
-  if (workers > machine_to_buy(system.machine_of(group)).cores)
-    group.change_machine("cores", std::to_string(workers));
+  const auto cores =
+      static_cast<std::size_t>(std::ceil(static_cast<double>(workers) * cpu_share_of(group)));
+  if (cores > machine_to_buy(system.machine_of(group)).cores)
+    group.change_machine("cores", std::to_string(cores));
   return workers;
 }
 
@@ -228,6 +247,12 @@ std::string apply_change(const Change& change, Design& design) try {
       wording::group(change.group));
 } catch (const guide::BadLab&) {
   return "";
+}
+
+bool has_idle_cores(const world::System& system, const world::Group& group) {
+  const double share = cpu_share_of(group);
+  return share < 0.5 && 2 * share * number_of(group, group.kind->descriptor.workers.count) <=
+                            machine_to_buy(system.machine_of(group)).cores;
 }
 
 }  // namespace review

@@ -19,4 +19,7 @@ struct Change {
 // refused, the result is empty and the design stays as it is.
 std::string apply_change(const Change& change, Design& design);
 
+// Its workers mostly wait, so twice as many would fit on the same machines.
+bool has_idle_cores(const world::System& system, const world::Group& group);
+
 }  // namespace review

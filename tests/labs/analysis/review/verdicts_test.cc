@@ -194,6 +194,13 @@ TEST(ReviewedFix, KeepsMessagesThroughALongOutage) {
   EXPECT_TRUE(report.verdicts.at(1).fix.value().is_enough) << summary_of(report);
 }
 
+TEST(ReviewedFix, BuysNoMachinesForWorkersThatOnlyWait) {
+  const Report report = quick_review(small_design("", api("on.quote = 'wait 250ms'"), {}), true);
+  const Fix& fix = report.verdicts.at(0).fix.value();
+  EXPECT_TRUE(fix.is_enough) << summary_of(report);
+  EXPECT_LT(fix.dollars, 10) << summary_of(report);
+}
+
 const std::string kAccounts =
     "{ name = 'db', kind = 'database', preload = 1000, preload_value = '20' }, ";
 
