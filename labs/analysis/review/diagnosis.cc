@@ -407,6 +407,10 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,
               fault.title + ", and " + describe_harm(impact) + " until the repair." +
+                  (holds_data(*system.find(fault.target)) &&
+                           system.find(fault.target)->shard_size() == 2 && fault.victims.size() == 1
+                       ? " Its other node does not carry on alone."
+                       : "") +
                   (impact.late_seconds.empty() ? "" : " Requests then fail while it catches up."),
               impact.run}};
 }
