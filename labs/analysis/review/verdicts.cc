@@ -397,7 +397,8 @@ Judgment judge_rules(Examination& examination) {
     return std::pair(one.verdict.status != Status::missed, one.verdict.status == Status::met);
   });
   for (std::size_t i = 1; i < each.size(); ++i)
-    each[0].verdict.sentence += " " + each[i].verdict.sentence;
+    if (each[0].verdict.status == Status::met || each[i].verdict.status != Status::met)
+      each[0].verdict.sentence += " " + each[i].verdict.sentence;
   return each[0];
 }
 
