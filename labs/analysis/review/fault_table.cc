@@ -44,6 +44,7 @@ std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& tria
   };
   if (std::ranges::any_of(impact.outcome.subscriptions, is_behind))
     return {Harm::some, "messages wait"};
+  if (!impact.fallback.empty()) return {Harm::some, "a fallback"};
   return {Harm::none, "nothing"};
 }
 
