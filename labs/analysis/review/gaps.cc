@@ -404,8 +404,8 @@ std::string premise_of_keys(const Design& design) {
     keys = store.preload;
   }
   if (stores.empty()) return "";
-  return " The runs gave " + strings::join_list(stores) + " the users' " +
-         strings::format_integer(keys, "key") + ", since a cache keeps only keys that exist.";
+  return " This assumes that the users' " + strings::format_integer(keys, "key") +
+         " already exist in " + strings::join_list(stores) + ".";
 }
 
 std::string premise_of_peak(const Design& design) {
@@ -414,7 +414,7 @@ std::string premise_of_peak(const Design& design) {
   };
   return design.requirements.peak > design.requirements.load &&
                  std::ranges::any_of(trace_data(design.system), adds_data)
-             ? " A week of new data fits if the peak lasts " +
+             ? " There is room for a week of new data, with a peak of " +
                    wording::time(from_seconds(design.requirements.peak_seconds)) + "."
              : "";
 }

@@ -198,7 +198,8 @@ Judgment judge_availability(Examination& examination) {
                                (wording::nines(figures.low) != wording::nines(figures.estimate)
                                     ? ", and at worst " + wording::nines(figures.low)
                                     : "") +
-                               ", by " + strings::format_integer(runs, "run") + " with faults.";
+                               ". That comes from " + strings::format_integer(runs, "run") +
+                               " with faults.";
   Judgment result{.verdict = verdict_of(
                       status, wording::nines(figures.estimate), sentence,
                       worst.empty() ? examination.usual().point.run : worst.front().second.run)};

@@ -154,7 +154,7 @@ TEST(Review, ACacheHelpsAlthoughNobodyHasWrittenYet) {
   const Report report = quick_review(
       design_of(edited(kCachedStore, "\"1ms\"", "\"200ms\""), {{"load", "300/s, 0 % writes"}}));
   EXPECT_TRUE(report.passes()) << summary_of(report);
-  EXPECT_NE(report.verdicts[0].sentence.find("gave `db`"), std::string::npos);
+  EXPECT_NE(report.verdicts[0].sentence.find("exist in `db`"), std::string::npos);
 }
 
 TEST(Review, ASystemWithoutUsersIsRefused) {
