@@ -241,6 +241,12 @@ world::Group parse_node_group(const toml::table& table, int first_line, const Ki
       fail_at(*to, first_line, "`to` takes a list of groups, such as [\"servers\"]");
     for (const auto& item : *list) group.to.push_back(scalar_text(item, first_line, "to"));
   }
+  for (const std::string key :
+       {"replicated", "preload", "preload_value", "place", "machine", "shards", "cells", "count"})
+    if (const auto* misplaced = table["settings"][key].node();
+        misplaced != nullptr && misplaced->is_value() &&
+        std::ranges::count(group.kind->settings, key, &core::SettingInfo::name) == 0)
+      fail_at(*misplaced, first_line, "`" + key + "` belongs beside `kind`, and not in `settings`");
   if (const auto* settings = find_table(table, "settings", first_line, "{ heartbeat = \"50ms\" }"))
     collect_settings(*settings, first_line, group.name, "", assignments);
   if (const auto* steps = find_table(table, "on", first_line, "on.checkout = [\"work 3ms\"]"))

@@ -152,6 +152,11 @@ TEST(LabFile, BlocksInTheWrongPlaceAreRefusedAtTheirFence) {
   expect_refused(kStep + "\n```unitl\n```\n", 11, "did you mean `until`");
 }
 
+TEST(LabFile, SaysWhereTheKeyOfAGroupBelongs) {
+  expect_refused("# T\n```system\n[[group]]\nkind = \"raft\"\nsettings = { preload = 5 }\n```\n", 5,
+                 "`preload` belongs beside `kind`");
+}
+
 TEST(LabFile, ABlockThatIsNotClosedIsNamedNotItsNeighbor) {
   expect_refused(kStep + "```do\nheal\n", 10, "not closed");
   expect_refused(kStep + "```do\nheal\n\n```until\nno violation\n```\n", 10, "not closed");
