@@ -81,6 +81,7 @@ struct Account::Impl {
   std::size_t lost_writes_column = totals.add_columns(1);
   std::map<std::pair<core::NodeId, record::NameId>, double>
       lost_writes;  // The last total of each counter.
+  std::map<core::NodeId, double> unpublished;
   // By broker, topic and subscriber.
   std::map<std::tuple<GroupId, record::NameId, GroupId>, SubscriptionLog> subscriptions;
 
@@ -122,6 +123,7 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
       return on_tally(event, body);
     case EventKind::crash:
       nodes.on_crash(event.node, now, totals);
+      unpublished.erase(event.node);
       lost_writes.erase(lost_writes.lower_bound({event.node, 0}),
                         lost_writes.lower_bound({event.node + 1, 0}));
       connections.on_crash(event.node, now, totals);
@@ -189,6 +191,8 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   } else if (meaning == Meaning::lost_writes) {
     const double before = std::exchange(lost_writes[{event.node, event.type}], event.value);
     totals[lost_writes_column] += bounded_count(event.value - (event.value < before ? 0 : before));
+  } else if (meaning == Meaning::unpublished) {
+    unpublished[event.node] = bounded_count(event.value);
   } else if (meaning == Meaning::shed_request) {
     nodes.on_shed(event.node, samples, totals);
   } else if (members.has(event.peer)) {
@@ -254,13 +258,13 @@ void Account::on_name(record::NameId id, std::string_view name) {
   impl_->names[id] = strings::truncate(name, kMaxNameBytes);
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr || metric->meaning == Meaning::none ||
-      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job ||
-      metric->meaning == Meaning::unpublished)
+      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job)
     return;
   // What a part reports of its node is also in the node's own metric.
   const bool is_about_node =
       metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time ||
-      metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes;
+      metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes ||
+      metric->meaning == Meaning::unpublished;
   if (!is_about_node || !core::is_part_name(name)) impl_->metrics[id] = metric;
 }
 
@@ -342,6 +346,12 @@ std::uint64_t Account::operation_count(core::Outcome outcome) const {
 
 std::uint64_t Account::failure_count(core::NodeId user) const {
   return impl_->requests.failure_count(user);
+}
+
+std::uint64_t Account::unpublished_count() const {
+  double most = 0;
+  for (const auto& [node, count] : impl_->unpublished) most = std::max(most, count);
+  return static_cast<std::uint64_t>(most);
 }
 
 core::Time Account::settled_until() const {

@@ -85,6 +85,8 @@ class Account : public record::Listener {
   std::uint64_t operation_count(core::Outcome outcome) const;
   // How many requests of one user have failed so far.
   std::uint64_t failure_count(core::NodeId user) const;
+  // The most messages that any relay of an outbox has read by now(), and not yet published.
+  std::uint64_t unpublished_count() const;
   // All requests that were made before this time have ended, or have exceeded `max_latency`.
   core::Time settled_until() const;
 

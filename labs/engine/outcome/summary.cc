@@ -136,6 +136,15 @@ class Narrator {
         health_of(all.failed_share()));
   }
 
+  // At the rate at which messages have been published, those that it holds would take long.
+  bool is_outbox_behind() const {
+    double rate = 1;
+    for (const Subscription& each : all_.subscriptions)
+      rate = std::max(rate, all_.per_second(each.published));
+    return end_ == account_.now() &&
+           static_cast<double>(account_.unpublished_count()) > rate * core::to_ms(kLongWait) / 1000;
+  }
+
   void tell_losses() {
     const std::size_t before = summary_.details.size();
     if (all_.lost_writes > 0)
@@ -153,8 +162,9 @@ class Narrator {
     }
     if (summary_.details.size() == before && all_.violations.empty() && all_.all.offered() > 0) {
       summary_.all_clear = before;
-      const bool have_all_arrived =
-          !all_.subscriptions.empty() && std::ranges::none_of(all_.subscriptions, is_late);
+      const bool have_all_arrived = !all_.subscriptions.empty() &&
+                                    std::ranges::none_of(all_.subscriptions, is_late) &&
+                                    !is_outbox_behind();
       say("No node noticed a lost write or a broken invariant" +
           std::string(have_all_arrived ? ", and no message was lost." : "."));
     }
@@ -162,6 +172,10 @@ class Narrator {
       if (is_late(each))
         say("At the end, " + strings::format_integer(each.waiting, "message") +
             " had not reached " + each.subscriber + ".");
+    if (is_outbox_behind())
+      say("At the end, at least " +
+          strings::format_integer(account_.unpublished_count(), "message") +
+          " had not left an outbox.");
     if (all_.all.unknown > 0)
       say(strings::format_integer(all_.all.unknown) +
           " of the failed requests got no answer, and may have taken effect.");

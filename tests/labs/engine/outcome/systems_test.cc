@@ -58,6 +58,23 @@ TEST(Outcome, DoesNotVouchForMessagesThatAreStillMissing) {
   EXPECT_NE(told.find("had not reached mail"), told.npos) << told;
 }
 
+TEST(Outcome, DoesNotVouchForMessagesInAnOutbox) {
+  SystemRun run(R"(group = [
+    { name = "users", kind = "users", count = 1, to = ["api"], settings.rate = 20 },
+    { name = "api", kind = "service", count = 1, on.pay = "db.put; events.publish paid via outbox" },
+    { name = "db", kind = "database", count = 1 },
+    { name = "events", kind = "topic-broker", count = 1 },
+    { name = "mail", kind = "service", count = 1, on."events.paid" = "work 1ms" },
+  ])");
+  const auto told = [&] { return testing::PrintToString(summarize(run.stats.account()).details); };
+  run.run_for(3s);
+  EXPECT_NE(told().find("no message was lost"), std::string::npos) << told();
+  run.apply("crash events");
+  run.run_for(8s);
+  EXPECT_EQ(told().find("no message was lost"), std::string::npos) << told();
+  EXPECT_NE(told().find("had not left an outbox"), std::string::npos) << told();
+}
+
 TEST(Outcome, TheWorstMomentLiesInTheOutageThatIsTold) {
   SystemRun run(users_of_api("rate = 100") + kPlainApi);
   run.run_for(2s);
