@@ -316,7 +316,7 @@ core::NodeId UpstreamClient::choose_from_pool(Step& step, const Request& r,
 void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
   Call& call = it->second;
   if (call.until && step.now >= *call.until)
-    return end(step, it, failure(Status::late, "is not called: the deadline has passed"),
+    return end(step, it, failure(Status::late, "is not called: earlier steps took too long"),
                core::kNobody);
   const core::NodeId target = choose_target(step, call);
   call.last_target = target;
