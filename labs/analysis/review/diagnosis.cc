@@ -266,6 +266,12 @@ Cause diagnose_overload(const LoadResult& load) {
                              " falls ever further behind: see its plot \"" + load.rising->name +
                              "\".",
                          run}};
+  if (!load.refusing_broker.empty())
+    return {.weakness = {
+                Type::errors, load.refusing_broker,
+                at + wording::group(load.refusing_broker) +
+                    " refuses messages, and their relay drops them. Check its limit on their size.",
+                run}};
   if (!load.over_limit.empty())
     return {.weakness = {Type::errors, load.over_limit,
                          at + wording::group(load.over_limit) + " is over its rate limit.", run}};

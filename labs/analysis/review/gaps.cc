@@ -341,11 +341,13 @@ std::string gap_in_later_writes(Examination& examination) {
   };
   const LoadResult& usual = examination.usual();
   if (std::ranges::none_of(trace_data(usual.system), comes_later)) return "";
+  const auto delivers = [](const LoadResult& load) {
+    return load.point.behind.empty() && load.refusing_broker.empty();
+  };
   if (const auto grown = with_grown_values(examination.design(), usual);
-      grown &&
-      !measure_briefly(examination.runner(), *grown->design, usual.point.rate).point.behind.empty())
+      grown && !delivers(measure_briefly(examination.runner(), *grown->design, usual.point.rate)))
     return grown->gap;
-  if (usual.point.behind.empty() && examination.peak().point.behind.empty() &&
+  if (delivers(usual) && delivers(examination.peak()) &&
       diagnose_growth(examination.design(), usual).empty())
     return "";
   return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";

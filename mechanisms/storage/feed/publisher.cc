@@ -24,7 +24,10 @@ void Publisher::on_result(core::Step& step, const serving::UpstreamClient::Resul
   if (message == messages_.end() || message->number != result.tag) return;
   --open_calls_;
   const bool is_refused = result.reply.status == serving::Status::unsupported;
-  if (is_refused) step.refuse("cannot publish " + message->request.key + ": " + result.reply.value);
+  if (is_refused) {
+    step.refuse("cannot publish " + message->request.key + ": " + result.reply.value);
+    step.count(kRefused);
+  }
   message->is_published = is_refused || serving::is_answered(result.reply.status);
   has_failed_ = has_failed_ || !message->is_published;
   for (; !messages_.empty() && messages_.front().is_published; messages_.pop_front())

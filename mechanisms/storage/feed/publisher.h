@@ -8,6 +8,12 @@
 
 namespace feed {
 
+inline constexpr core::Metric kRefused =
+    core::with_meaning(core::Metric::Meaning::lost_writes,
+                       {"relay_refused_total", core::Metric::Kind::counter, "messages",
+                        "Messages that it has dropped, because their broker will never take them.",
+                        core::BetterDirection::lower});
+
 class Publisher {
  public:
   // Messages are numbered by the relay, in increasing order. The number is the tag of the call.

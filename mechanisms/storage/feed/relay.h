@@ -63,8 +63,8 @@ class Relay {
   using Timers = core::Types<TimerKind, ReaderTimer, serving::UpstreamTimer>;
   using ConnectionSettings = serving::ConnectionSettings;
   using Step = core::Step;
-  static constexpr auto kMetrics =
-      core::concat_metrics(std::array{&kUnpublished}, serving::metrics_of(serving::kUpstream));
+  static constexpr auto kMetrics = core::concat_metrics(std::array{&kUnpublished, &kRefused},
+                                                        serving::metrics_of(serving::kUpstream));
 
   Relay(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);

@@ -30,6 +30,15 @@ std::string group_over_its_limit(const world::System& system, const outcome::Out
   return "";
 }
 
+std::string broker_that_refuses(const world::System& system, const outcome::Outcome& outcome) {
+  for (const outcome::Connection& calls : outcome.connections)
+    if (outcome.lost_writes > 0 && calls.failed > 0 &&
+        system.find(calls.caller)->kind->descriptor.reads_change_feed &&
+        system.find(calls.callee)->contract.offer.is_topic())
+      return calls.callee;
+  return "";
+}
+
 // --- The steady state.
 
 core::Duration first_window(const Experiment& experiment, double requests) {
@@ -167,7 +176,8 @@ double requests_for(const Design& design, double beyond) {
 }
 
 bool fails_for_certain(const LoadResult& load) {
-  return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows();
+  return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows() ||
+         !load.refusing_broker.empty();
 }
 
 bool is_good(const LoadPoint& point, const Design& design) {
@@ -260,6 +270,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
+  load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.actions = experiment.action_counts().since(start.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
@@ -268,7 +279,8 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
                 .median_ms = load.tail.median_ms,
                 .tail_ms = load.tail.ms,
                 .holds = !load.failures.are_too_many() && load.over_limit.empty() &&
-                         load.busiest.utilization < kSaturated && !load.queue.rises(),
+                         load.refusing_broker.empty() && load.busiest.utilization < kSaturated &&
+                         !load.queue.rises(),
                 .busiest = load.busiest.group,
                 .utilization = load.busiest.utilization,
                 .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};

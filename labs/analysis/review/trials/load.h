@@ -20,6 +20,7 @@ struct LoadResult {
   Busiest busiest{};
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
+  std::string refusing_broker{};  // It makes a relay drop messages, which no user notices.
   std::string contended_store{};  // If the load does not hold.
   std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};

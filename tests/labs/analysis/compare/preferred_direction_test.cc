@@ -142,6 +142,7 @@ TEST(BetterDirection, MatchesTheExpectedDirectionOfEveryDeclaredMetric) {
                                     "rate_limit_keys_evicted_total",
                                     "rate_limited_total",
                                     "registry_lookups_total",
+                                    "relay_refused_total",
                                     "relay_unpublished",
                                     "replica_lag_ms",
                                     "replica_reads_refused_total",

@@ -355,6 +355,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
     {"two-carriers-are-saturated", "load latency availability survive", "is saturated too"},
     {"regional-keys-fit", "", ""},
+    {"broker-refuses-the-feed", "load", "relay drops them"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
