@@ -125,8 +125,10 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
                                                       : "The `memory` of each node of ") +
                            wording::group(group.name);
   const Inflows inflows = inflows_of(uses, key_share);
-  Cause cause = outgrown(group.name, what, capacity, share * bytes_per_node(group, inflows, 1),
-                         total / capacity);
+  // Growth slows down as keys are written again.
+  double full = length;
+  while (full > 1 && share * bytes_per_node(group, inflows, 0.99 * full) > capacity) full *= 0.99;
+  Cause cause = outgrown(group.name, what, capacity, capacity / full, total / capacity);
   if (share * bytes_per_node(group, inflows, length) <= capacity)
     cause.weakness.sentence = what + " grows to " + strings::format_bytes(total) +
                               " if the peak lasts " +
