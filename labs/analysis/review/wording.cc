@@ -21,7 +21,7 @@ std::string milliseconds(double ms) {
   if (std::isinf(ms)) return "no answer";
   if (ms >= 7'200'000) return strings::format_fixed(ms / 3'600'000, 0) + " h";
   if (ms >= 120'000) return strings::format_fixed(ms / 60'000, 0) + " min";
-  if (ms >= 1000) return strings::format_fixed(ms / 1000, 1) + " s";
+  if (ms >= 999.5) return strings::format_fixed(ms / 1000, 1) + " s";
   return strings::format_fixed(ms, ms < 10 ? 1 : 0) + " ms";
 }
 
