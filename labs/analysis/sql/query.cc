@@ -277,6 +277,8 @@ class QueryConnection {
     std::string word = why.substr(colon + 2);
     if (const auto dot = word.rfind('.'); dot != std::string::npos) word.erase(0, dot + 1);
     const std::string near = core::closest_match(word, valid_names);
+    if (near == word && why.starts_with("no such column"))
+      return why + "; only other tables have it";
     if (!near.empty()) return why + ", did you mean `" + near + "`?";
     return why.starts_with("no such table") ? why + "; there are " + view_names() : why;
   }
