@@ -342,20 +342,14 @@ const KnownDesign kKnownDesigns[] = {
     {"two-prefixes-share-a-sweep", "load", "each disk of `db`"},
     {"timer-admits-members", "", "once a timer has changed"},
     {"few-tenants-join-slowly", "", "Once all are"},
-    {"history-outgrows-its-messages", "", "and then this is no longer met"},
     {"grown-threads-at-the-peak", "", "and then this is no longer met"},
     {"grown-thread-times-out", "", "and then this is no longer met"},
-    {"view-behind-a-size-limit", "", "and then this is no longer met"},
     {"revisions-under-stored-ids", "load budget", "each disk of `blobs`"},
     {"profile-in-every-cell", "load", "each disk of `db`"},
-    {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"long-wait-goes-on", "survive", "wait"},
-    {"hour-of-replay", "", "after a longer repair"},
     {"large-rows-are-overwritten", "", ""},
-    {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
     {"two-carriers-are-saturated", "load latency availability survive", "is saturated too"},
     {"regional-keys-fit", "", ""},
-    {"broker-refuses-the-feed", "load", "relay drops them"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
@@ -545,6 +539,12 @@ const KnownDesign kCostlyDesigns[] = {
     {"last-breaker-opens", "", "breakers"},
     {"still-scaled-out", "load", "At 600/s"},
     {"shared-quota-at-the-peak", "", "at the peak, one counter"},
+    {"view-behind-a-size-limit", "", "and then this is no longer met"},
+    {"history-outgrows-its-messages", "", "and then this is no longer met"},
+    {"hour-of-replay", "", "after a longer repair"},
+    {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
+    {"broker-refuses-the-feed", "load", "relay drops them"},
+    {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
