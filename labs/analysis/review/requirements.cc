@@ -30,35 +30,44 @@ void skip_hedges(Phrase& phrase) {
 
 constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
 
-// `2 hours`, or `2 hours a day`. It returns the seconds in a week.
-double parse_peak_time(Phrase& phrase) {
-  skip_hedges(phrase);
-  double time = phrase.seconds();
-  if (phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly"))
-    time *= std::max(1.0, kWeekSeconds / phrase.period());
-  if (time > kWeekSeconds)
-    phrase.refuse("that peak fills a whole week, so give it as the usual load");
-  return time;
+struct Occasion {
+  double days = 1, hours = 0;  // In a week, and on each of them. 0: its words do not tell.
+};
+
+// `weekends`, `Friday and Saturday evenings` or `the launch`.
+Occasion parse_occasion(Phrase& phrase) {
+  constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
+      {"week|season|holidays|days|every|daily|to|through", 7, 0},
+      {"weekday|weekdays|workdays", 5, 0},
+      {"weekend|weekends", 2, 0},
+      {"monday|tuesday|wednesday|thursday|friday|saturday|sunday|day|payday", 1, 0},
+      {"mondays|tuesdays|wednesdays|thursdays|fridays|saturdays|sundays", 1, 0},
+      {"business|office|working|trading|market", 5, 8},
+      {"the day", 7, 12},
+      {"night|nights|daytime", 0, 12},
+      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
+      {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
+  double days = 0, hours = 0;
+  do {
+    for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
+      if (!phrase.has_next(words)) continue;
+      days += more_days;
+      hours += more_hours;
+    }
+  } while (phrase.skip_word_of_remark());
+  if (days + hours == 0) return {};
+  return {days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
 }
 
-// `weekends` or `the launch`. It returns the seconds in a week, or 0 if the words do not tell.
-double parse_occasion(Phrase& phrase) {
-  constexpr std::pair<std::string_view, double> kHoursInWeek[] = {
-      {"weekdays|workdays|week|season|holidays", 120},
-      {"night|nights|daytime|the day", 84},
-      {"weekend|weekends", 48},
-      {"business|office|working|trading|market", 40},
-      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 28},
-      {"day|days|payday|monday|tuesday|wednesday|thursday|friday|saturday|sunday|mondays|tuesdays|"
-       "wednesdays|thursdays|fridays|saturdays|sundays",
-       24},
-      {"noon|lunch|lunchtime|dinner|rush", 14}};
-  double most = 0;
-  do {
-    for (const auto& [words, hours] : kHoursInWeek)
-      if (phrase.has_next(words)) most = std::max(most, hours);
-  } while (phrase.skip_word_of_remark());
-  return most * kHourSeconds;
+// `2 hours` on each of so many days, or `2 hours a day`. It returns the seconds in a week.
+double parse_peak_time(Phrase& phrase, double days) {
+  skip_hedges(phrase);
+  const double time = phrase.seconds();
+  if (time > kWeekSeconds)
+    phrase.refuse("that peak fills a whole week, so give it as the usual load");
+  const bool recurs =
+      phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly");
+  return time * std::max(days, recurs ? kWeekSeconds / phrase.period() : 1);
 }
 
 // After its number. With no unit, a peak has that of the usual load. It may name its occasion and its length.
@@ -70,13 +79,13 @@ void parse_peak(Phrase& phrase, double number, bool is_named, double usual_unit,
   if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
-  std::optional<double> time;
-  if (!phrase.has_next(kUsually) && phrase.take("at|on|in|during|when"))
-    time = parse_occasion(phrase);
-  if (phrase.take("for")) time = parse_peak_time(phrase);
-  if (!time && !is_named && !is_factor) phrase.expected("\"at peak\"");
+  const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
+  const auto [days, hours] = has_occasion ? parse_occasion(phrase) : Occasion{};
+  if (!has_occasion && !phrase.has_next("for") && !is_named && !is_factor)
+    phrase.expected("\"at peak\"");
   into.peak = std::max(into.peak, peak);
-  into.peak_seconds = std::max(into.peak_seconds, time.value_or(0));
+  into.peak_seconds +=
+      phrase.take("for") ? parse_peak_time(phrase, days) : days * hours * kHourSeconds;
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.
@@ -136,6 +145,7 @@ void parse_load(Phrase& phrase, Requirements& into) {
   while (phrase.take(kUsually));
   const double unit = parse_usual_load(phrase, into);
   into.peak = into.load;
+  into.peak_seconds = 0;
   for (;;) {
     do phrase.skip_fillers();
     while (phrase.take("with|and|but|a") || phrase.take(kUsually));
@@ -156,6 +166,7 @@ void parse_load(Phrase& phrase, Requirements& into) {
     }
     parse_peak(phrase, number, is_peak, unit, into);
   }
+  into.peak_seconds = std::clamp(into.peak_seconds, kHourSeconds, kWeekSeconds);
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");
 }

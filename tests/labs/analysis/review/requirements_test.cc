@@ -277,6 +277,10 @@ TEST(Requirements, SayHowLongThePeakLasts) {
                                     {"peaks of 50/s on weekends", 48},
                                     {"10x on Black Friday", 24},
                                     {"10x on Black Friday for 3 hours", 3},
+                                    {"3x on Saturday and Sunday", 48},
+                                    {"3x on Friday evenings", 4},
+                                    {"3x in the evenings for 3 hours", 21},
+                                    {"3x for 3 hours a day, and 3x on Sundays", 45},
                                     {"50 during business hours", 40}})
     EXPECT_DOUBLE_EQ(read_one("load", std::string("10/s, ") + peak).peak_seconds, hours * 3600)
         << peak;
