@@ -330,8 +330,11 @@ Requirements::Survival parse_disaster(Phrase& phrase) {
       "concurrent|at once|at the same time|at a time";
   Requirements::Survival survival;
   phrase.skip_words(std::string(kFailure) +
-                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|complete|multi|-|must|"
-                    "survive|tolerate|up to|aws|cloud");
+                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|complete|-|must|survive|"
+                    "tolerate|up to|aws|cloud");
+  const bool is_multi =
+      phrase.take("multi");  // By itself, `multi-AZ` says how a system is deployed.
+  phrase.take("-");
   survival.is_of_two_nodes = phrase.take("two|2");
   phrase.skip_words(kFailure);
   survival.disaster = phrase.choice<Disaster>(
@@ -345,6 +348,8 @@ Requirements::Survival parse_disaster(Phrase& phrase) {
       "a restart, one or two nodes, one zone or region, or any partition");
   if (survival.disaster == Disaster::node && phrase.take("restart|restarts|reboot|reboots"))
     survival.disaster = Disaster::restart;
+  if (is_multi && phrase.has_next(kFailure))
+    phrase.refuse("one zone or region is lost at a time, or at most two nodes");
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
   phrase.skip_words(kFailure);

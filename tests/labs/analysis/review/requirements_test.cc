@@ -178,6 +178,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "100/s per region"},
       {"load", "100 orders/s, 500 views/s"},
       {"load", "10/s, peaks of 50/s for 8 days"},
+      {"survive", "a multi-zone outage"},
       {"load", "10/s, 50 at peak per region"},
       {"consistency", "eventual is fine, but users must see their own posts"},
       {"latency", "reads 100 ms, writes 300 ms (p99.9)"},
