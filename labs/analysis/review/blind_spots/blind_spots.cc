@@ -172,6 +172,7 @@ bool copies_part_of_scan(const DataUses& uses, const DataUse& copy) {
     bool is_drained = false;
     for (const DataUse& write : uses) {
       if (!write.writes() || !write.meets(scan)) continue;
+      if (write.request != scan.request && scan.leaves_out(write)) return true;
       is_drained |= write.function == Function::del && write.request == scan.request;
       keys = std::max(keys, variants_of(write.key, *write.origin));
     }

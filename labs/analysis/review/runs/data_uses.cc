@@ -1,5 +1,7 @@
 #include "labs/analysis/review/runs/data_uses.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
@@ -303,6 +305,21 @@ bool DataUse::meets(const DataUse& other) const {
       request != other.request && mentions(key, "{id}") && mentions(other.key, "{id}");
   return has_same_store(other) && !have_other_ids &&
          can_be_same_key(pattern(*this), pattern(other));
+}
+
+bool DataUse::leaves_out(const DataUse& write) const {
+  const std::vector<std::string>& range = action.arguments;
+  if (function != Function::scan || is_in_transaction() || range.size() < 2 ||
+      mentions(range[0] + range[1], "{"))
+    return false;
+  const std::string outline = key_outline(write.key);
+  const double keys = mentions(write.key, "{key}")
+                          ? number_of(*write.origin, controls_of(*write.origin).key_count)
+                          : 1e9;
+  // Keys are ordered as text, so k99 comes after k100.
+  const std::string last = std::to_string(std::lround(keys) - 1), nines(last.size() - 1, '9');
+  return strings::replace_all(outline, "#", "0") < range[0] ||
+         strings::replace_all(outline, "#", std::max(last, nines)) >= range[1];
 }
 
 double DataUse::amount() const {

@@ -61,7 +61,9 @@ struct DataUse {
            (reads() && is_in_transaction() && request == read.request && step == read.step);
   }
   bool meets(const DataUse& other) const;  // Both can touch the same key.
-  double amount() const;                   // What it adds to a counter, or else 1.
+  bool leaves_out(
+      const DataUse& write) const;  // It scans a fixed range, and that can write beyond it.
+  double amount() const;            // What it adds to a counter, or else 1.
 };
 using DataUses = std::vector<DataUse>;
 

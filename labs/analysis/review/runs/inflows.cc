@@ -172,8 +172,8 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
   const bool comes_too_early = write.has_new_keys() && other.key == write.key &&
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
-  if (!clears || comes_too_early || spares_some_keys(other, write) ||
-      prefers_other_keys(other, write))
+  if (!clears || comes_too_early || (sweep != nullptr && sweep->leaves_out(write)) ||
+      spares_some_keys(other, write) || prefers_other_keys(other, write))
     return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&

@@ -350,6 +350,8 @@ const KnownDesign kKnownDesigns[] = {
     {"large-rows-are-overwritten", "", ""},
     {"two-carriers-are-saturated", "load latency availability survive", "is saturated too"},
     {"regional-keys-fit", "", ""},
+    {"reset-leaves-out-the-last-key", "load", "is used up after"},
+    {"sync-leaves-out-the-last-key", "", "first keys that a scan finds"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
