@@ -128,6 +128,11 @@ bool prefers_other_keys(const DataUse& clearing, const DataUse& write) {
   });
 }
 
+// Each shard of a service has a memory of its own, and the key of a call chooses one.
+bool reaches_fewer_shards(const DataUse& clearing, const DataUse& write) {
+  return write.store == nullptr && shards_in_use(clearing) < shards_in_use(write);
+}
+
 // A scan returns its keys in order. This many rows a second come before those of that inflow.
 double rows_ahead_of(const Inflow& inflow, const Inflows& all, const DataUse& sweep) {
   double rows = 0;
@@ -173,7 +178,8 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
   if (!clears || comes_too_early || (sweep != nullptr && sweep->leaves_out(write)) ||
-      spares_some_keys(other, write) || prefers_other_keys(other, write))
+      spares_some_keys(other, write) || prefers_other_keys(other, write) ||
+      reaches_fewer_shards(other, write))
     return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
@@ -267,6 +273,12 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
   return variants;
 }
 
+double shards_in_use(const DataUse& use) {
+  const auto shards = static_cast<double>(use.service->cluster_count());
+  if (use.shard_key.empty() || use.origin == use.service || use.service->cells > 1) return shards;
+  return std::min(shards, variants_of(use.shard_key, *use.origin));
+}
+
 double value_bytes(const DataUses& uses, const DataUse& write) {
   if (rebuilds(uses, write)) return own_bytes(write);
   double found = 0;
@@ -287,6 +299,11 @@ Inflow hottest_key_of(Inflow inflow, double key_share) {
   if (inflow.is_cleared_by_key) inflow.lifetime /= skew;
   if (inflow.write.store == nullptr)
     inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
+  // Many keys spread evenly over the shards. The census notices if they do not.
+  if (const DataUse& write = inflow.write;
+      write.store == nullptr && !mentions(write.key, "{") &&
+      variants_of(write.shard_key, *write.origin) >= 100 * shards_in_use(write))
+    inflow.rate /= shards_in_use(write);
   inflow.keys = 1;
   return inflow;
 }

@@ -54,6 +54,7 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share
 double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& use,
                    double key_share);
 
+double shards_in_use(const DataUse& use);  // Of its service.
 double value_bytes(const DataUses& uses, const DataUse& write);
 // How many texts that pattern can stand for, within one second or one period.
 double variants_of(const std::string& pattern, const world::Group& origin);

@@ -35,12 +35,6 @@ double logged_bytes(const world::Group& backup, const Inflows& inflows, double l
   return bytes;
 }
 
-double shards_in_use(const DataUse& use) {
-  const auto shards = static_cast<double>(use.service->cluster_count());
-  if (use.shard_key.empty() || use.origin == use.service || use.service->cells > 1) return shards;
-  return std::min(shards, variants_of(use.shard_key, *use.origin));
-}
-
 bool has_one_shard_per_key(const DataUse& write) {
   return !write.shard_key.empty() && mentions(write.key, write.shard_key);
 }

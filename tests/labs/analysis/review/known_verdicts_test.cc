@@ -352,6 +352,8 @@ const KnownDesign kKnownDesigns[] = {
     {"regional-keys-fit", "", ""},
     {"reset-leaves-out-the-last-key", "load", "is used up after"},
     {"sync-leaves-out-the-last-key", "", "first keys that a scan finds"},
+    {"reset-reaches-one-shard", "load", "is used up after"},
+    {"reset-reaches-every-shard", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
