@@ -1,6 +1,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/store/scan.h"
@@ -207,6 +208,18 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
   else inflow.clearing = Inflow::Clearing::random;
 }
 
+// Of a quota that nothing gives back, initial data may have used a part.
+void subtract_initial_count(Inflow& inflow) {
+  const DataUse& write = inflow.write;
+  if (!write.action.limit || write.store == nullptr || inflow.rate < inflow.gross_rate ||
+      inflow.lifetime < kCountless)
+    return;
+  double used = 0;
+  core::parse(initial_value(*write.store, write.key == "{key}" ? "k0" : write.key).value_or(""),
+              used);
+  inflow.quota = std::max(0.0, inflow.quota - used / write.amount());
+}
+
 // A copy is as large as its original has become after a week of the `originals`.
 Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double key_share) {
   Inflows inflows;
@@ -242,6 +255,7 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
   for (Inflow& inflow : inflows) {
     for (const DataUse& use : uses) subtract_clearing(uses, inflows, use, inflow);
     if (inflow.rate < 1e-6 * inflow.gross_rate) inflow.rate = 0;
+    subtract_initial_count(inflow);
   }
   return inflows;
 }

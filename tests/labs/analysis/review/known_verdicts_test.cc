@@ -354,6 +354,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-leaves-out-the-last-key", "", "first keys that a scan finds"},
     {"reset-reaches-one-shard", "load", "is used up after"},
     {"reset-reaches-every-shard", "", ""},
+    {"counter-starts-high", "load", "is used up after"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
