@@ -59,24 +59,12 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
   }
 }
 
-}  // namespace
-
-KeySkew measure_key_skew(const Experiment& warm) {
-  constexpr double kRequests = 4000;
-  const auto grows = [](const DataUse& use) {
-    return use.writes() && mentions(use.key, "{key}") &&
-           (use.function != core::Function::put || mentions(use.value, "{result}"));
-  };
-  if (std::ranges::none_of(trace_data(warm.system()), grows)) return {};
-  KeptEvents calls(
-      [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
-  Experiment experiment = warm;
-  experiment.add_listener(calls);
-  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 600.0)));
+KeySkew key_skew_of(const world::Group& users, const world::System& system,
+                    const KeptEvents& calls) {
   std::map<std::string, double> counts;
   double most = 0, all = 1;
   for (const auto& [event, body] : calls.all()) {
-    if (!is_users(group_of(warm.system(), event.node))) continue;
+    if (&group_of(system, event.node) != &users) continue;
     // The first letter only tells a set or a counter from a plain value.
     most = std::max(most, ++counts[core::decode<core::Invocation>(body).key.erase(0, 1)]);
     ++all;
@@ -86,6 +74,32 @@ KeySkew measure_key_skew(const Experiment& warm) {
   // Of many equal keys, one is ahead by chance.
   return {.hottest_share = std::max(0.0, most - 3 * std::sqrt(most)) / all,
           .same_key_chance = std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (all * all)};
+}
+
+}  // namespace
+
+KeySkew measure_key_skew(const Experiment& warm) {
+  constexpr double kRequests = 4000;
+  const auto grows = [](const DataUse& use) {
+    return use.writes() && mentions(use.key, "{key}") &&
+           (use.function != core::Function::put || mentions(use.value, "{result}"));
+  };
+  std::set<const world::Group*> writers;
+  for (const DataUse& use : trace_data(warm.system()))
+    if (grows(use)) writers.insert(use.origin);
+  if (writers.empty()) return {};
+  KeptEvents calls(
+      [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
+  Experiment experiment = warm;
+  experiment.add_listener(calls);
+  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 600.0)));
+  KeySkew most;
+  for (const world::Group* const users : writers) {
+    const KeySkew own = key_skew_of(*users, warm.system(), calls);
+    most = {std::max(most.hottest_share, own.hottest_share),
+            std::max(most.same_key_chance, own.same_key_chance)};
+  }
+  return most;
 }
 
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {

@@ -355,6 +355,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reset-reaches-one-shard", "load", "is used up after"},
     {"reset-reaches-every-shard", "", ""},
     {"counter-starts-high", "load", "is used up after"},
+    {"browsers-hide-a-hot-thread", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
