@@ -59,6 +59,10 @@ void add_large_values(const DataUses& uses, world::System& system, world::Group&
   if (!has_plain_keys || largest == uses.end() || weight(*largest) == 0) return;
   // That would spread the load of a few hot keys.
   if (variants_of(largest->key, *largest->origin) < variants_of("{key}", *largest->origin)) return;
+  // And fewer keys would fit a cache better.
+  if (variants_of(largest->key, *largest->origin) > variants_of("{key}", *largest->origin) &&
+      std::ranges::any_of(system.groups, world::is_cache))
+    return;
   const auto bytes = static_cast<std::uint64_t>(weight(*largest));
   if (bytes > core::full_size(store.preload_value) * 11 / 10)
     store.preload_value = "x" + core::size_mark(bytes);

@@ -356,6 +356,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reset-reaches-every-shard", "", ""},
     {"counter-starts-high", "load", "is used up after"},
     {"browsers-hide-a-hot-thread", "budget", "for traffic"},
+    {"files-of-each-user", "", "found nothing yet"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
