@@ -147,6 +147,14 @@ core::Duration time_to_copy_largest_value(const world::System& system, const Nod
   return std::chrono::milliseconds(std::lround(1000 * bytes / kBytesPerSecond));
 }
 
+// The work of a store is not shortened. The writes that follow a slow query come in bursts this far apart.
+core::Duration slowest_query(const world::System& system) {
+  core::Duration longest{};
+  for (const world::Group& group : system.groups)
+    if (holds_data(group)) longest = std::max(longest, service_time(group));
+  return longest > 30ms ? longest : 0ms;
+}
+
 // Returns when the users stopped.
 core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool has_few_writes) {
   const bool is_cut = fault.type == FaultType::cut_off || fault.type == FaultType::partition;
@@ -160,11 +168,13 @@ core::Time strike_during_writes(Experiment& experiment, const Fault& fault, bool
       experiment.requests(core::kStart, experiment.now()).percentile_ms(0.9).value_or(0);
   experiment.run_for(std::max<core::Duration>(spans_regions(experiment.system()) ? 600ms : 100ms,
                                               from_seconds(slowest_ms / 1000)));
+  experiment.run_for(2 * slowest_query(experiment.system()));
   experiment.give(is_cut ? fault.command
                          : check::cut_from_peers_command(experiment.world(), fault.victims));
   if (patience > 1s) run_lightly_for(experiment, patience);
-  experiment.run_for(
-      is_cut ? 1500ms : 200ms + time_to_copy_largest_value(experiment.system(), fault.victims));
+  experiment.run_for(is_cut ? 1500ms
+                            : 200ms + slowest_query(experiment.system()) +
+                                  time_to_copy_largest_value(experiment.system(), fault.victims));
   if (has_few_writes) tell_users(experiment, &core::WorkloadControls::no_more_writes);
   const core::Time stopped = experiment.now();
   experiment.give("load off");

@@ -552,6 +552,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
     {"broker-refuses-the-feed", "load", "relay drops them"},
     {"clocks-are-cut-off", "", "takes all of `clock`"},
+    {"writes-follow-a-slow-query", "survive", " lost."},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
