@@ -36,6 +36,7 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
 }
 
 // Those of the users' keys that a handler, a route or another setting spells out, such as `k500`.
+// Also the first that has no initial data.
 std::vector<std::string> named_keys(const world::System& system, const world::Group& users) {
   std::set<std::string> keys;
   for (const world::Group& group : system.groups)
@@ -48,6 +49,9 @@ std::vector<std::string> named_keys(const world::System& system, const world::Gr
                                number < number_of(users, controls_of(users).key_count))
           keys.insert(word);
     }
+  for (const world::Group& store : system.groups)
+    if (static_cast<double>(store.preload) < number_of(users, controls_of(users).key_count))
+      keys.insert("k" + std::to_string(store.preload));
   for (const char* const always_used : {"k0", "k1"}) keys.erase(always_used);
   return {keys.begin(), keys.end()};
 }

@@ -357,6 +357,7 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-starts-high", "load", "is used up after"},
     {"browsers-hide-a-hot-thread", "budget", "for traffic"},
     {"files-of-each-user", "", "found nothing yet"},
+    {"last-accounts-are-missing", "rules", "k5000"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
