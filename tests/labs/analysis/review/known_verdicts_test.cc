@@ -350,14 +350,12 @@ const KnownDesign kKnownDesigns[] = {
     {"large-rows-are-overwritten", "", ""},
     {"two-carriers-are-saturated", "load latency availability survive", "is saturated too"},
     {"regional-keys-fit", "", ""},
-    {"reset-leaves-out-the-last-key", "load", "is used up after"},
     {"sync-leaves-out-the-last-key", "", "first keys that a scan finds"},
     {"reset-reaches-one-shard", "load", "is used up after"},
     {"reset-reaches-every-shard", "", ""},
     {"counter-starts-high", "load", "is used up after"},
     {"browsers-hide-a-hot-thread", "budget", "for traffic"},
     {"files-of-each-user", "", "found nothing yet"},
-    {"last-accounts-are-missing", "rules", "k5000"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
@@ -554,6 +552,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"broker-refuses-the-feed", "load", "relay drops them"},
     {"clocks-are-cut-off", "", "takes all of `clock`"},
     {"writes-follow-a-slow-query", "survive", " lost."},
+    {"reset-leaves-out-the-last-key", "load", "is used up after"},
+    {"last-accounts-are-missing", "rules", "k5000"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
