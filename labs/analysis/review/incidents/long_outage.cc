@@ -128,7 +128,8 @@ std::string gap_in_catching_up(const Baseline& baseline, const Fault& fault, cor
   if (outage_after_repair(brief, baseline, outage / 2)) return "";
   return "But requests fail for " + wording::time(outage) + " if it returns after " +
          wording::time(away) +
-         ", and for longer after a longer repair. Keep requests away from a node until it has "
+         ", and probably for longer after a longer repair. Keep requests away from a node until it "
+         "has "
          "caught up.";
 }
 
