@@ -212,7 +212,7 @@ std::optional<WorstCase> with_grown_values(const Design& design, const LoadResul
     gap = "But " + wording::group(write->key) + " in " + wording::group(store.name) + " grows to " +
           strings::format_bytes(bytes) +
           " in a week, and then this is no longer met. Add a step that clears it, or start with "
-          "such values to see why: `preload_value = \"" +
+          "such values to see why: give it a `preload` with `preload_value = \"" +
           store.preload_value + "\"`.";
   }
   if (gap.empty()) return std::nullopt;
