@@ -145,14 +145,19 @@ void change_drawn_times(
   }
 }
 
-double requests_to_meet_stalls(const world::System& system) {
+double requests_to_meet_stalls(const world::System& system, double negligible) {
   double requests = 0;
   for (const core::Distribution& time : drawn_times(system)) {
     const auto stall = std::max<core::Duration>(std::chrono::seconds(1), 20 * time.mean());
     core::Rng rng(1);
-    double stalls = 0;
-    for (int i = 0; i < kTimeDraws; ++i) stalls += time.draw(rng) > stall;
-    if (stalls > 0) requests = std::max(requests, kTimeDraws * std::min(2.0, 10 / stalls));
+    double stalls = 0, stalled_ms = 0;
+    for (int i = 0; i < kTimeDraws; ++i)
+      if (const core::Duration draw = time.draw(rng); draw > stall) {
+        ++stalls;
+        stalled_ms += core::to_ms(draw);
+      }
+    if (stalled_ms > negligible * kTimeDraws * core::to_ms(time.mean()))
+      requests = std::max(requests, kTimeDraws * std::min(2.0, 10 / stalls));
   }
   return requests;
 }

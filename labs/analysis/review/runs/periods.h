@@ -32,8 +32,9 @@ core::Duration longest_work(world::System system);
 // Replaces each random time of a link, a disk, a setting or a step.
 void change_drawn_times(world::System& system,
                         const std::function<core::Distribution(const core::Distribution&)>& change);
-// A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several. May be 0.
-double requests_to_meet_stalls(const world::System& system);
+// A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several.
+// It is 0 if the stalls are only the `negligible` share of all the time drawn, as in the tail of a narrow log-normal.
+double requests_to_meet_stalls(const world::System& system, double negligible);
 // A distribution whose mean owes much to draws that are too rare even for that. Empty if there is none.
 std::string time_with_unseen_tail(const world::System& system, double rate);
 inline constexpr core::Duration kLongestPatience = std::chrono::minutes(10);

@@ -175,6 +175,10 @@ double requests_for(const Design& design, double beyond) {
   return beyond / std::min(kMaxFailedShare, 1 - share);
 }
 
+double tolerated_share(const Design& design) {
+  return std::min(1 / requests_for(design, 1), 1 - design.requirements.availability.value_or(0));
+}
+
 bool fails_for_certain(const LoadResult& load) {
   return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows() ||
          !load.refusing_broker.empty();
@@ -231,9 +235,11 @@ std::optional<core::Duration> time_for_quotas(const world::System& system, doubl
 }
 
 core::Duration shortest_window_for(const Design& design, double rate) {
-  return std::min(std::max(from_seconds(requests_to_meet_stalls(design.system) / rate),
-                           time_for_quotas(design.system, rate).value_or(0s)),
-                  design.assumptions.longest_run);
+  // A worker that is 90 % busy takes ten times as long as a stall to clear its queue.
+  const double requests = requests_to_meet_stalls(design.system, tolerated_share(design) / 10);
+  return std::min(
+      std::max(from_seconds(requests / rate), time_for_quotas(design.system, rate).value_or(0s)),
+      design.assumptions.longest_run);
 }
 
 LoadResult measure_window(Experiment& experiment, const Design& design, core::Duration length) {

@@ -55,6 +55,8 @@ void keep_longer_lags(const LoadResult& stretch, LoadResult& all);
 
 // How many requests it takes to have that many beyond the required percentile.
 double requests_for(const Design& design, double beyond);
+// The share of the requests that may be slow or fail under the strictest requirement.
+double tolerated_share(const Design& design);
 // How far about a second of computing gets at the experiment's pace.
 core::Duration affordable_time(const Experiment& experiment);
 

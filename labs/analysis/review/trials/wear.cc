@@ -116,9 +116,7 @@ std::string gap_in_pauses(const Experiment& experiment, const Design& design) {
     longest_ms.push_back(experiment.requests(start + age / part, start + 2 * age / part)
                              .percentile_ms(1)
                              .value_or(0));
-  const Requirements& required = design.requirements;
-  const double allowed =
-      std::min(1 / requests_for(design, 1), 1 - required.availability.value_or(0));
+  const double allowed = tolerated_share(design);
   if (longest_ms[0] == 0 || !std::ranges::is_sorted(longest_ms) ||
       longest_ms[2] < 2 * longest_ms[0] ||
       longest_ms.back() <

@@ -1,5 +1,6 @@
 // Verdicts on small designs that differ in one thing.
 #include "labs/analysis/review/runs/stretch.h"
+#include "labs/analysis/review/trials/load.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -288,6 +289,16 @@ TEST(BusinessRule, ASubscriberMustBeFresh) {
   EXPECT_TRUE(ends_as(Status::missed, "behind", within("mail is at most 500 ms behind")));
   EXPECT_TRUE(ends_as(Status::met, "behind", within("mail is at most 5 s behind")));
   EXPECT_TRUE(ends_as(Status::not_measured, "subscriber", within("api is at most 5 s behind")));
+}
+
+TEST(LongTrial, WaitsOnlyForStallsThatTakeEnoughTimeToMatter) {
+  const auto requests_with = [](const std::string& time) {
+    return 100 * seconds(shortest_window_for(
+                     small_design("", api("on.view = 'wait " + time + "'"), {}), 100));
+  };
+  EXPECT_EQ(requests_with("lognormal(200ms,0.7)"), 0);
+  EXPECT_GT(requests_with("lognormal(200ms,1.2)"), 5'000);
+  EXPECT_GT(requests_with("0.9999*5ms+0.0001*3s"), 50'000);
 }
 
 }  // namespace
