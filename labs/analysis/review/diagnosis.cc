@@ -373,7 +373,7 @@ std::string describe_repair(const Impact& impact) {
 }
 
 std::string describe_later_risk(const Trial& trial) {
-  const std::string& risk = trial.impact.later_risk;
+  const std::string& risk = trial.impact.later_risk.sentence;
   return trial.fault.title + ", and then" + risk.substr(risk.find(' '));
 }
 

@@ -40,8 +40,8 @@ class Examination {
     std::string gap{};
   };
   const std::vector<Variant>& worst_cases();
-  Examination*
-  before_releases();  // With version 1 of each service. Null if that is the design itself.
+  // With version 1 of each service. Null if that is the design itself.
+  Examination* before_releases();
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }

@@ -305,21 +305,25 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   return "But " + strings::join(doubts, " Also, ");
 }
 
-std::string gap_in_soaks(Examination& examination, Topic topic) {
+Doubt gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
-    if (!soak.load.point.holds) return "But that does not last. Make it hold the load first.";
+    const Evidence& run = soak.load.point.load_run;
+    if (!soak.load.point.holds)
+      return {"But that does not last. Make it hold the load first.", run};
     for (const world::Rule& rule : examination.design().requirements.rules)
       if (const auto lag = soak.rare_lags.find(rule.subscriber);
           topic == Topic::rules && lag != soak.rare_lags.end() && lag->second > rule.lag)
-        return "But the lag of " + wording::group(rule.subscriber) +
-               " varies so much that it may reach " + wording::time(lag->second) +
-               " in a longer run. Give it more headroom, or allow a longer lag.";
-    if (topic == Topic::budget) return gap_in_later_costs(examination, soak);
-    if (!soak.doubt.empty()) return soak.doubt;
-    if (topic == Topic::availability) return gap_in_calm_failures(examination, soak.load);
+        return {"But the lag of " + wording::group(rule.subscriber) +
+                    " varies so much that it may reach " + wording::time(lag->second) +
+                    " in a longer run. Give it more headroom, or allow a longer lag.",
+                run};
+    if (topic == Topic::budget) return {gap_in_later_costs(examination, soak), run};
+    if (!soak.doubt.empty())
+      return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
+    if (topic == Topic::availability) return {gap_in_calm_failures(examination, soak.load), run};
     if (!includes_peak(topic)) break;
   }
-  return "";
+  return {};
 }
 
 // A kind that speaks a broker's own protocol has no subscription that could be counted.
@@ -335,22 +339,25 @@ std::string gap_in_subscribers(const world::System& system) {
 }
 
 // A search is over long before a disk or a quota is full, or a backlog is long.
-std::string gap_in_later_writes(Examination& examination) {
+Doubt gap_in_later_writes(Examination& examination) {
   const auto comes_later = [](const DataUse& use) {
     return use.writes() && use.timing != DataUse::Timing::awaited;
   };
   const LoadResult& usual = examination.usual();
-  if (std::ranges::none_of(trace_data(usual.system), comes_later)) return "";
+  if (std::ranges::none_of(trace_data(usual.system), comes_later)) return {};
   const auto delivers = [](const LoadResult& load) {
     return load.point.behind.empty() && load.refusing_broker.empty();
   };
-  if (const auto grown = with_grown_values(examination.design(), usual);
-      grown && !delivers(measure_briefly(examination.runner(), *grown->design, usual.point.rate)))
-    return grown->gap;
+  if (const auto grown = with_grown_values(examination.design(), usual))
+    if (const LoadResult later =
+            measure_briefly(examination.runner(), *grown->design, usual.point.rate);
+        !delivers(later))
+      return {grown->gap, later.point.run};
   if (delivers(usual) && delivers(examination.peak()) &&
       diagnose_growth(examination.design(), usual).empty())
-    return "";
-  return "But a subscriber or a timer may not get to make its writes. Make it hold the load first.";
+    return {};
+  return {
+      "But a subscriber or a timer may not get to make its writes. Make it hold the load first."};
 }
 
 // A search makes each value unique, so that a read tells which write it has seen.
@@ -368,31 +375,80 @@ std::string gap_in_repeated_values(const world::System& system) {
   return "";
 }
 
-std::string gap_in_seeds(Examination& examination, Topic topic) {
+Doubt gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
       includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak());
   for (const OtherSeed& other : examination.other_seeds(is_at_peak ? required.peak : required.load))
     if (other.overturned.contains(topic))
-      return "But " + other.difference +
-             ", and then this is no longer met. Set the assumption `seed` to " +
-             std::to_string(other.seed) + " to see why.";
-  return "";
+      return {"But " + other.difference +
+                  ", and then this is no longer met. Set the assumption `seed` to " +
+                  std::to_string(other.seed) + " to see why.",
+              other.run};
+  return {};
+}
+
+// Empty if that variant of the design meets the requirement too.
+Doubt gap_in_variant(Examination& variant, Topic topic, const std::string& gap) {
+  const Verdict verdict = judge(variant, topic).verdict;
+  if (verdict.status == Status::met) return {};
+  if (verdict.status == Status::not_measured) return {gap, verdict.run};
+  return {gap + " A trial of that case ends with \"" + verdict.sentence + "\"", verdict.run};
 }
 
 // The other runs have the new version from the start. The old one serves until then, and after a rollback.
-std::string gap_in_old_versions(Examination& examination, Topic topic) {
+Doubt gap_in_old_versions(Examination& examination, Topic topic) {
   Examination* const old = examination.before_releases();
-  if (old == nullptr || judge(*old, topic).verdict.status == Status::met) return "";
-  return "But version 1 does not meet this, and it serves until the release has succeeded. To "
-         "review only the new version, make that version 1.";
+  if (old == nullptr) return {};
+  return gap_in_variant(*old, topic,
+                        "But version 1 does not meet this, and it serves until the release has "
+                        "succeeded. To review only the new version, make that version 1.");
 }
 
-std::string gap_in_worst_case(Examination& examination, Topic topic) {
-  for (const Examination::Variant& worst : examination.worst_cases())
-    if (!worst.examination || judge(*worst.examination, topic).verdict.status != Status::met)
-      return worst.gap;
-  return "";
+Doubt gap_in_worst_case(Examination& examination, Topic topic) {
+  for (const auto& [variant, gap] : examination.worst_cases())
+    if (Doubt doubt = variant ? gap_in_variant(*variant, topic, gap) : Doubt{gap}; !doubt.empty())
+      return doubt;
+  return {};
+}
+
+// For consistency, and for rules about stored values.
+Doubt gap_in_search(Examination& examination, Topic topic) {
+  const Design& design = examination.design();
+  const Requirements& required = design.requirements;
+  Doubt gap{gap_in_repeated_values(design.system)};
+  if (gap.empty() && (topic == Topic::consistency ||
+                      std::ranges::any_of(required.rules, &world::Rule::needs_final_values)))
+    gap = gap_in_later_writes(examination);
+  if (!gap.empty()) return gap;
+  // Copies may agree only once something has expired or recurred.
+  if (topic == Topic::consistency && required.consistency == Consistency::eventual)
+    return {gap_in_time(horizon_of(examination.usual().system), design.assumptions)};
+  const std::vector<Period> timers = awaited_timers(design.system);
+  return {timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions)};
+}
+
+// For the requirements that are judged under the real load, before any longer run.
+std::string gap_in_first_runs(Examination& examination, Topic topic) {
+  const Design& design = examination.design();
+  if (topic == Topic::survival && design.requirements.must_survive_at_peak() &&
+      (!examination.peak().point.holds ||
+       design.requirements.peak > design.assumptions.simulated_rate))
+    return "But no fault was tried at the peak. Meet the load first, or add \", at the usual "
+           "load\".";
+  std::string gap = gap_under_load(examination, topic);
+  if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
+  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
+    if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
+      gap = "But " + spot->clause + ". " + spot->advice;
+  if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
+  if (gap.empty() && topic == Topic::availability)
+    gap = gap_in_quota_chances(
+        design, examination.usual(),
+        examination.availability().figures.estimate - *design.requirements.availability);
+  if (gap.empty() && topic == Topic::latency)
+    gap = gap_in_quota_chances(design, examination.usual(), 1 - design.requirements.latency->share);
+  return gap;
 }
 
 std::string premise_of_keys(const Design& design) {
@@ -423,48 +479,22 @@ std::string premise_of_peak(const Design& design) {
 
 }  // namespace
 
-std::string gap_in_trials(Examination& examination, Topic topic) {
+Doubt gap_in_trials(Examination& examination, Topic topic) {
   const Design& design = examination.design();
   for (const BadRequirement& bad : design.unread)
     if (Topic own{}; !core::parse(bad.key, own) || own == Topic::load)
-      return "But that leaves out `" + bad.key + "`, which could not be read. Correct it first.";
+      return {"But that leaves out `" + bad.key + "`, which could not be read. Correct it first."};
   if (!can_trace_all_data(design.system))
-    return "But requests can take too many paths to follow their data. Review fewer endpoints at a "
-           "time.";
-  if (std::string gap = gap_in_old_versions(examination, topic); !gap.empty()) return gap;
-  if (topic == Topic::consistency || topic == Topic::rules)
-    if (std::string gap = gap_in_repeated_values(design.system); !gap.empty()) return gap;
-  if (topic == Topic::consistency ||
-      (topic == Topic::rules &&
-       std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values)))
-    if (std::string gap = gap_in_later_writes(examination); !gap.empty()) return gap;
-  // Copies may agree only once something has expired or recurred.
-  if (topic == Topic::consistency && design.requirements.consistency == Consistency::eventual)
-    return gap_in_time(horizon_of(examination.usual().system), design.assumptions);
-  if (topic == Topic::consistency ||
-      (topic == Topic::rules &&
-       std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
-                          &world::Rule::type) == 0)) {
-    const std::vector<Period> timers = awaited_timers(design.system);
-    return timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
-  }
-  if (topic == Topic::survival && design.requirements.must_survive_at_peak() &&
-      (!examination.peak().point.holds ||
-       design.requirements.peak > design.assumptions.simulated_rate))
-    return "But no fault was tried at the peak. Meet the load first, or add \", at the usual "
-           "load\".";
-  std::string gap = gap_under_load(examination, topic);
-  if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
-  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
-    if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
-      gap = "But " + spot->clause + ". " + spot->advice;
-  if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
-  if (gap.empty() && topic == Topic::availability)
-    gap = gap_in_quota_chances(
-        design, examination.usual(),
-        examination.availability().figures.estimate - *design.requirements.availability);
-  if (gap.empty() && topic == Topic::latency)
-    gap = gap_in_quota_chances(design, examination.usual(), 1 - design.requirements.latency->share);
+    return {
+        "But requests can take too many paths to follow their data. Review fewer endpoints at a "
+        "time."};
+  Doubt gap = gap_in_old_versions(examination, topic);
+  if (gap.empty() && (topic == Topic::consistency || topic == Topic::rules))
+    gap = gap_in_search(examination, topic);
+  const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
+                                             &world::Rule::type) > 0;
+  if (topic == Topic::consistency || (topic == Topic::rules && !limits_lag)) return gap;
+  if (gap.empty()) gap = {gap_in_first_runs(examination, topic)};
   if (gap.empty()) gap = gap_in_worst_case(examination, topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
   if (gap.empty()) gap = gap_in_seeds(examination, topic);

@@ -5,7 +5,7 @@
 namespace review {
 
 // What the runs have left out that could overturn this verdict, and what to do. Empty if nothing.
-std::string gap_in_trials(Examination& examination, Topic topic);
+Doubt gap_in_trials(Examination& examination, Topic topic);
 
 // What a load that is met takes for granted, as sentences that each begin with a space.
 std::string premises_of_load(const Design& design);

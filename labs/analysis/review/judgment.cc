@@ -9,6 +9,13 @@ Verdict verdict_of(Status status, std::string figure, std::string sentence, Evid
           .run = std::move(run)};
 }
 
+void add_doubt(Verdict& verdict, const Doubt& doubt) {
+  if (doubt.empty()) return;
+  verdict.status = Status::not_measured;
+  verdict.sentence += " " + doubt.sentence;
+  if (!doubt.run.empty()) verdict.run = doubt.run;
+}
+
 Judgment missed_for(Causes causes, std::string figure, double shortfall) {
   const Weakness first = causes.front().weakness;
   return {.verdict = verdict_of(Status::missed, std::move(figure), first.sentence, first.run),

@@ -15,6 +15,8 @@ struct Judgment {
 inline constexpr double kFarOff = 1e9;  // The shortfall of a system that fails without any fault.
 
 Verdict verdict_of(Status status, std::string figure, std::string sentence, Evidence run);
+// Unless the doubt is empty, the verdict is then "not measured", and shows the run that has raised it.
+void add_doubt(Verdict& verdict, const Doubt& doubt);
 Judgment missed_for(Causes causes, std::string figure, double shortfall);
 Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& run);
 // No fault is tried, and no remedy: that for the load comes first.

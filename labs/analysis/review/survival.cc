@@ -198,23 +198,25 @@ std::string doubt_about_deadline(Examination& examination, const Trial& trial) {
   return "";
 }
 
+Doubt doubt_about_trial(Examination& examination, const Trial& trial, bool is_at_peak) {
+  const Impact& impact = trial.impact;
+  const Baseline& start = is_at_peak ? examination.peak_baseline() : examination.baseline();
+  if (const auto full = find_full_quota(start, trial.fault, impact))
+    return {"But " + describe_full_quota(trial.fault, *full), impact.run};
+  if (!impact.later_risk.empty())
+    return {"But that may not last. " + describe_later_risk(trial), impact.later_risk.run};
+  if (is_at_peak) return {};
+  if (const std::string delay = doubt_about_deadline(examination, trial); !delay.empty())
+    return {"But " + delay, impact.run};
+  if (impact.unmissed.empty()) return {};
+  return {"But one fault takes all of " + wording::group(impact.unmissed) +
+              " or a whole shard of it, which others need. That may show only after the run. Give "
+              "it a spare, or its callers a fallback.",
+          impact.run};
+}
+
+// What no trial could have shown.
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
-  for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage)
-    for (const Trial& trial : trials_of_stage(examination, types, stage)) {
-      const bool is_at_peak = stage >= types.size();
-      const Baseline& start = is_at_peak ? examination.peak_baseline() : examination.baseline();
-      if (const auto full = find_full_quota(start, trial.fault, trial.impact))
-        return describe_full_quota(trial.fault, *full);
-      if (!trial.impact.later_risk.empty())
-        return "that may not last. " + describe_later_risk(trial);
-      if (is_at_peak) continue;
-      if (std::string doubt = doubt_about_deadline(examination, trial); !doubt.empty())
-        return doubt;
-      if (!trial.impact.unmissed.empty())
-        return "one fault takes all of " + wording::group(trial.impact.unmissed) +
-               " or a whole shard of it, which others need. That may show only after the run. Give "
-               "it a spare, or its callers a fallback.";
-    }
   const Design& design = examination.design();
   if (design.requirements.survival->within == core::Duration{} &&
       examination.baseline().calm.outcome.all.failed > 0)
@@ -252,11 +254,14 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
     return missed;
   }
   Judgment survived = describe_survival(examination, types);
+  Verdict& verdict = survived.verdict;
+  for (std::size_t stage = 0; stage < stages; ++stage)
+    for (const Trial& trial : trials_of_stage(examination, types, stage))
+      if (verdict.status == Status::met)
+        add_doubt(verdict, doubt_about_trial(examination, trial, stage >= types.size()));
   if (const std::string doubt = doubt_about_survival(examination, types);
-      !doubt.empty() && survived.verdict.status == Status::met) {
-    survived.verdict.status = Status::not_measured;
-    survived.verdict.sentence += " But " + doubt;
-  }
+      !doubt.empty() && verdict.status == Status::met)
+    add_doubt(verdict, {"But " + doubt});
   return survived;
 }
 

@@ -153,16 +153,15 @@ Cause diagnose_calm_errors(const LoadResult& calm) {
                        calm.point.load_run}};
 }
 
-std::string doubt_about_availability(const Examination& examination,
-                                     const std::string& unended_outage) {
+Doubt doubt_about_availability(const Examination& examination, const std::string& unended_outage) {
   for (const auto& [type, trials] : examination.known_trials())
     for (const Trial& trial : trials)
       if (unended_outage.empty() && !trial.impact.later_risk.empty())
-        return describe_later_risk(trial);
+        return {describe_later_risk(trial), trial.impact.later_risk.run};
   if (unended_outage.empty())
-    return "That is too close to tell. Remove the largest cause of downtime.";
-  return unended_outage +
-         ", and requests go on failing even after the repair. Make it recover by itself.";
+    return {"That is too close to tell. Remove the largest cause of downtime."};
+  return {unended_outage +
+          ", and requests go on failing even after the repair. Make it recover by itself."};
 }
 
 // The table of faults has a run of its own for each fault. A drawn incident is quoted only if it tells
@@ -226,9 +225,9 @@ Judgment judge_availability(Examination& examination) {
                                                   trial_to_quote(examination, {fault, impact})));
     excess -= figures.causes[i].downtime_seconds;
   }
-  result.verdict.sentence +=
-      " " + (status == Status::missed ? result.causes.front().weakness.sentence
-                                      : doubt_about_availability(examination, unended_outage));
+  if (status == Status::missed)
+    result.verdict.sentence += " " + result.causes.front().weakness.sentence;
+  else add_doubt(result.verdict, doubt_about_availability(examination, unended_outage));
   return result;
 }
 
@@ -491,12 +490,8 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
       result = missed_for({{.weakness = dropped->weakness}}, "lost messages", 1);
       if (!dropped->is_certain) result.verdict.status = Status::not_measured;
     }
-  if (const std::string gap =
-          result.verdict.status == Status::met ? gap_in_trials(examination, topic) : "";
-      !gap.empty()) {
-    result.verdict.status = Status::not_measured;
-    result.verdict.sentence += " " + gap;
-  }
+  if (result.verdict.status == Status::met)
+    add_doubt(result.verdict, gap_in_trials(examination, topic));
   result.verdict.topic = topic;
   result.verdict.title = title_of(topic, examination.design().requirements);
   return result;

@@ -53,7 +53,7 @@ struct Impact {
   std::string stopped_job{};                       // A group whose timer no longer does its work.
   std::string fallback{};  // An optional step that goes on failing, in words.
   std::string unmissed{};  // A group that others need and that is gone, although nothing fails yet.
-  std::string later_risk{};  // What may still go wrong before the repair. It begins with "But".
+  Doubt later_risk{};      // What may still go wrong before the repair. It begins with "But".
   std::string late_subscriber{};    // One that has taken longer to resume than it may,
   core::Duration lag{};             // and how long its messages have waited.
   std::uint64_t lost_messages = 0;  // That subscribers have given up on, such as dead letters.

@@ -74,17 +74,17 @@ std::string gap_in_brokers(const world::System& system, const Gauges& gauges) {
 }
 
 // The survivors are busier, and there is no other node to turn to when their breakers open.
-std::string bad_luck_after(const Experiment& experiment, const Design& design, const Fault& fault,
-                           const LoadResult& degraded, bool is_strained) {
-  const std::string gap =
+Doubt bad_luck_after(const Experiment& experiment, const Design& design, const Fault& fault,
+                     const LoadResult& degraded, bool is_strained) {
+  const Doubt gap =
       is_strained ? gap_in_stability(experiment, design, degraded, design.assumptions.repair_time)
-                  : "";
+                  : Doubt{};
   if (!gap.empty()) return gap;
   for (const OwnSetting& chance : own_settings(design.system, core::LateEffect::chance))
     for (const core::NodeId victim : fault.victims)
       if (group_of(experiment.system(), victim).name == chance.group->name)
         return gap_in_rare_failures(experiment, design, {});
-  return "";
+  return {};
 }
 
 core::Duration allowed_outage(const Design& design) {
@@ -129,8 +129,7 @@ std::string gap_in_catching_up(const Baseline& baseline, const Fault& fault, cor
   return "But requests fail for " + wording::time(outage) + " if it returns after " +
          wording::time(away) +
          ", and probably for longer after a longer repair. Keep requests away from a node until it "
-         "has "
-         "caught up.";
+         "has caught up.";
 }
 
 void check_repair(Experiment& experiment, const Baseline& baseline, const Fault& fault,
@@ -147,13 +146,14 @@ void check_repair(Experiment& experiment, const Baseline& baseline, const Fault&
           : allowed;
   const std::optional<Impact> again =
       outage_after_repair(experiment, baseline, std::min(allowed, telling));
-  if (again && !again->exceeds(allowed)) {
+  if (!again) return;
+  const Evidence run = experiment.evidence(fault.title + ", and is repaired", repaired + 1500ms);
+  if (!again->exceeds(allowed)) {
     if (impact.later_risk.empty())
-      impact.later_risk = gap_in_catching_up(baseline, fault, away, *again->outage());
+      impact.later_risk = {gap_in_catching_up(baseline, fault, away, *again->outage()), run};
     return;
   }
-  if (!again ||
-      (again->recovery && again->recovery <= impact.recovery && again->outage() <= impact.outage()))
+  if (again->recovery && again->recovery <= impact.recovery && again->outage() <= impact.outage())
     return;
   impact.repaired_after = repaired - began;
   impact.outcome = again->outcome;
@@ -162,7 +162,7 @@ void check_repair(Experiment& experiment, const Baseline& baseline, const Fault&
   for (const auto& [name, downtime] : again->downtimes)
     impact.late_seconds[name] += downtime.seconds;
   if (!again->recovery) impact.downtimes = again->downtimes;
-  impact.run = experiment.evidence(fault.title + ", and is repaired", repaired + 1500ms);
+  impact.run = run;
 }
 
 }  // namespace
@@ -198,7 +198,7 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   experiment.remove_listener(gauges);
   const LoadResult degraded = measure_since(experiment, design, start);
   if (add_late_failures(experiment, degraded.outcome, baseline, began, impact)) return;
-  impact.later_risk = gap_in_brokers(experiment.system(), gauges);
+  impact.later_risk = {gap_in_brokers(experiment.system(), gauges), degraded.point.run};
   if (is_decisive && impact.later_risk.empty())
     impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
   if (const core::Duration wait = began + baseline.patience + relapse - experiment.now();

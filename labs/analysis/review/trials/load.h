@@ -2,6 +2,7 @@
 // run is measured in windows of growing length until its figures are stable. It then goes on to what such
 // a window may have missed: rare requests, timers, and whatever expires.
 #pragma once
+#include "labs/analysis/review/doubt.h"
 #include "labs/analysis/review/report.h"
 #include "labs/analysis/review/runs/gauges.h"
 #include "labs/analysis/review/runs/periods.h"

@@ -113,20 +113,21 @@ std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, dou
   double events_left = rate > kCostlyPeak ? 0 : design.assumptions.soak_events * 1e6 / 3;
   std::size_t seats_left = tried.empty() ? 0 : kMaxNewSeats;
   std::vector<OtherSeed> others;
-  for_other_seeds(
-      runner, system, design.assumptions.seed, [&](std::uint32_t seed, Experiment& experiment) {
-        std::string difference;
-        for (const auto& [group, shard, region] : seats_of_leaders(experiment.world()))
-          if (seats_left > 0 && tried.emplace(group, shard, region).second)
-            difference = wording::group(group) + " may elect a leader in " +
-                         std::string(core::title_of(region));
-        if (!difference.empty()) --seats_left;
-        else if (events_left <= 0 || others.size() >= kMaxRuns) return seats_left > 0;
-        else difference = "leaders and connections may land on other nodes";
-        others.push_back({seed, difference, topics_missed_for_good(experiment, design)});
-        events_left -= static_cast<double>(experiment.world().event_count());
-        return true;
-      });
+  for_other_seeds(runner, system, design.assumptions.seed,
+                  [&](std::uint32_t seed, Experiment& experiment) {
+                    std::string difference;
+                    for (const auto& [group, shard, region] : seats_of_leaders(experiment.world()))
+                      if (seats_left > 0 && tried.emplace(group, shard, region).second)
+                        difference = wording::group(group) + " may elect a leader in " +
+                                     std::string(core::title_of(region));
+                    if (!difference.empty()) --seats_left;
+                    else if (events_left <= 0 || others.size() >= kMaxRuns) return seats_left > 0;
+                    else difference = "leaders and connections may land on other nodes";
+                    others.push_back({seed, difference, topics_missed_for_good(experiment, design),
+                                      experiment.evidence("Another seed", experiment.now())});
+                    events_left -= static_cast<double>(experiment.world().event_count());
+                    return true;
+                  });
   return others;
 }
 

@@ -9,6 +9,7 @@ struct OtherSeed {
   std::uint32_t seed = 0;
   std::string difference{};  // As a clause: "`db` may elect a leader in Sydney".
   std::set<Topic> overturned{};
+  Evidence run{};
 };
 // Those that put some shard's leader in a new place, and as many more as are cheap.
 std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate);

@@ -66,29 +66,30 @@ std::vector<std::string> raise_small_chances(Experiment& experiment, double leas
   return names;
 }
 
-std::string gap_in_rare_failures(const Experiment& settled, const Design& design,
-                                 const check::Lags& usual) {
+Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
+                           const check::Lags& usual) {
   constexpr double kRequestsInWindow = 2000;
   const int windows = has_long_penalty(settled.system())                                 ? 100
                       : own_settings(settled.system(), core::LateEffect::chance).empty() ? 0
                                                                                          : 15;
-  if (windows == 0) return "";
+  if (windows == 0) return {};
   Experiment experiment = settled;
   const std::vector<std::string> raised = raise_small_chances(experiment, 0.005);
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));
-  for (int i = 0; i < windows; ++i)
-    if (const std::string harm =
-            lasting_harm(design, usual, measure_window(experiment, design, length));
-        !harm.empty())
-      return (raised.empty() ? "But in a longer run, "
-                             : "But a rare failure may do lasting harm. With a higher " +
-                                   strings::join_list(raised) + ", ") +
-             harm;
-  return "";
+  for (int i = 0; i < windows; ++i) {
+    const LoadResult window = measure_window(experiment, design, length);
+    if (const std::string harm = lasting_harm(design, usual, window); !harm.empty())
+      return {(raised.empty() ? "But in a longer run, "
+                              : "But a rare failure may do lasting harm. With a higher " +
+                                    strings::join_list(raised) + ", ") +
+                  harm,
+              window.point.run};
+  }
+  return {};
 }
 
-std::string gap_in_slow_draws(Runner& runner, const Design& design) {
+Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
   constexpr double kMaxDraws = 2e6, kRequests = 10'000;
   const double rate = design.requirements.load;
   world::System system = system_under_load(design, rate);
@@ -97,19 +98,21 @@ std::string gap_in_slow_draws(Runner& runner, const Design& design) {
     has_any = true;
     return with_frequent_extreme(time, std::min(kMaxDraws, rate * kWeek));
   });
-  if (!has_any) return "";
+  if (!has_any) return {};
   Experiment experiment(runner, system, design.assumptions.seed);
   warm_up(experiment, design);
-  const check::Lags lags =
+  const LoadResult load =
       measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
-                    2 * kBriefEffort.events)
-          .lags;
+                    2 * kBriefEffort.events);
+  const check::Lags& lags = load.lags;
   for (const world::Rule& rule : design.requirements.rules)
     if (lags.contains(rule.subscriber) && lags.at(rule.subscriber) > rule.lag)
-      return "But when a random time is as long as it gets in a long run, " +
-             wording::group(rule.subscriber) + " is " + wording::time(lags.at(rule.subscriber)) +
-             " behind. Check its timeouts and retries, or allow a longer lag.";
-  return "";
+      return {"But when a random time is as long as it gets in a long run, " +
+                  wording::group(rule.subscriber) + " is " +
+                  wording::time(lags.at(rule.subscriber)) +
+                  " behind. Check its timeouts and retries, or allow a longer lag.",
+              load.point.run};
+  return {};
 }
 
 }  // namespace review

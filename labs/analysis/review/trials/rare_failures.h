@@ -8,10 +8,10 @@ namespace review {
 // To up to three times their value, and no less than `least`. Returns the names of those settings.
 std::vector<std::string> raise_small_chances(Experiment& experiment, double least);
 // What they can set off, and what to do. Empty if they stay harmless.
-std::string gap_in_rare_failures(const Experiment& settled, const Design& design,
-                                 const check::Lags& usual);
+Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
+                           const check::Lags& usual);
 
 // The same for the longest draws of random times, which may pass a timeout. Only rules about lag are judged.
-std::string gap_in_slow_draws(Runner& runner, const Design& design);
+Doubt gap_in_slow_draws(Runner& runner, const Design& design);
 
 }  // namespace review

@@ -194,8 +194,7 @@ Pace pace_for_rare_requests(const Experiment& experiment) {
   return {.floor = rate, .ceiling = std::max(rate, 1.0)};
 }
 
-std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
-                                 core::Duration length) {
+Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
   constexpr double kOften = 20;
   for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
     Experiment experiment = *load.settled;
@@ -207,10 +206,12 @@ std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
     const LoadResult during = measure_since(experiment, design, start);
     if (hurts_too_often(design, experiment, load, during,
                         endpoint.rate * seconds(during.usage.length)))
-      return "But each " + wording::group(endpoint.name) +
-             " request holds up the others, and that is too often. Give it workers of its own.";
+      return {
+          "But each " + wording::group(endpoint.name) +
+              " request holds up the others, and that is too often. Give it workers of its own.",
+          during.point.run};
   }
-  return "";
+  return {};
 }
 
 }  // namespace review

@@ -14,7 +14,6 @@ Pace pace_for_rare_requests(const Experiment& experiment);
 
 // One request of a rare kind may hold a worker for long. Each kind that a run of that length would
 // hardly meet is sent once under the full load, and its harm to the others is weighted by its rate.
-std::string gap_in_rare_requests(const Design& design, const LoadResult& load,
-                                 core::Duration length);
+Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length);
 
 }  // namespace review

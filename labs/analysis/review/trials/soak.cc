@@ -180,7 +180,7 @@ std::optional<LoadResult> first_breakdown(const std::vector<LoadResult>& windows
 
 LoadResult keep_running(Experiment& experiment, const Design& design, core::Duration window_length,
                         Soak& soak) {
-  std::string& doubt = soak.doubt;
+  std::string& doubt = soak.doubt.sentence;
   Gauges gauges(experiment.system());
   experiment.add_listener(gauges);
   const StretchStart start(experiment);
@@ -308,7 +308,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak);
-  if (soak.doubt.empty()) soak.doubt = gap_in_pauses(experiment, design);
+  if (soak.doubt.empty()) soak.doubt.sentence = gap_in_pauses(experiment, design);
   const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
@@ -333,10 +333,12 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     for (const outcome::Subscription& messages : soak.load.outcome.subscriptions)
       soak.dead_bytes += dead_letter_bytes(system, inflows, soak.load.outcome, messages) *
                          system.find(messages.broker)->copies();
-    if (soak.doubt.empty()) soak.doubt = gap_in_keys(system, inflows, census, length - window);
     if (soak.doubt.empty())
-      soak.doubt = gap_in_shared_keys(system, inflows, census, design.requirements);
-    if (soak.doubt.empty()) soak.doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
+      soak.doubt.sentence = gap_in_keys(system, inflows, census, length - window);
+    if (soak.doubt.empty())
+      soak.doubt.sentence = gap_in_shared_keys(system, inflows, census, design.requirements);
+    if (soak.doubt.empty())
+      soak.doubt.sentence = gap_in_dead_letters(system, inflows, soak.load.outcome);
   }
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);
@@ -371,33 +373,34 @@ void await_scaling_in(Experiment& experiment, const Design& design) {
 }
 
 // Every other run waits for the first elections, and warms its caches by a ramp. A person who presses Run gets neither.
-std::string gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
-                              core::Duration patience) {
+Doubt gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
+                        core::Duration patience) {
   Experiment experiment(runner, system, design.assumptions.seed, Experiment::Start::at_once);
   experiment.start_users();
   LoadResult load;
   for (core::Duration window = 2s; window <= std::max<core::Duration>(patience, 8s); window *= 2) {
     load = measure_window(experiment, design, window);
-    if (!load.failures.are_too_many() && !load.queue.rises()) return "";
+    if (!load.failures.are_too_many() && !load.queue.rises()) return {};
   }
   // A system that is idle may only be slow to start.
   const bool is_cached = has_caches(system);
   if (!load.failures.are_too_many() || (!is_cached && load.point.utilization < kNearlyFull))
-    return "";
-  return std::string(is_cached ? "But that is with warm caches. "
-                               : "But that is if the users come after the servers are ready. ") +
-         wording::time(load.outcome.from - core::kStart) + " after a cold start, " +
-         load.failures.clause() + wording::because(load.failures.requests.reason) +
-         (is_cached ? " Let the group behind the cache shed load."
-                    : " Give retries a budget, or shed load.");
+    return {};
+  return {std::string(is_cached ? "But that is with warm caches. "
+                                : "But that is if the users come after the servers are ready. ") +
+              wording::time(load.outcome.from - core::kStart) + " after a cold start, " +
+              load.failures.clause() + wording::because(load.failures.requests.reason) +
+              (is_cached ? " Let the group behind the cache shed load."
+                         : " Give retries a budget, or shed load."),
+          load.point.run};
 }
 
 }  // namespace
 
-std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
-                             core::Duration horizon) {
+Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
+                       core::Duration horizon) {
   constexpr double kBusy = 0.3;
-  if (!run.point.holds || run.point.utilization < kBusy) return "";
+  if (!run.point.holds || run.point.utilization < kBusy) return {};
   const core::Duration block = run.usage.length / kBlocks;
   std::vector<double> maxima;
   for (core::Time from = run.outcome.from; maxima.size() < kBlocks; from += block)
@@ -406,7 +409,7 @@ std::string gap_in_stability(Experiment experiment, const Design& design, const 
   const core::Duration wait = std::min(
       further_wait(maxima, from_seconds(1 / experiment.rate()), horizon),
       from_seconds(std::ranges::max(maxima)) + further_wait(maxima, run.usage.length, horizon));
-  if (wait < 50ms) return "";
+  if (wait < 50ms) return {};
   // At twice its capacity, a queue gains a second of work in each second.
   const Pace pace = experiment.pace();
   experiment.set_pace({.factor = pace.factor * 2 / run.point.utilization});
@@ -415,12 +418,13 @@ std::string gap_in_stability(Experiment experiment, const Design& design, const 
   LoadResult after;
   for (core::Duration window = 2s + wait; window < 8 * (2s + wait); window *= 2) {
     after = measure_window(experiment, design, window);
-    if (!after.failures.are_too_many() && !after.queue.rises()) return "";
+    if (!after.failures.are_too_many() && !after.queue.rises()) return {};
   }
-  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return "";
-  return "But chance alone may build a queue of " + wording::time(wait) + " at " +
-         wording::group(run.point.busiest) + ". Long after such a burst, " +
-         after.failures.clause() + ". Give retries a budget, or shed load.";
+  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return {};
+  return {"But chance alone may build a queue of " + wording::time(wait) + " at " +
+              wording::group(run.point.busiest) + ". Long after such a burst, " +
+              after.failures.clause() + ". Give retries a budget, or shed load.",
+          after.point.run};
 }
 
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,

@@ -16,7 +16,7 @@ struct Soak {
   double dead_bytes = 0;       // Likewise, of dead letters. It is an upper bound.
   double further_dollars = 0;  // A month, if its traffic goes on growing.
   check::Lags rare_lags{};     // The longest to be expected in a week, or during its peak.
-  std::string doubt{};         // What has not settled, and what to do.
+  Doubt doubt{};               // What has not settled, and what to do.
 };
 
 // One for each of these results, which must hold. The first is for the usual load. A peak begins as a
@@ -27,7 +27,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
 // A system may hold its load, and yet never recover once a queue is long enough for retries to feed it
 // (Bronson et al., Metastable Failures in Distributed Systems, 2021). So a burst builds the longest
 // queue that chance would within that horizon.
-std::string gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
-                             core::Duration horizon);
+Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
+                       core::Duration horizon);
 
 }  // namespace review

@@ -234,5 +234,25 @@ std::vector<Miss> misses() {
 INSTANTIATE_TEST_SUITE_P(Each, ReviewFix, testing::ValuesIn(misses()),
                          testing::PrintToStringParamName());
 
+// As a person does who opens that run.
+outcome::Requests requests_in_replay(const Evidence& run) {
+  const replay::Recipe recipe = recipe_of(run, "test");
+  replay::RecipeRunner again(recipe);
+  outcome::Account account = make_account(again.world());
+  again.world().add_listener(&account);
+  again.advance_to(recipe.end, [] { return false; });
+  return account.requests(run.focus - 2s, run.end);
+}
+
+TEST(Review, ADoubtShowsTheRunThatHasRaisedIt) {
+  for (const char* name :
+       {"grown-thread-times-out", "first-election-starts-a-storm", "survivor-starts-a-storm"}) {
+    const Verdict verdict = quick_review(design_in(name)).verdicts.back();
+    ASSERT_EQ(verdict.status, Status::not_measured) << name;
+    EXPECT_GT(requests_in_replay(verdict.run).failed_share(), 0.01)
+        << name << ": " << verdict.sentence;
+  }
+}
+
 }  // namespace
 }  // namespace review
