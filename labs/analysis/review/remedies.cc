@@ -9,12 +9,60 @@
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
-#include "mechanisms/core/design/remedies.h"
 
 namespace review {
 namespace {
 
 using Action = Remedy::Action;
+
+constexpr std::array kForAnyGroup{
+    Remedy{.title = "Spread every group over the zones",
+           .cures = {core::Weakness::one_zone},
+           .action = Action::spread_zones},
+    Remedy{.title = "Spread every group over {n} regions",
+           .cures = {core::Weakness::one_region},
+           .action = Action::spread_regions,
+           .nodes = 3},
+    Remedy{.title = "Give {} {n} nodes",
+           .cures = {core::Weakness::single_point, core::Weakness::one_zone,
+                     core::Weakness::one_region},
+           .action = Action::spare,
+           .nodes = 3},
+    Remedy{.title = "Give {} {n} nodes",
+           .cures = {core::Weakness::double_failure},
+           .action = Action::spare,
+           .nodes = 5},
+    Remedy{.title = "Split {} into {n} shards",
+           .cures = {core::Weakness::bottleneck, core::Weakness::backlog,
+                     core::Weakness::no_headroom, core::Weakness::too_much_data},
+           .action = Action::add_shards},
+    Remedy{.title = "Give each node of {} {n} workers",
+           .cures = {core::Weakness::bottleneck, core::Weakness::backlog,
+                     core::Weakness::no_headroom, core::Weakness::hot_spot},
+           .action = Action::add_workers},
+    Remedy{.title = "Run every group in the users' regions too",
+           .cures = {core::Weakness::slow_path},
+           .action = Action::spread_regions},
+    Remedy{
+        .title = "Put a cache in front of {}",
+        .cures = {core::Weakness::slow_path, core::Weakness::hot_spot, core::Weakness::bottleneck},
+        .order = Remedy::Order::late,
+        .action = Action::put_in_front,
+        .kind = "cache",
+        .nodes = 2},
+    Remedy{.title = "Turn off the rate limit of {}",
+           .cures = {core::Weakness::errors},
+           .settings = "rate_limit=false"},
+    Remedy{.title = "Give calls to {} more time and room",
+           .cures = {core::Weakness::errors},
+           .callers = "timeout=1s use_bulkhead=false max_sessions=1024"},
+    Remedy{.title = "Retry calls to {}",
+           .cures = {core::Weakness::errors},
+           .callers = "retry.attempts=3 retry.base=10ms budget.budget=share"},
+    Remedy{.title = "Run every group in the users' regions too",
+           .cures = {core::Weakness::needs_quorum},
+           .order = Remedy::Order::late,
+           .action = Action::spread_regions}};
 
 std::size_t resize(world::Group& group, std::size_t nodes) {
   group.count = nodes * group.cluster_count();
@@ -202,11 +250,13 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
 }
 
 bool applies_to(const Remedy& remedy, const world::Kind& kind) {
-  return std::ranges::count(remedies::kForAnyGroup, remedy) > 0 ||
+  return std::ranges::count(kForAnyGroup, remedy) > 0 ||
          std::ranges::count(kind.descriptor.remedies, remedy) > 0;
 }
 
 }  // namespace
+
+std::span<const Remedy> remedies_for_any_group() { return kForAnyGroup; }
 
 std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakness weakness) {
   std::vector<const Remedy*> found;
@@ -215,7 +265,7 @@ std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakn
     if (remedy.cures.contains(weakness) && std::ranges::none_of(found, is_same))
       found.push_back(&remedy);
   };
-  std::ranges::for_each(remedies::kForAnyGroup, consider);
+  std::ranges::for_each(kForAnyGroup, consider);
   for (const world::Group& group : system.groups)
     std::ranges::for_each(group.kind->descriptor.remedies, consider);
   std::ranges::stable_sort(found, {}, &Remedy::order);

@@ -1,12 +1,12 @@
 #include <atomic>
 #include <regex>
 
+#include "labs/analysis/review/remedies.h"
 #include "labs/analysis/review/runs/experiment.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/replay/recipe.h"
 #include "labs/guide/runner.h"
-#include "mechanisms/core/design/remedies.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -172,7 +172,7 @@ TEST(Review, DescriptorsNameOnlyWhatExists) {
       for (const core::SettingInfo& setting : *list) known.insert(setting.name);
   }
   std::vector<std::string_view> lists;
-  std::vector<core::Remedy> all(remedies::kForAnyGroup.begin(), remedies::kForAnyGroup.end());
+  std::vector<core::Remedy> all(remedies_for_any_group().begin(), remedies_for_any_group().end());
   for (const world::Kind* kind : catalog::kinds()) {
     const core::WorkloadControls& users = kind->descriptor.workload;
     lists.insert(lists.end(), users.contention.begin(), users.contention.end());
