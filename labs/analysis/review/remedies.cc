@@ -3,6 +3,7 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/world/groups/groups.h"
@@ -15,6 +16,7 @@ namespace {
 
 using Action = Remedy::Action;
 
+// In the settings of callers, `{deadline}` is how long the users wait.
 constexpr std::array kForAnyGroup{
     Remedy{.title = "Spread every group over the zones",
            .cures = {core::Weakness::one_zone},
@@ -55,7 +57,7 @@ constexpr std::array kForAnyGroup{
            .settings = "rate_limit=false"},
     Remedy{.title = "Give calls to {} more time and room",
            .cures = {core::Weakness::errors},
-           .callers = "timeout=1s use_bulkhead=false max_sessions=1024"},
+           .callers = "timeout={deadline} use_bulkhead=false max_sessions=1024"},
     Remedy{.title = "Retry calls to {}",
            .cures = {core::Weakness::errors},
            .callers = "retry.attempts=3 retry.base=10ms budget.budget=share"},
@@ -286,8 +288,12 @@ std::string apply_change(const Change& change, Design& design) try {
   if (!group->owner.empty() && adds_spares && group->shard_size() < remedy.nodes)
     group->place = system.find(std::exchange(group->owner, ""))->place;
   apply_setting_list(*group, remedy.settings);
+  const core::Duration deadline =
+      std::max<core::Duration>(longest_deadline(system), std::chrono::seconds(1));
+  const std::string callers =
+      strings::replace_all(std::string(remedy.callers), "{deadline}", core::text(deadline));
   for (world::Group& caller : system.groups)
-    apply_setting_list(caller, remedy.callers, world::connection_prefix(change.group));
+    apply_setting_list(caller, callers, world::connection_prefix(change.group));
   world::remove_ignored_settings(system);
   const std::size_t number = act(change, design, system, *group);
   if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";

@@ -301,5 +301,17 @@ TEST(LongTrial, WaitsOnlyForStallsThatTakeEnoughTimeToMatter) {
   EXPECT_GT(requests_with("0.9999*5ms+0.0001*3s"), 50'000);
 }
 
+TEST(ReviewedFix, RaisesATimeoutAsFarAsTheUsersWait) {
+  const Report report = quick_review(
+      small_design("deadline = '4s'",
+                   api("on.quote = 'carrier.rate'") +
+                       "{ name = 'carrier', kind = 'service', on.rate = 'wait 1500ms' }",
+                   {{"load", "1/s"}}),
+      true);
+  ASSERT_TRUE(report.verdicts.at(0).fix) << summary_of(report);
+  const Fix& fix = *report.verdicts[0].fix;
+  EXPECT_TRUE(fix.is_enough) << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
