@@ -139,6 +139,23 @@ std::vector<Verdict> other_unmet(const Attempt& fixed) {
   return unmet;
 }
 
+// So that a person can make the same change by hand, or in the real system.
+std::string describe_new_settings(const world::System& before, const world::System& after) {
+  std::string sentences;
+  for (world::Group group : after.groups) {
+    const world::Group* const old = before.find(group.name);
+    if (old == nullptr) continue;
+    world::remove_wide_area_defaults(group);
+    std::vector<std::string> changed;
+    for (const auto& [name, value] : group.settings)
+      if (setting_of(*old, name) != value) changed.push_back("`" + name + "=" + value + "`");
+    if (!changed.empty())
+      sentences += " In " + wording::group(group.name) + ", the fix sets " +
+                   strings::join_list(changed) + ".";
+  }
+  return sentences;
+}
+
 struct ReviewedFix {
   Fix fix;
   bool breaks_another = false;  // Of the requirements that were met.
@@ -170,6 +187,8 @@ ReviewedFix review_fix(Examination& original, const Attempt& best, const std::ve
     fix.sentence += " But then " + title + " is not met. " + other.sentence;
     fix.is_enough = false;
   }
+  fix.sentence +=
+      describe_new_settings(original.written_design().system, fixed.written_design().system);
   return result;
 }
 

@@ -311,6 +311,7 @@ TEST(ReviewedFix, RaisesATimeoutAsFarAsTheUsersWait) {
   ASSERT_TRUE(report.verdicts.at(0).fix) << summary_of(report);
   const Fix& fix = *report.verdicts[0].fix;
   EXPECT_TRUE(fix.is_enough) << summary_of(report);
+  EXPECT_TRUE(program::has(fix.sentence, "`to.carrier.timeout=4s`")) << fix.sentence;
 }
 
 }  // namespace
