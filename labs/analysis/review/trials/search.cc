@@ -105,6 +105,19 @@ void skew_clocks(Experiment& experiment, core::Duration error, std::uint64_t see
                     ((node + seed) % 2 == 0 ? " +" : " -") + core::text(error));
 }
 
+// Unless the run was shrunk, some of its faults may be harmless or come too late.
+std::string describe_faults(const Episodes& episodes, core::Duration skew, bool is_shrunk) {
+  constexpr std::size_t kMaxSuspects = 4;
+  std::vector<std::string> story;
+  if (skew > 0s) story.push_back("clocks were off by " + wording::time(skew));
+  for (const check::Episode& episode : episodes) story.push_back(episode.fault.words);
+  if (story.empty()) return "It took no fault.";
+  if (!is_shrunk && story.size() > kMaxSuspects)
+    return "That run has " + strings::format_integer(story.size(), "fault") +
+           ". A full review finds those that matter.";
+  return (is_shrunk ? "Before that, " : "In that run, ") + strings::join_list(story) + ".";
+}
+
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   Experiment start =
       search.past != nullptr
@@ -137,19 +150,14 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
   Finding result = judge(episodes);
-  if (result.is_broken && !shrinks && !episodes.empty())
-    result.sentence += " That run has random faults.";
-  if (!result.is_broken || !shrinks) return result;
-  const Episodes needed = check::shrink_list(episodes, [&](const Episodes& fewer) {
-    const Finding smaller = judge(fewer);
-    if (smaller.is_broken) result = smaller;
-    return smaller.is_broken;
-  });
-  std::vector<std::string> story;
-  if (skew > 0s) story.push_back("clocks were off by " + wording::time(skew));
-  for (const check::Episode& episode : needed) story.push_back(episode.fault.words);
-  result.sentence +=
-      story.empty() ? " It took no fault." : " Before that, " + strings::join_list(story) + ".";
+  if (!result.is_broken) return result;
+  if (shrinks)
+    episodes = check::shrink_list(episodes, [&](const Episodes& fewer) {
+      const Finding smaller = judge(fewer);
+      if (smaller.is_broken) result = smaller;
+      return smaller.is_broken;
+    });
+  result.sentence += " " + describe_faults(episodes, skew, shrinks);
   return result;
 }
 

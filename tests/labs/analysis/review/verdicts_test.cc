@@ -223,8 +223,10 @@ TEST(BusinessRule, ASumNeedsBothHalvesOfATransfer) {
     return small_design("", api("on.move = '" + steps + "'") + kAccounts,
                         {{"rules", "the sum of k* is constant"}});
   };
-  EXPECT_TRUE(
-      ends_as(Status::missed, "has changed", moving("db.add {key} -5; work 5ms; db.add k999 5")));
+  const Design halves = moving("db.add {key} -5; work 5ms; db.add k999 5");
+  EXPECT_TRUE(ends_as(Status::missed, "has changed", halves));
+  EXPECT_TRUE(ends_as(Status::missed, "In that run, ", halves));
+  EXPECT_TRUE(ends_as(Status::missed, "It took no fault.", moving("db.add {key} -5")));
   EXPECT_TRUE(ends_as(Status::met, "", moving("db.txn add {key} -5 add k999 5")));
 }
 
