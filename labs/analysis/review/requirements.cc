@@ -34,14 +34,34 @@ struct Occasion {
   double days = 1, hours = 0;  // In a week, and on each of them. 0: its words do not tell.
 };
 
+// From 0 for Monday.
+std::optional<int> take_weekday(Phrase& phrase) {
+  int number = 0;
+  for (const std::string day :
+       {"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}) {
+    if (phrase.take(day + "s|" + day + "|" + day.substr(0, 3))) return number;
+    ++number;
+  }
+  return std::nullopt;
+}
+
+// How many days `Friday`, `Monday to Friday` or `Friday, Saturday` are. 0 if no such name is next.
+int take_weekdays(Phrase& phrase) {
+  const std::optional<int> first = take_weekday(phrase);
+  if (!first) return 0;
+  if (!phrase.take("to|through|until|-")) return 1 + take_weekdays(phrase);
+  const std::optional<int> last = take_weekday(phrase);
+  if (!last) phrase.expected("a day of the week");
+  return (*last - *first + 7) % 7 + 1;
+}
+
 // `weekends`, `Friday and Saturday evenings` or `the launch`.
 Occasion parse_occasion(Phrase& phrase) {
   constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
-      {"week|season|holidays|days|every|daily|to|through", 7, 0},
+      {"week|season|holidays|days|every day|daily|to|through|until", 7, 0},
       {"weekday|weekdays|workdays", 5, 0},
       {"weekend|weekends", 2, 0},
-      {"monday|tuesday|wednesday|thursday|friday|saturday|sunday|day|payday", 1, 0},
-      {"mondays|tuesdays|wednesdays|thursdays|fridays|saturdays|sundays", 1, 0},
+      {"day|payday", 1, 0},
       {"business|office|working|trading|market", 5, 8},
       {"the day", 7, 12},
       {"night|nights|daytime", 0, 12},
@@ -49,6 +69,7 @@ Occasion parse_occasion(Phrase& phrase) {
       {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
   double days = 0, hours = 0;
   do {
+    days += take_weekdays(phrase);
     for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
       if (!phrase.has_next(words)) continue;
       days += more_days;

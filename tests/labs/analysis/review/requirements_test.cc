@@ -280,6 +280,10 @@ TEST(Requirements, SayHowLongThePeakLasts) {
                                     {"10x on Black Friday for 3 hours", 3},
                                     {"3x on Saturday and Sunday", 48},
                                     {"3x on Friday evenings", 4},
+                                    {"3x on every Friday", 24},
+                                    {"3x on Monday to Friday", 120},
+                                    {"3x on Fri-Mon evenings", 16},
+                                    {"3x on Friday, Saturday and Sunday", 72},
                                     {"3x in the evenings for 3 hours", 21},
                                     {"3x for 3 hours a day, and 3x on Sundays", 45},
                                     {"50 during business hours", 40}})
