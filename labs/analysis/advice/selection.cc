@@ -85,9 +85,10 @@ std::vector<Candidate> select_candidates(const Needs& needs) {
   std::set<std::string> taken;
   const auto consider = [&](const std::string& name, bool must_fit) {
     const toml::table architecture = read_design_file("architectures/" + name + ".toml");
+    const toml::table& occasion = must_fit ? branch : *selection["near_miss"].as_table();
     if (must_fit && needs.satisfy(text_at(architecture, "unless"))) return;
     if (taken.insert(name).second)
-      candidates.push_back(make_candidate(selection, branch, architecture, needs));
+      candidates.push_back(make_candidate(selection, occasion, architecture, needs));
   };
   for (const std::string& name : texts_at(branch, "try"))
     if (candidates.size() < kMaxCandidates) consider(name, true);

@@ -117,6 +117,17 @@ TEST(Advise, ManyWritesGoToALeaderlessStoreFirst) {
   EXPECT_TRUE(given.candidates.at(0).title.starts_with("Leaderless"));
 }
 
+TEST(Advise, ANearMissDoesNotClaimWhatItGivesUp) {
+  const Advice given = unreviewed_advice({{"load", "20/s, 50 % writes"},
+                                          {"latency", "p99 < 50 ms"},
+                                          {"consistency", "strong"},
+                                          {"users", "US and Europe"}});
+  ASSERT_EQ(given.candidates.back().title, "A leader in every place");
+  const std::string reasons = strings::join(given.candidates.back().reasons, " ");
+  EXPECT_EQ(reasons.find("one order of writes"), std::string::npos) << reasons;
+  EXPECT_NE(reasons.find("for comparison"), std::string::npos) << reasons;
+}
+
 TEST(Advise, MostOfTheDrawnRequirementsCanBeMet) {
   int possible = 0;
   for (int seed = 0; seed < kDraws; ++seed)
