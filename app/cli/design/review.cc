@@ -211,16 +211,16 @@ int advise_and_report(const AdviseArguments& a) {
       {.threads = a.jobs, .go_on = [] { return !interrupted; }, .on_progress = on_progress},
       review::block_text(text, review::kSystemBlock));
   printer.print(reports::requirements_table(text));
+  printer.print(reports::conflicts_table(answer));
+  for (const advice::Conflict& conflict : answer.conflicts)
+    if (!conflict.run.empty())
+      save_advice_file(a.out, "conflict", review::lab_file_of(conflict.run), output, printer);
   bool passes = false;
   for (const advice::Candidate& candidate : answer.candidates) {
     print_candidate(candidate, printer);
     save_advice_file(a.out, "design", candidate.text, output, printer);
     passes |= candidate.report.passes();
   }
-  printer.print(reports::conflicts_table(answer));
-  for (const advice::Conflict& conflict : answer.conflicts)
-    if (!conflict.run.empty())
-      save_advice_file(a.out, "conflict", review::lab_file_of(conflict.run), output, printer);
   printer.print_estimate_note();
   if (a.out.empty())
     printer.print_line("\n`--out FOLDER` saves each design, and the run that shows a conflict.");
