@@ -388,27 +388,15 @@ Doubt gap_in_seeds(Examination& examination, Topic topic) {
   return {};
 }
 
-// Empty if that variant of the design meets the requirement too.
-Doubt gap_in_variant(Examination& variant, Topic topic, const std::string& gap) {
-  const Verdict verdict = judge(variant, topic).verdict;
-  if (verdict.status == Status::met) return {};
-  if (verdict.status == Status::not_measured) return {gap, verdict.run};
-  return {gap + " A trial of that case ends with \"" + verdict.sentence + "\"", verdict.run};
-}
-
-// The other runs have the new version from the start. The old one serves until then, and after a rollback.
-Doubt gap_in_old_versions(Examination& examination, Topic topic) {
-  Examination* const old = examination.before_releases();
-  if (old == nullptr) return {};
-  return gap_in_variant(*old, topic,
-                        "But version 1 does not meet this, and it serves until the release has "
-                        "succeeded. To review only the new version, make that version 1.");
-}
-
-Doubt gap_in_worst_case(Examination& examination, Topic topic) {
-  for (const auto& [variant, gap] : examination.worst_cases())
-    if (Doubt doubt = variant ? gap_in_variant(*variant, topic, gap) : Doubt{gap}; !doubt.empty())
-      return doubt;
+// Empty if each of those variants of the design meets the requirement too.
+Doubt gap_in_variants(const std::vector<Examination::Variant>& variants, Topic topic) {
+  for (const auto& [variant, gap] : variants) {
+    if (variant == nullptr) return {gap};
+    const Verdict verdict = judge(*variant, topic).verdict;
+    if (verdict.status == Status::not_measured) return {gap, verdict.run};
+    if (verdict.status == Status::missed)
+      return {gap + " The verdict on that case is: \"" + verdict.sentence + "\"", verdict.run};
+  }
   return {};
 }
 
@@ -488,14 +476,14 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
     return {
         "But requests can take too many paths to follow their data. Review fewer endpoints at a "
         "time."};
-  Doubt gap = gap_in_old_versions(examination, topic);
+  Doubt gap = gap_in_variants(examination.releases(), topic);
   if (gap.empty() && (topic == Topic::consistency || topic == Topic::rules))
     gap = gap_in_search(examination, topic);
   const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                                              &world::Rule::type) > 0;
   if (topic == Topic::consistency || (topic == Topic::rules && !limits_lag)) return gap;
   if (gap.empty()) gap = {gap_in_first_runs(examination, topic)};
-  if (gap.empty()) gap = gap_in_worst_case(examination, topic);
+  if (gap.empty()) gap = gap_in_variants(examination.worst_cases(), topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
   if (gap.empty()) gap = gap_in_seeds(examination, topic);
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);

@@ -338,6 +338,9 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-starts-high", "load", "is used up after"},
     {"browsers-hide-a-hot-thread", "budget", "for traffic"},
     {"files-of-each-user", "", "found nothing yet"},
+    {"rollout-halves-capacity", "", "during the release"},
+    {"release-renames-the-stock", "", "during the release"},
+    {"harmless-release", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
