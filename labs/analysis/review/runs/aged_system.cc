@@ -102,7 +102,7 @@ void shorten_long_periods(world::Group& group, core::Duration longest_run) {
 world::System aged_system(const Design& design, double rate) {
   const world::System usual = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(usual);
-  const Inflows inflows = inflows_of(uses);
+  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   world::System system = system_under_load(design, rate);
   for (world::Group& group : system.groups) {
     drain_token_buckets(group);

@@ -380,6 +380,8 @@ Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& r
   const Inflows peak = inflows_of(uses, key_share);
   for (std::size_t i = 0; i < inflows.size(); ++i) {
     Inflow& inflow = inflows[i];
+    inflow.peak_excess = peak.at(i).gross_rate - inflow.gross_rate;
+    inflow.peak_length = peak_length;
     const double extra = peak.at(i).writes_after(peak_length) - inflow.writes_after(peak_length);
     if (extra <= 0) continue;
     const double writes = inflow.writes_after(length) + extra;

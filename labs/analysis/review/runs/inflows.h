@@ -16,6 +16,8 @@ struct Inflow {
   DataUse write;               // The first of them.
   double rate = 0, bytes = 0;  // Per second, and of each.
   double gross_rate = 0;       // Before anything is cleared.
+  double peak_excess = 0;      // How much higher that is at the peak,
+  double peak_length = 0;      // and for how many seconds.
   double return_rate = 0;      // At which other requests of the users count the same keys down.
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
@@ -30,6 +32,9 @@ struct Inflow {
     return write.store != nullptr ? *write.store : *write.service;
   }
   double writes_after(double length) const { return rate * std::min(length, lifetime); }
+  double gross_bytes_in(double length) const {
+    return bytes * (gross_rate * length + peak_excess * std::min(length, peak_length));
+  }
   double entries_after(double length) const {
     return std::min(keys * entries, writes_after(length));
   }

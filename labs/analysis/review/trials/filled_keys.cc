@@ -194,7 +194,7 @@ std::optional<WorstCase> with_grown_values(const Design& design, const LoadResul
   constexpr double kLarge = 10e3;
   const world::System loaded = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(loaded, usual.actions);
-  const Inflows inflows = inflows_of(uses);
+  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   world::System system = design.system;
   std::string gap;
   for (world::Group& store : system.groups) {

@@ -30,7 +30,7 @@ double logged_bytes(const world::Group& backup, const Inflows& inflows, double l
     const double kept =
         std::min(length, period * chain * snapshots_of(*inflow.write.store, backup));
     const double increments = kept / period * (chain - 1) / chain;
-    bytes += kept * inflow.gross_rate * inflow.bytes + increments * inflow.bytes_after(period);
+    bytes += inflow.gross_bytes_in(kept) + increments * inflow.bytes_after(period);
   }
   return bytes;
 }
@@ -190,7 +190,7 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
       trace_calls(system_under_load(design, design.requirements.load), /*with_timers=*/true);
   const auto& latency = design.requirements.latency;
   const double spare_ms = latency ? core::to_ms(latency->limit) - usual.tail.ms : 0;
-  const Inflows inflows = inflows_of(uses);
+  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   for (const DataUse& use : uses) {
     // Of a timer's nodes, the first may do all the work.
     const double width = usual.actions.of(use.step).frequency() *
@@ -248,7 +248,7 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
       inflow.keys *= static_cast<double>(inflow.write.store->cells);
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += std::max(inflow.bytes_after(length),
-                        inflow.gross_rate * inflow.bytes * std::min(length, seconds(history))) *
+                        inflow.gross_bytes_in(std::min(length, seconds(history)))) *
                group.copies() / nodes;
     if (inflow.write.store != nullptr)
       bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);

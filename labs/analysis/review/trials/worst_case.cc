@@ -272,7 +272,7 @@ std::string spread_over_data(const Design& design, world::System& system) {
 std::string crowd_caches(const Design& design, const LoadResult& usual, world::System& system) {
   const world::System loaded = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(loaded, usual.actions);
-  const Inflows inflows = inflows_of(uses);
+  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   std::string gap;
   for (world::Group& cache : system.groups) {
     const core::DataSettings& names = cache.kind->descriptor.data;

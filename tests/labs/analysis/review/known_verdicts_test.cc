@@ -341,6 +341,8 @@ const KnownDesign kKnownDesigns[] = {
     {"rollout-halves-capacity", "", "during the release"},
     {"release-renames-the-stock", "", "during the release"},
     {"harmless-release", "", ""},
+    {"backup-log-at-the-peak", "load", "`bak`"},
+    {"peak-outgrows-memory", "latency", "`db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
