@@ -278,8 +278,13 @@ double price_of_peaks(Examination& examination) {
   busy.requirements.load = busy.requirements.peak;
   const std::vector<Soak>& soaks = examination.soaks();
   const Cost always = cost_of(busy, examination.peak(), soaks.size() > 1 ? &soaks.back() : nullptr);
-  return std::max(0.0, always.total() - examination.cost().total()) *
-         busy.requirements.peak_seconds / kWeek;
+  const Cost usual = examination.cost();
+  const double share = busy.requirements.peak_seconds / kWeek;
+  // A peak that never ended would soon only overwrite its keys, so each hour of it would seem cheap.
+  busy.requirements.load = mean_load(examination.design().requirements);
+  const double storage = cost_of(busy, examination.usual()).storage - usual.storage;
+  return std::max(0.0, share * (always.traffic - usual.traffic) +
+                           std::max(storage, share * (always.storage - usual.storage)));
 }
 
 // These are upper bounds, and so they are not on the bill.

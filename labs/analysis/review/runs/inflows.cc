@@ -392,4 +392,8 @@ Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& r
   return inflows;
 }
 
+double mean_load(const Requirements& required) {
+  return required.load + (required.peak - required.load) * required.peak_seconds / kWeek;
+}
+
 }  // namespace review

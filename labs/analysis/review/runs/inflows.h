@@ -47,6 +47,7 @@ Inflows inflows_of(const DataUses& uses, double key_share = 0);
 // The mean rates over that many seconds, which include the required peak.
 Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& required,
                           double length = kWeek);
+double mean_load(const Requirements& required);  // Of a week, with its peak.
 Inflow hottest_key_of(Inflow inflow, double key_share);
 
 // What that read goes through after a week: the entries of a value that is extended, or the rows of a search.

@@ -343,6 +343,7 @@ const KnownDesign kKnownDesigns[] = {
     {"harmless-release", "", ""},
     {"backup-log-at-the-peak", "load", "`bak`"},
     {"peak-outgrows-memory", "latency", "`db`"},
+    {"peak-fills-bounded-keys", "", "of the peak in each week"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
