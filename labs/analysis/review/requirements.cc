@@ -31,7 +31,7 @@ void skip_hedges(Phrase& phrase) {
 constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
 
 struct Occasion {
-  double days = 1, hours = 0;  // In a week, and on each of them. 0: its words do not tell.
+  double times = 1, hours = 0;  // In a week, and of each of them. 0: its words do not tell.
 };
 
 // From 0 for Monday.
@@ -67,28 +67,39 @@ Occasion parse_occasion(Phrase& phrase) {
       {"night|nights|daytime", 0, 12},
       {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
       {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
+  constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
+      {"every hour|the hour|full hour|hourly", 1},
+      {"half hour|half-hour", 2},
+      {"quarter hour|quarter-hour", 4},
+      {"every minute|the minute", 60}};
+  double hourly = 0;
   double days = 0, hours = 0;
   do {
     days += take_weekdays(phrase);
+    for (const auto& [words, times] : kTimesAnHour)
+      if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
       if (!phrase.has_next(words)) continue;
       days += more_days;
       hours += more_hours;
     }
   } while (phrase.skip_word_of_remark());
-  if (days + hours == 0) return {};
-  return {days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
+  if (days + hours + hourly == 0) return {};
+  const Occasion whole{days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
+  if (hourly == 0) return whole;
+  if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
+  return {.times = whole.times * whole.hours * hourly};
 }
 
-// `2 hours` on each of so many days, or `2 hours a day`. It returns the seconds in a week.
-double parse_peak_time(Phrase& phrase, double days) {
+// `2 hours` so many times a week, or `2 hours a day`. It returns the seconds in a week.
+double parse_peak_time(Phrase& phrase, double times) {
   skip_hedges(phrase);
   const double time = phrase.seconds();
   if (time > kWeekSeconds)
     phrase.refuse("that peak fills a whole week, so give it as the usual load");
   const bool recurs =
       phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly");
-  return time * std::max(days, recurs ? kWeekSeconds / phrase.period() : 1);
+  return time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
 }
 
 // After its number. With no unit, a peak has that of the usual load. It may name its occasion and its length.
@@ -101,12 +112,12 @@ void parse_peak(Phrase& phrase, double number, bool is_named, double usual_unit,
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
   const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
-  const auto [days, hours] = has_occasion ? parse_occasion(phrase) : Occasion{};
+  const auto [times, hours] = has_occasion ? parse_occasion(phrase) : Occasion{};
   if (!has_occasion && !phrase.has_next("for") && !is_named && !is_factor)
     phrase.expected("\"at peak\"");
   into.peak = std::max(into.peak, peak);
   into.peak_seconds +=
-      phrase.take("for") ? parse_peak_time(phrase, days) : days * hours * kHourSeconds;
+      phrase.take("for") ? parse_peak_time(phrase, times) : times * hours * kHourSeconds;
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.
