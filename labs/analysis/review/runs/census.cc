@@ -27,6 +27,12 @@ bool explains(const Inflow& inflow, const std::string& key) {
   return !is_beyond && can_write(inflow.write, key);
 }
 
+// From how many keys were written once and twice. Skew only makes it too low (Chao, Nonparametric
+// Estimation of the Number of Classes in a Population, 1984).
+double unseen_keys(double once, double twice) {
+  return twice > 0 ? once * once / (2 * twice) : kCountless;
+}
+
 }  // namespace
 
 void Census::on_event(const record::Event& event, core::BytesView body) {
@@ -42,6 +48,7 @@ void Census::on_event(const record::Event& event, core::BytesView body) {
   Row& row = entry->second;
   row.bytes = static_cast<double>(fact.key.size() + core::full_size(fact.value));
   if (event.at <= until_) core::parse(fact.value, row.number);
+  if (event.at <= until_) ++row.versions;
   if (!is_new && event.at >= from_ && event.at <= until_) ++row.writes;
   if (is_new || event.at < from_) row.first_number = row.number;
 }
@@ -87,6 +94,45 @@ double Census::kept_bytes(core::NodeId node, const world::Group& group,
     squares += own * own;
   }
   return std::max(bytes / 2, bytes - 2 * std::sqrt(squares));
+}
+
+std::map<std::string_view, Census::Row> Census::rows_of(const world::System& system,
+                                                        const Inflow& inflow) const {
+  std::map<std::string_view, Row> found;
+  for (const core::NodeId node : nodes_of(system, inflow.home().name))
+    if (rows_.contains(node))
+      for (const auto& [key, row] : rows_.at(node))
+        if (!found.contains(key) && can_write(inflow.write, key)) found.emplace(key, row);
+  return found;
+}
+
+Inflows Census::corrected(const world::System& system, const Inflows& computed) const {
+  constexpr double kTolerance = 1.2;
+  Inflows inflows = computed;
+  for (Inflow& inflow : inflows) {
+    if (inflow.entries > 1 || !inflow.write.writes() || inflow.write.store == nullptr) continue;
+    double keys = 0, largest = 0;  // Other steps may write the same rows.
+    for (const Inflow& other : computed) {
+      if (other.write.store != inflow.write.store ||
+          !can_be_same_key(other.write.key, inflow.write.key))
+        continue;
+      keys += other.keys;
+      largest = std::max(largest, other.bytes * other.entries);
+    }
+    double seen = 0, once = 0, twice = 0, bytes = 0;
+    for (const auto& [key, row] : rows_of(system, inflow)) {
+      ++seen;
+      once += row.versions == 1;
+      twice += row.versions == 2;
+      bytes += row.bytes;
+    }
+    if (bytes > kTolerance * largest * seen) inflow.bytes = bytes / seen;
+    // A key that was deleted looks new when it is written again.
+    if (inflow.lifetime == kCountless &&
+        seen + unseen_keys(once, twice + 4 * std::sqrt(twice) + 8) > kTolerance * keys)
+      inflow.keys = seen + unseen_keys(once, twice);
+  }
+  return inflows;
 }
 
 double Census::imbalance(core::NodeId node, const world::Nodes& peers) const {

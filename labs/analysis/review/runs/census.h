@@ -16,6 +16,8 @@ class Census final : public record::Listener {
   // Without the keys of which there can only be so many, and less what may be chance.
   double kept_bytes(core::NodeId node, const world::Group& group, const Inflows& known) const;
 
+  // With more keys or larger rows, where the run has shown that the handlers were misjudged.
+  Inflows corrected(const world::System& system, const Inflows& computed) const;
   // How many times as many keys that node has as the average of these, less what may be chance.
   double imbalance(core::NodeId node, const world::Nodes& peers) const;
   struct FullQuota {
@@ -34,6 +36,7 @@ class Census final : public record::Listener {
   struct Row {
     core::Time written{};
     double bytes = 0;
+    int versions = 0;                     // Until `until`.
     double writes = 0;                    // Between `from` and `until`.
     double first_number = 0, number = 0;  // If it is a counter: at `from`, and by `until`.
   };
@@ -41,6 +44,7 @@ class Census final : public record::Listener {
   struct Cycle {
     double number = 0, seconds = 0;
   };
+  std::map<std::string_view, Row> rows_of(const world::System& system, const Inflow& inflow) const;
   void end_cycle(const std::string& key, const Row& row, core::Time at);
   // In how many seconds one of those would have reached the limit under that much more load. Nullopt: not within that horizon.
   std::optional<double> time_to_fill_cycle(const Inflow& inflow, double horizon,

@@ -38,7 +38,10 @@ double price_of_nodes(const world::System& system, const world::Group& group,
 
 Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
   Usage usage = usual.usage;
-  double added = bytes_added(design, usual, kMonth);
+  const world::System system = system_under_load(design, design.requirements.load);
+  double added = bytes_added(
+      system, inflows_of(trace_data(system, usual.actions), usual.key_skew.same_key_chance),
+      kMonth);
   if (soak != nullptr) {
     keep_higher_traffic(soak->load.usage, usage);
     added = std::max(added, soak->new_bytes * kMonth);

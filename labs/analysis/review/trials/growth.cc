@@ -79,13 +79,6 @@ Cause outgrown(const std::string& group, const std::string& what, double capacit
           .growth = excess / 0.8};
 }
 
-// The review's own preloaded keys are those that the inflows write, and must not take room twice.
-world::System system_before_growth(const Design& design) {
-  world::System system = system_under_load(design, design.requirements.load);
-  for (world::Group& group : system.groups) group.preload = design.system.find(group.name)->preload;
-  return system;
-}
-
 // As if each node of that service were as busy as its busiest, since the others may be standbys.
 DataUses as_on_busiest_node(DataUses uses, const world::Group& group,
                             const outcome::Outcome& outcome) {
@@ -279,6 +272,12 @@ double free_bytes(const world::System& system, const world::Group& group) {
   return limit > 0 ? std::min(disk, limit) : disk;
 }
 
+world::System system_before_growth(const Design& design) {
+  world::System system = system_under_load(design, design.requirements.load);
+  for (world::Group& group : system.groups) group.preload = design.system.find(group.name)->preload;
+  return system;
+}
+
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
@@ -332,10 +331,7 @@ double copies_with_backups(const world::System& system, const world::Group& stor
   return copies;
 }
 
-double bytes_added(const Design& design, const LoadResult& usual, double length) {
-  const world::System system = system_under_load(design, design.requirements.load);
-  const Inflows inflows =
-      inflows_of(trace_data(system, usual.actions), usual.key_skew.same_key_chance);
+double bytes_added(const world::System& system, const Inflows& inflows, double length) {
   double bytes = 0;
   for (const world::Group& group : system.groups) bytes += logged_bytes(group, inflows, length);
   for (const world::Group& group : system.groups)

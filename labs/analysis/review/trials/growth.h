@@ -6,6 +6,8 @@
 
 namespace review {
 
+// Under the usual load, but without the keys that the review preloads. The inflows write those too.
+world::System system_before_growth(const Design& design);
 // On each of its nodes, at the start. Not positive if there is no limit.
 double free_bytes(const world::System& system, const world::Group& group);
 // What its average node gains in that many seconds.
@@ -22,6 +24,6 @@ double answer_bytes(const Design& design, const LoadResult& usual);
 
 double copies_with_backups(const world::System& system, const world::Group& store);
 // What the stores gain in that many seconds, with all copies.
-double bytes_added(const Design& design, const LoadResult& usual, double length);
+double bytes_added(const world::System& system, const Inflows& inflows, double length);
 
 }  // namespace review

@@ -54,6 +54,23 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
   return "";
 }
 
+std::string gap_in_computed_growth(const Design& design, const ActionCounts& actions,
+                                   const Census& census) {
+  const world::System system = system_before_growth(design);
+  const Inflows computed =
+      inflows_with_peak(trace_data(system, actions), /*key_share=*/0, design.requirements);
+  const Inflows measured = census.corrected(system, computed);
+  for (const world::Group& store : system.groups)
+    if (const double room = free_bytes(system, store),
+        bytes = bytes_per_node(store, measured, kWeek);
+        room > 0 && bytes > std::max(room, bytes_per_node(store, computed, kWeek)))
+      return "But by the rows that a longer run has written, each node of " +
+             wording::group(store.name) + " gains " + strings::format_bytes(bytes) +
+             " in a week, and has room for " + strings::format_bytes(room) +
+             ". Delete old keys, or use larger disks.";
+  return "";
+}
+
 // A queue deletes what has been processed, but keeps its dead letters. These are their bytes a second.
 double dead_letter_bytes(const world::System& system, const Inflows& inflows,
                          const outcome::Outcome& outcome, const outcome::Subscription& messages) {
@@ -300,6 +317,24 @@ void add_lags_of_rare_requests(Experiment experiment, const Design& design, core
     soak.rare_lags[subscriber] = std::max(soak.rare_lags[subscriber], lag);
 }
 
+// From a census of that length, under the usual load.
+void add_growth(const Design& design, const Census& census, core::Duration length, Soak& soak) {
+  const Requirements& required = design.requirements;
+  const world::System system = system_under_load(design, required.load);
+  const Inflows inflows = inflows_of(trace_data(system, soak.load.actions));
+  soak.new_bytes =
+      std::max(stored_bytes_in(census, system, inflows) / seconds(length),
+               bytes_added(system, census.corrected(system, inflows), kMonth) / kMonth);
+  for (const outcome::Subscription& messages : soak.load.outcome.subscriptions)
+    soak.dead_bytes += dead_letter_bytes(system, inflows, soak.load.outcome, messages) *
+                       system.find(messages.broker)->copies();
+  std::string& doubt = soak.doubt.sentence;
+  if (doubt.empty()) doubt = gap_in_keys(system, inflows, census, length);
+  if (doubt.empty()) doubt = gap_in_computed_growth(design, soak.load.actions, census);
+  if (doubt.empty()) doubt = gap_in_shared_keys(system, inflows, census, required);
+  if (doubt.empty()) doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
+}
+
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -320,25 +355,16 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   const core::Duration period = timers.empty() ? 0s : timers.back().length;
   // With a longer timer, no verdict is "met" anyway.
   if (!is_peak && soak.load.point.holds && period <= design.assumptions.longest_run) {
-    const Inflows inflows = inflows_of(trace_data(system, soak.load.actions));
+    const DataUses uses = trace_data(system, soak.load.actions);
     const bool is_billed = design.requirements.budget.has_value();
     // When cached values expire, they are fetched again as they were at the start.
     for (const Period& ttl : cache_lifetimes(system))
       if (ttl.length > length)
         add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
     if (is_billed) correct_rare_traffic(experiment, soak.load.outcome, soak.load.usage);
-    if (could_fill_a_node(system, inflows) || (is_billed && !timers_of(system).empty()))
+    if (could_fill_a_node(system, inflows_of(uses)) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
-    soak.new_bytes = stored_bytes_in(census, system, inflows) / seconds(length - window);
-    for (const outcome::Subscription& messages : soak.load.outcome.subscriptions)
-      soak.dead_bytes += dead_letter_bytes(system, inflows, soak.load.outcome, messages) *
-                         system.find(messages.broker)->copies();
-    if (soak.doubt.empty())
-      soak.doubt.sentence = gap_in_keys(system, inflows, census, length - window);
-    if (soak.doubt.empty())
-      soak.doubt.sentence = gap_in_shared_keys(system, inflows, census, design.requirements);
-    if (soak.doubt.empty())
-      soak.doubt.sentence = gap_in_dead_letters(system, inflows, soak.load.outcome);
+    add_growth(design, census, length - window, soak);
   }
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);

@@ -344,6 +344,9 @@ const KnownDesign kKnownDesigns[] = {
     {"backup-log-at-the-peak", "load", "`bak`"},
     {"peak-outgrows-memory", "latency", "`db`"},
     {"peak-fills-bounded-keys", "", "of the peak in each week"},
+    {"gathered-parts-are-stored", "", "by the rows"},
+    {"inserts-behind-a-prefix", "", "by the rows"},
+    {"one-rendition-per-shard", "", "by the rows"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
