@@ -6,6 +6,7 @@
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/rule_blind_spots.h"
+#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
@@ -235,6 +236,8 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
+  if (const auto copy = stale_copy(design.system, *design.requirements.consistency))
+    doubts.push_back(*copy);
   for (const DataUse& use : trace_data(design.system))
     if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
       doubts.push_back(

@@ -347,6 +347,8 @@ const KnownDesign kKnownDesigns[] = {
     {"gathered-parts-are-stored", "", "by the rows"},
     {"inserts-behind-a-prefix", "", "by the rows"},
     {"one-rendition-per-shard", "", "by the rows"},
+    {"stored-page-never-renewed", "", "keeps a copy"},
+    {"page-is-only-created", "", "keeps a copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

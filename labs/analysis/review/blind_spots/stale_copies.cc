@@ -1,0 +1,71 @@
+#include "labs/analysis/review/blind_spots/stale_copies.h"
+
+#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+// The read that its value comes from, or an earlier write of the same value. Null if it is no copy.
+const DataUse* original_of(const DataUses& uses, const DataUse& write) {
+  if (!sets_value(write.function) || write.is_volatile() || !write.store->kind->has_local_store ||
+      write.has_new_keys() || write.timing != DataUse::Timing::awaited)
+    return nullptr;
+  const auto is_elsewhere = [&](const DataUse& other) {
+    return !other.is_volatile() && other.store->kind->has_local_store && !other.meets(write) &&
+           mentions(other.key, "{key}") == mentions(write.key, "{key}");
+  };
+  if (write.source && mentions(write.value, "{result}") && is_elsewhere(uses[*write.source]))
+    return &uses[*write.source];
+  for (const DataUse& other : std::span(uses.data(), &write))
+    if (other.request == write.request && sets_value(other.function) && is_elsewhere(other) &&
+        mentions(other.value, "{value}") && mentions(write.value, "{value}"))
+      return &other;
+  return nullptr;
+}
+
+bool renews(const DataUse& write, const DataUse& copy) {
+  return write.writes() && write.function != core::Function::create && write.meets(copy);
+}
+
+// Some answer comes from it, other than one that has just made it.
+bool is_served_later(const DataUses& uses, const DataUse& copy) {
+  return std::ranges::any_of(uses, [&](const DataUse& read) {
+    return read.is_answer && read.meets(copy) &&
+           (read.request != copy.request || &read < &copy || copy.is_conditional ||
+            !renews(copy, copy));
+  });
+}
+
+bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse& copy) {
+  // One request may read the original just before another changes it, and store the copy just after.
+  if (change.request != copy.request && mentions(copy.value, "{result}")) return true;
+  return change.function != core::Function::create &&
+         std::ranges::none_of(uses, [&](const DataUse& write) {
+           return write.request == change.request && renews(write, copy);
+         });
+}
+
+}  // namespace
+
+std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& copy : uses) {
+    const DataUse* const original = original_of(uses, copy);
+    if (original == nullptr || !is_served_later(uses, copy)) continue;
+    const auto repairs = [&](const DataUse& write) {
+      return write.timing == DataUse::Timing::timer && renews(write, copy);
+    };
+    if (required == Consistency::eventual && std::ranges::any_of(uses, repairs)) continue;
+    for (const DataUse& change : uses)
+      if (change.writes() && change.meets(*original) && can_leave_behind(uses, change, copy))
+        return spot_at(copy,
+                       "keeps a copy in " + wording::group(copy.key) +
+                           ", which may stay as it is after " +
+                           describe_action(change.step, change.action),
+                       "Change both in one transaction, or read the original.");
+  }
+  return std::nullopt;
+}
+
+}  // namespace review
