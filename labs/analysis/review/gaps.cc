@@ -310,6 +310,28 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   return "But " + strings::join(doubts, " Also, ");
 }
 
+// The peak and the faults have met a young system. They are taken to add the same share of work to a worn one.
+Doubt gap_in_wear(Examination& examination, Topic topic, const LoadPoint& worn) {
+  const auto busy_in = [&](const outcome::Outcome& outcome) {
+    return std::max(1e-6, busiest_in(outcome, worn.busiest).utilization);
+  };
+  const Requirements& required = examination.design().requirements;
+  double factor = 1;
+  for (const auto& [type, trials] : examination.known_trials())
+    for (const Trial& trial : trials)
+      if (!includes_peak(topic) && !trial.impact.is_lasting())
+        factor = std::max(
+            factor, busy_in(trial.impact.outcome) / busy_in(examination.baseline().calm.outcome));
+  if (includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak()))
+    factor *= required.peak / required.load;
+  if (factor == 1 || factor * worn.utilization < 0.7) return {};
+  return {"But once rare writes have changed the data, " + wording::group(worn.busiest) + " is " +
+              wording::percent(worn.utilization) +
+              " busy without any peak or fault. Make those writes more frequent, so that every run "
+              "meets them.",
+          worn.load_run};
+}
+
 Doubt gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     const Evidence& run = soak.load.point.load_run;
@@ -325,6 +347,8 @@ Doubt gap_in_soaks(Examination& examination, Topic topic) {
     if (topic == Topic::budget) return {gap_in_later_costs(examination, soak), run};
     if (!soak.doubt.empty())
       return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
+    if (soak.worn)
+      if (Doubt doubt = gap_in_wear(examination, topic, *soak.worn); !doubt.empty()) return doubt;
     if (topic == Topic::availability) return {gap_in_calm_failures(examination, soak.load), run};
     if (!includes_peak(topic)) break;
   }

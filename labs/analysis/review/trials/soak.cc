@@ -335,6 +335,27 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
   if (doubt.empty()) doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
 }
 
+void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
+  std::optional<LoadResult> worn = measure_worn(experiment, design, soak.load);
+  if (!worn) return;
+  // So short a stretch would give a timer's traffic too much weight.
+  const std::vector<Period> timers = awaited_timers(design.system);
+  const auto has_met = [&](const Period& timer) {
+    return timer.length > worn->usage.length / 4 &&
+           experiment.has_run_job(timer, worn->outcome.from);
+  };
+  if (design.requirements.budget && std::ranges::none_of(timers, has_met)) {
+    correct_rare_traffic(experiment, worn->outcome, worn->usage);
+    keep_higher_traffic(worn->usage, soak.load.usage);
+  }
+  if (worn->point.utilization > 0.1 + 1.2 * soak.load.point.utilization) {
+    if (soak.doubt.empty())
+      soak.doubt = gap_in_stability(experiment, design, *worn, from_seconds(kWeek));
+    soak.worn = worn->point;
+  }
+  add_stretch(soak.load, *std::move(worn), design);
+}
+
 Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
@@ -371,7 +392,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (is_peak || !is_good(soak.load.point, design)) return soak;
   experiment.remove_listener(census);
   const core::Time soaked = experiment.now();
-  add_worn_stretch(experiment, design, soak.load);
+  add_wear(experiment, design, soak);
   if (has_rules) run_week_of_jobs(experiment, design);
   if (has_rules && experiment.now() > soaked)
     soak.broken_rules.merge(find_broken_rules(experiment));

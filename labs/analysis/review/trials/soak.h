@@ -12,11 +12,12 @@ namespace review {
 struct Soak {
   LoadResult load{};  // The first stretch that does not hold, or else the whole run.
   std::map<std::string, Weakness> broken_rules{};  // By their text.
-  double new_bytes = 0;        // That all stores gain in a second, with their copies.
-  double dead_bytes = 0;       // Likewise, of dead letters. It is an upper bound.
-  double further_dollars = 0;  // A month, if its traffic goes on growing.
-  check::Lags rare_lags{};     // The longest to be expected in a week, or during its peak.
-  Doubt doubt{};               // What has not settled, and what to do.
+  double new_bytes = 0;             // That all stores gain in a second, with their copies.
+  double dead_bytes = 0;            // Likewise, of dead letters. It is an upper bound.
+  double further_dollars = 0;       // A month, if its traffic goes on growing.
+  check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
+  std::optional<LoadPoint> worn{};  // After many more writes, if it is then far busier.
+  Doubt doubt{};                    // What has not settled, and what to do.
 };
 
 // One for each of these results, which must hold. The first is for the usual load. A peak begins as a

@@ -84,14 +84,15 @@ core::Duration time_for_new_data(const Design& design, double events) {
                       (1 + cost_of_new_data(system_under_load(design, design.requirements.load))));
 }
 
-void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& soak) {
+std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& design,
+                                       const LoadResult& soak) {
   const double events = design.assumptions.soak_events * 1e6 / 3;
-  if (events == 0) return;
+  if (events == 0) return std::nullopt;
   experiment.set_pace({});
   std::vector occasions{hurry_writes(experiment, design, events),
                         repeat_slow_jobs(experiment, design, soak.usage.length, events)};
   std::erase(occasions, "");
-  if (occasions.empty()) return;
+  if (occasions.empty()) return std::nullopt;
   warm_up(experiment, design);
   LoadResult worn = measure_until_stable(
       experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
@@ -100,7 +101,7 @@ void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& 
   worn.occasion += ", after " + strings::join_list(occasions);
   worn.point.holds = !fails_for_certain(worn);
   worn.lags = {};
-  add_stretch(soak, std::move(worn), design);
+  return worn;
 }
 
 std::string gap_in_pauses(const Experiment& experiment, const Design& design) {

@@ -11,8 +11,9 @@ double cost_of_new_data(const world::System& system);
 // How long the usual load may run for the price of so many events.
 core::Duration time_for_new_data(const Design& design, double events);
 
-// Goes on from the end of a soak, and keeps the worse stretch.
-void add_worn_stretch(Experiment& experiment, const Design& design, LoadResult& soak);
+// Goes on from the end of a soak, and measures that state. Nullopt if it would be much the same.
+std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& design,
+                                       const LoadResult& soak);
 
 // A pause that grows with the data, such as that for a snapshot, passes any limit in time. Empty unless
 // such pauses also take a larger share of the time than the requirements leave.

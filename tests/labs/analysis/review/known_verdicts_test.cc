@@ -349,6 +349,9 @@ const KnownDesign kKnownDesigns[] = {
     {"one-rendition-per-shard", "", "by the rows"},
     {"stored-page-never-renewed", "", "keeps a copy"},
     {"page-is-only-created", "", "keeps a copy"},
+    {"admin-uploads-price-list", "budget", "for traffic"},
+    {"price-list-starts-a-storm", "", "chance alone"},
+    {"price-list-at-the-peak", "", "once rare writes"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
