@@ -41,4 +41,16 @@ std::optional<core::Time> MetricEvents::first_after(core::Time at,
   return std::nullopt;
 }
 
+MetricEvents::Extremes MetricEvents::extremes(core::NodeId node, core::Time from,
+                                              core::Time until) const {
+  Extremes most;
+  core::Time since = until;
+  for (const record::Event& event : events_) {
+    if (event.node != node || event.at < from || event.at > until) continue;
+    most = {std::max(most.length, event.value), std::max(most.busy, event.at - since)};
+    since = event.value > 0 ? std::min(since, event.at) : until;
+  }
+  return most;
+}
+
 }  // namespace review

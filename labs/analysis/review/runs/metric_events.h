@@ -26,6 +26,12 @@ class MetricEvents : public record::Listener {
                                         const std::function<bool(core::NodeId)>& counts,
                                         std::string_view part = {}) const;
   std::map<core::NodeId, double> values_at(core::Time at) const;
+  // Of a queue's length at that node: the most that it has held, and the longest that it was not empty.
+  struct Extremes {
+    double length = 0;
+    core::Duration busy{};
+  };
+  Extremes extremes(core::NodeId node, core::Time from, core::Time until) const;
 
  private:
   core::Duration resolution_;

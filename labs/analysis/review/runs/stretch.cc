@@ -251,10 +251,15 @@ QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& out
 
 core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome& outcome) {
   double longest = 0;
-  for (const auto& [relay, lengths] : relay_backlogs(experiment, outcome))
-    longest = std::max(
-        longest, std::reduce(lengths.begin(), lengths.end()) / kSections /
-                     outcome.per_second(published_by(*experiment.system().find(relay), outcome)));
+  for (const auto& [relay, lengths] : relay_backlogs(experiment, outcome)) {
+    const double rate = outcome.per_second(published_by(*experiment.system().find(relay), outcome));
+    longest = std::max(longest, std::reduce(lengths.begin(), lengths.end()) / kSections / rate);
+    // The first message of a batch waits twice as long as the mean.
+    for (const core::NodeId node : nodes_of(experiment.system(), relay)) {
+      const auto most = experiment.unpublished().extremes(node, outcome.from, outcome.until);
+      longest = std::max(longest, std::min(most.length / rate, seconds(most.busy)));
+    }
+  }
   return from_seconds(longest);
 }
 

@@ -53,7 +53,7 @@ struct QueueTrend {
 };
 QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome);
 
-// How long a committed message has waited on average for a relay to publish it, by Little's law.
+// About the longest that a committed message has waited for a relay to publish it, by Little's law.
 core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome& outcome);
 
 // The group of the busiest node.

@@ -352,6 +352,7 @@ const KnownDesign kKnownDesigns[] = {
     {"admin-uploads-price-list", "budget", "for traffic"},
     {"price-list-starts-a-storm", "", "chance alone"},
     {"price-list-at-the-peak", "", "once rare writes"},
+    {"lag-behind-a-linger", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
