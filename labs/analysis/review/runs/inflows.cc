@@ -80,6 +80,8 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
                 .rate = write.rate,
                 .bytes = static_cast<double>(write.key.size()) + value_bytes(uses, write),
                 .keys = write.has_new_keys() ? kCountless : variants_of(write.key, *write.origin)};
+  if (write.store != nullptr && mentions(write.key, "{shard}") && write.shard_key.empty())
+    inflow.keys *= shards_in_use(write);
   if (write.function == Function::insert)
     inflow.entries =
         mentions(write.value, "{second}") ? kCountless : variants_of(write.value, *write.origin);

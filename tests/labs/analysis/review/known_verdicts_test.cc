@@ -346,7 +346,7 @@ const KnownDesign kKnownDesigns[] = {
     {"peak-fills-bounded-keys", "", "of the peak in each week"},
     {"gathered-parts-are-stored", "", "by the rows"},
     {"inserts-behind-a-prefix", "", "by the rows"},
-    {"one-rendition-per-shard", "", "by the rows"},
+    {"one-rendition-per-shard", "load", "each disk of `db`"},
     {"stored-page-never-renewed", "", "keeps a copy"},
     {"page-is-only-created", "", "keeps a copy"},
     {"admin-uploads-price-list", "budget", "for traffic"},
