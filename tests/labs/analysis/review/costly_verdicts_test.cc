@@ -200,6 +200,12 @@ const KnownDesign kCostlyDesigns[] = {
     {"writes-follow-a-slow-query", "survive", " lost."},
     {"reset-leaves-out-the-last-key", "load", "is used up after"},
     {"last-accounts-are-missing", "rules", "k5000"},
+    {"admin-uploads-price-list", "budget", "for traffic"},
+    {"price-list-at-the-peak", "", "once rare writes"},
+    {"price-list-starts-a-storm", "", "chance alone"},
+    {"stored-page-never-renewed", "", "keeps a copy"},
+    {"lag-behind-a-linger", "rules", "behind"},
+    {"release-renames-the-stock", "", "during the release"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

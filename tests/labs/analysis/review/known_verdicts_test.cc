@@ -339,7 +339,6 @@ const KnownDesign kKnownDesigns[] = {
     {"browsers-hide-a-hot-thread", "budget", "for traffic"},
     {"files-of-each-user", "", "found nothing yet"},
     {"rollout-halves-capacity", "", "during the release"},
-    {"release-renames-the-stock", "", "during the release"},
     {"harmless-release", "", ""},
     {"backup-log-at-the-peak", "load", "`bak`"},
     {"peak-outgrows-memory", "latency", "`db`"},
@@ -347,12 +346,7 @@ const KnownDesign kKnownDesigns[] = {
     {"gathered-parts-are-stored", "", "by the rows"},
     {"inserts-behind-a-prefix", "", "by the rows"},
     {"one-rendition-per-shard", "load", "each disk of `db`"},
-    {"stored-page-never-renewed", "", "keeps a copy"},
     {"page-is-only-created", "", "keeps a copy"},
-    {"admin-uploads-price-list", "budget", "for traffic"},
-    {"price-list-starts-a-storm", "", "chance alone"},
-    {"price-list-at-the-peak", "", "once rare writes"},
-    {"lag-behind-a-linger", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
