@@ -341,7 +341,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rollout-halves-capacity", "", "during the release"},
     {"harmless-release", "", ""},
     {"backup-log-at-the-peak", "load", "`bak`"},
-    {"peak-outgrows-memory", "latency", "`db`"},
+    {"peak-outgrows-memory", "load latency", "`db`"},
     {"peak-fills-bounded-keys", "", "of the peak in each week"},
     {"gathered-parts-are-stored", "", "by the rows"},
     {"inserts-behind-a-prefix", "", "by the rows"},
