@@ -347,6 +347,7 @@ const KnownDesign kKnownDesigns[] = {
     {"inserts-behind-a-prefix", "", "by the rows"},
     {"one-rendition-per-shard", "load", "each disk of `db`"},
     {"page-is-only-created", "", "keeps a copy"},
+    {"spare-exporter", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
