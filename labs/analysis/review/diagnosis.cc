@@ -192,6 +192,26 @@ std::string describe_failover(const Impact& impact) {
                                           : errors + " and are back to normal after " + outage;
 }
 
+// Nullopt unless a subscriber has lost some of its nodes, and the others work but fall behind.
+std::optional<Cause> diagnose_slow_survivors(const world::System& system, const Trial& trial) {
+  const auto& behind = trial.impact.backlog;
+  if (!trial.impact.recovery || !behind || behind->processed == 0 ||
+      behind->processed >= behind->published || behind->failed > 0)
+    return std::nullopt;
+  const double lost = share_lost(system, *system.find(behind->subscriber), trial.fault.victims);
+  if (lost == 0 || lost == 1) return std::nullopt;
+  const double share =
+      static_cast<double>(behind->processed) / static_cast<double>(behind->published);
+  return Cause{
+      .weakness =
+          {Type::no_headroom, behind->subscriber,
+           trial.fault.title + ", and " + describe_harm(trial.impact) +
+               ". The rest of that group processes only " + wording::percent(share) +
+               " of the messages, although no node is saturated. Look for a low `concurrency`.",
+           trial.impact.run},
+      .growth = 1.5};
+}
+
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const Fault& fault = trial.fault;
@@ -409,6 +429,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
                              " cannot take the load: " + describe_harm(impact) + ".",
                          impact.run},
             .growth = 1.5};
+  if (const auto cause = diagnose_slow_survivors(system, trial)) return *cause;
   if (!is_node) return diagnose_lost_place(baseline, trial);
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,

@@ -348,6 +348,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-rendition-per-shard", "load", "each disk of `db`"},
     {"page-is-only-created", "", "keeps a copy"},
     {"spare-exporter", "", ""},
+    {"survivors-take-too-few-messages", "survive", "a low `concurrency`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
