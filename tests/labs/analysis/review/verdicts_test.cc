@@ -182,6 +182,24 @@ TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
   EXPECT_TRUE(report.faults[0].notice.starts_with("peak: ")) << report.faults[0].notice;
 }
 
+TEST(Survival, SaysThatThePeakWasNotTriedAfterAMiss) {
+  const auto under = [](const std::string& load) {
+    return design_of(kOneServer, {{"load", load}, {"survive", "one node"}});
+  };
+  EXPECT_TRUE(
+      ends_as(Status::missed, "Faults at the peak are tried once", under("10/s, peaks of 20/s")));
+  EXPECT_FALSE(ends_as(Status::missed, "peak", under("10/s")));
+}
+
+// It gains a megabyte a second until all 200 GB of its keys are written.
+TEST(Growth, TellsWhenADiskIsFullAlthoughItWouldEndLater) {
+  EXPECT_TRUE(ends_as(Status::missed, "after 28 h",
+                      small_design("value_bytes = '1MB', keys.count = 2000, users = 100",
+                                   api("on.save = 'db.put doc:{user}:{key}'") +
+                                       "{ name = 'db', kind = 'database', machine.disk = '100GB' }",
+                                   {{"load", "1/s"}})));
+}
+
 TEST(ReviewedFix, SaysThatItBreaksTheBudget) {
   const Report report = quick_review(
       design_of(kOneServer, {{"load", "50/s"}, {"survive", "one node"}, {"budget", "$300"}}), true);
