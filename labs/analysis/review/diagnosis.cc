@@ -72,9 +72,17 @@ std::string awaited(const world::Group& group) {
 // Empty unless requests time out that would only have taken a little longer.
 std::string describe_short_timeout(const LoadResult& load) {
   const outcome::Requests& worst = load.failures.requests;
-  const std::string advice = ", so each connection on the way to it needs a longer `timeout`.";
-  if (const core::Duration work = longest_work(load.system);
-      2 * worst.unknown > worst.ended() &&
+  if (worst.failed == 0) return "";
+  const world::Group& users = slowest_users(load);
+  const core::Duration work = longest_work(load.system), deadline = longest_deadline(load.system);
+  const std::string_view setting = users.kind->descriptor.load.deadline;
+  const bool is_deadline_near = !setting.empty() && 5 * work > deadline;
+  std::string advice = ", so each connection on the way to it needs a longer `timeout`.";
+  if (is_deadline_near)
+    advice += " The users give up after " + wording::time(deadline) +
+              " in any case, unless you raise " +
+              wording::group(users.name + "." + std::string(setting)) + ".";
+  if (2 * worst.unknown > worst.ended() &&
       worst.waited_ms < core::to_ms(work) * static_cast<double>(worst.ended()))
     return " One step takes " + wording::time(work) + advice;
   if (2 * worst.unknown <= worst.failed) return "";
@@ -82,15 +90,12 @@ std::string describe_short_timeout(const LoadResult& load) {
   for (const auto& [length, count] : worst.latencies)
     waited_ms -= core::to_ms(length) * static_cast<double>(count);
   waited_ms /= static_cast<double>(worst.failed);
-  const core::Duration deadline = longest_deadline(load.system);
   const double slow_ms = worst.percentile_ms(0.99).value_or(0);
-  if (waited_ms > 0.8 * core::to_ms(deadline) || waited_ms < 0.9 * slow_ms ||
+  if ((waited_ms > 0.8 * core::to_ms(deadline) && !is_deadline_near) || waited_ms < 0.9 * slow_ms ||
       waited_ms > 2 * slow_ms)
     return "";
-  return " They end after " + wording::milliseconds(waited_ms) +
-         ", although the users would wait " + wording::time(deadline) +
-         ". Most of the time goes to " +
-         awaited(slowest_hop(load, slowest_users(load), /*counts_failures=*/false)) + advice;
+  return " They time out after " + wording::milliseconds(waited_ms) + ". Most of that goes to " +
+         awaited(slowest_hop(load, users, /*counts_failures=*/false)) + advice;
 }
 
 std::string full_resource(const Busiest& busiest, const std::string& where) {
@@ -306,11 +311,11 @@ Cause diagnose_overload(const LoadResult& load) {
   if (busiest.utilization < kNearlyFull) {
     const world::Group& hop = slowest_hop(load, slowest_users(load));
     std::string sentence = at + "requests pile up, although no node is saturated.";
+    const std::string timeout = describe_short_timeout(load);
+    const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
     if (fails)
-      sentence =
-          at + load.failures.clause() +
-          wording::because(hop.contract.offer.is_lock() ? "" : load.failures.requests.reason);
-    sentence += describe_short_timeout(load);
+      sentence = at + load.failures.clause() +
+                 wording::because(is_explained ? "" : load.failures.requests.reason) + timeout;
     if (hop.name == load.contended_store)
       sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                   ". Look for a key that they all change.";

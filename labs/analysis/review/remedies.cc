@@ -251,6 +251,27 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
   return 0;
 }
 
+bool has_own_deadline(const world::Group& users) {
+  return std::ranges::any_of(users.settings, [&](const auto& entry) {
+    return entry.first == users.kind->descriptor.load.deadline;
+  });
+}
+
+// A deadline that the design states is part of its problem. The default may only have been overlooked.
+core::Duration fitting_deadline(const Design& design) {
+  const core::Duration own =
+      std::max<core::Duration>(longest_deadline(design.system), std::chrono::seconds(1));
+  if (std::ranges::any_of(design.system.groups, has_own_deadline)) return own;
+  return std::chrono::ceil<std::chrono::seconds>(std::max(own, 6 * longest_work(design.system)));
+}
+
+void replace_default_deadlines(world::System& system, const std::string& callee,
+                               const std::string& deadline) {
+  for (world::Group& users : system.groups)
+    if (is_users(users) && !has_own_deadline(users) && std::ranges::count(users.to, callee) > 0)
+      change_settings(users, {{std::string(users.kind->descriptor.load.deadline), deadline}});
+}
+
 bool applies_to(const Remedy& remedy, const world::Kind& kind) {
   return std::ranges::count(kForAnyGroup, remedy) > 0 ||
          std::ranges::count(kind.descriptor.remedies, remedy) > 0;
@@ -288,10 +309,10 @@ std::string apply_change(const Change& change, Design& design) try {
   if (!group->owner.empty() && adds_spares && group->shard_size() < remedy.nodes)
     group->place = system.find(std::exchange(group->owner, ""))->place;
   apply_setting_list(*group, remedy.settings);
-  const core::Duration deadline =
-      std::max<core::Duration>(longest_deadline(system), std::chrono::seconds(1));
+  const std::string deadline = core::text(fitting_deadline(design));
   const std::string callers =
-      strings::replace_all(std::string(remedy.callers), "{deadline}", core::text(deadline));
+      strings::replace_all(std::string(remedy.callers), "{deadline}", deadline);
+  if (callers != remedy.callers) replace_default_deadlines(system, change.group, deadline);
   for (world::Group& caller : system.groups)
     apply_setting_list(caller, callers, world::connection_prefix(change.group));
   world::remove_ignored_settings(system);

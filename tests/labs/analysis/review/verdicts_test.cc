@@ -334,5 +334,19 @@ TEST(ReviewedFix, RaisesATimeoutAsFarAsTheUsersWait) {
   EXPECT_TRUE(program::has(fix.sentence, "`to.carrier.timeout=4s`")) << fix.sentence;
 }
 
+TEST(ReviewedFix, RaisesTheUsersDeadlineOnlyIfTheDesignStatesNone) {
+  const auto verdict_for = [](const std::string& users, const std::string& time) {
+    return quick_review(small_design(users, api("on.pay = 'wait " + time + "'"), {{"load", "2/s"}}),
+                        true)
+        .verdicts.at(0);
+  };
+  for (const char* time : {"1500ms", "lognormal(500ms,0.5)"}) {
+    const Verdict slow = verdict_for("", time);
+    EXPECT_TRUE(program::has(slow.sentence, "`users.deadline`")) << slow.sentence;
+    EXPECT_TRUE(slow.fix && slow.fix->is_enough) << slow.sentence;
+  }
+  EXPECT_FALSE(verdict_for("deadline = '1200ms'", "1500ms").fix);
+}
+
 }  // namespace
 }  // namespace review
