@@ -348,5 +348,18 @@ TEST(ReviewedFix, RaisesTheUsersDeadlineOnlyIfTheDesignStatesNone) {
   EXPECT_FALSE(verdict_for("deadline = '1200ms'", "1500ms").fix);
 }
 
+TEST(ReviewedFix, LetsASubscriberTakeAsManyMessagesAsItHasWorkers) {
+  const Report report =
+      quick_review(small_design("",
+                                api("on.emit = 'q.publish hook'") +
+                                    "{ name = 'q', kind = 'queue' }, { name = 'w', kind = "
+                                    "'service', count = 1, on.'q.hook' = 'wait 300ms' }",
+                                {}),
+                   true);
+  const Fix& fix = report.verdicts.at(0).fix.value();
+  EXPECT_TRUE(fix.is_enough && program::has(fix.sentence, "concurrency")) << summary_of(report);
+  EXPECT_LT(fix.dollars, 10) << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
