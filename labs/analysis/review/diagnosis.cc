@@ -127,6 +127,21 @@ std::string describe_distance(const LoadResult& load, const SlowRequest& slow) {
          ", and spend their time between regions.";
 }
 
+// A request has spent most of its time in a queue, although the node has room on average.
+Cause diagnose_brief_queues(const LoadResult& load, const SlowRequest& slow) {
+  const std::string group = std::ranges::max_element(slow.shares, {}, [](const auto& share) {
+                              return share.second;
+                            })->first;
+  return {
+      .weakness =
+          {Type::bottleneck, group,
+           "Requests queue at " + wording::group(group) +
+               " whenever slow requests or a burst take all workers of a node. One of them takes " +
+               slow.breakdown + ".",
+           load.point.run},
+      .needs_workers = true};
+}
+
 Cause diagnose_backlog(const LoadResult& load) {
   const outcome::Subscription& behind = *load.queue.subscription;
   const world::Group& subscriber = *load.system.find(behind.subscriber);
@@ -356,6 +371,8 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
                              wording::percent(point.utilization) + " busy." + example,
                          point.run},
             .growth = point.utilization / 0.45};
+  if (slow && slow->queued_share > 0.5 && !slow->shares.empty())
+    return diagnose_brief_queues(load, *slow);
   const world::Group& hop = slowest_hop(load, slowest_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)

@@ -10,6 +10,7 @@ struct Cause {
   std::vector<std::string> suspects{};  // Other groups in which a remedy might help.
   double growth = 2;                    // If it lacks capacity: how many times as much it needs.
   double severity = 1;                  // Less for an outage that ends.
+  bool needs_workers = false;  // Rather than nodes, which would each have a queue of their own.
 };
 using Causes = std::vector<Cause>;
 

@@ -51,7 +51,7 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
   std::vector<Changes> alternatives;
   std::vector<const Remedy*> remedies = remedies_for(design.system, cause.weakness.type);
   if (const world::Group* const group = design.system.find(cause.weakness.group);
-      group != nullptr && has_idle_cores(design.system, *group))
+      cause.needs_workers || (group != nullptr && has_idle_cores(design.system, *group)))
     std::stable_partition(remedies.begin(), remedies.end(), [](const Remedy* remedy) {
       return remedy->action == Remedy::Action::add_workers;
     });

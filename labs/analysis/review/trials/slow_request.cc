@@ -36,6 +36,8 @@ std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& desi
   for (const auto& [node, time] : trace.shares)
     if (node != core::kNobody)
       slow.shares[header.nodes[node - 1].group] += seconds(time) / seconds(closest->took);
+  slow.queued_share = seconds(trace.division[static_cast<std::size_t>(requests::Cause::queue)]) /
+                      seconds(closest->took);
   return slow;
 }
 

@@ -7,6 +7,7 @@ namespace review {
 struct SlowRequest {
   std::string breakdown;  // "1.52 s: 61 % in the queue of S2, 18 % on the CPU of S2"
   std::map<std::string, double> shares{};  // Of its time, by the group that held it up.
+  double queued_share = 0;
 };
 
 // Records a short run at that load, and traces the request that is closest to its tail. Empty if none is

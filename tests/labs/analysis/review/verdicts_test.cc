@@ -361,5 +361,15 @@ TEST(ReviewedFix, LetsASubscriberTakeAsManyMessagesAsItHasWorkers) {
   EXPECT_LT(fix.dollars, 10) << summary_of(report);
 }
 
+TEST(ReviewedFix, AddsWorkersWhenFastRequestsWaitBehindSlowOnes) {
+  const Report report = quick_review(
+      small_design("request = { list = 20, export = 1 }",
+                   api("settings.workers = 1, on.list = 'work 2ms', on.export = 'work 200ms'"),
+                   {{"load", "20/s"}, {"latency", "p99 of list < 50 ms"}}),
+      true);
+  const Fix& fix = report.verdicts.at(1).fix.value();
+  EXPECT_TRUE(fix.is_enough && program::has(fix.changes.at(0), "workers")) << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
