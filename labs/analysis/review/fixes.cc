@@ -113,17 +113,18 @@ Attempt attempt(Examination& original, const Judgment& before, const Changes& ch
 }
 
 // A step that seemed to do nothing may have been needed for the next, or not.
-Attempt without_needless(Examination& original, Attempt enough, const Judgment& before,
+Attempt without_needless(Examination& original, Attempt best, const Judgment& before,
                          const Changes& doubtful) {
   for (const Change& change : doubtful) {
-    Changes fewer = enough.changes;
+    Changes fewer = best.changes;
     const auto same = find_same(fewer, change);
     if (same == fewer.end() || fewer.size() == 1) continue;
     fewer.erase(same);
-    if (Attempt smaller = attempt(original, before, fewer); smaller.is_enough())
-      enough = std::move(smaller);
+    if (Attempt smaller = attempt(original, before, fewer);
+        smaller.is_enough() || (!best.is_enough() && !is_closer(best, smaller)))
+      best = std::move(smaller);
   }
-  return enough;
+  return best;
 }
 
 // Every other requirement that the changed design does not meet.
@@ -279,7 +280,8 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
     if (is_closer(current, closest)) closest = current;
   }
   if (trade || !closest.examination) return trade;
-  const ReviewedFix reviewed = review_fix(original, closest, kept);
+  const ReviewedFix reviewed =
+      review_fix(original, without_needless(original, closest, missed, doubtful), kept);
   return reviewed.breaks_another ? std::nullopt : std::optional(reviewed.fix);
 }
 
