@@ -371,5 +371,13 @@ TEST(ReviewedFix, AddsWorkersWhenFastRequestsWaitBehindSlowOnes) {
   EXPECT_TRUE(fix.is_enough && program::has(fix.changes.at(0), "workers")) << summary_of(report);
 }
 
+TEST(ReviewedFix, SpeedsUpAFailoverWithoutCuttingSlowCallsShort) {
+  const Report report =
+      quick_review(small_design("", api("settings.workers = 32, on.pay = 'wait 500ms'"),
+                                {{"load", "20/s"}, {"survive", "one node, within 2 s"}}),
+                   true);
+  EXPECT_TRUE(report.verdicts.at(1).fix && report.verdicts[1].fix->is_enough) << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
