@@ -138,12 +138,15 @@ int review_and_report(const ReviewArguments& a) {
     printer.print_new_verdicts(report);
     printer.show_progress(report.progress, report.activity);
   };
+  std::optional<review::Topic> only_fix;
+  if (review::Topic topic{}; a.quick && core::parse(a.fix, topic)) only_fix = topic;
   for (Reviewed& reviewed : designs) {
     printer.begin_design(reviewed.design);
     const bool tries_fixes = !a.fix.empty() || (!a.quick && reviewed.exercise == nullptr);
     reviewed.report = review::run_review(reviewed.design, {.threads = a.jobs,
                                                            .is_thorough = !a.quick,
                                                            .tries_fixes = tries_fixes,
+                                                           .only_fix = only_fix,
                                                            .go_on = [] { return !interrupted; },
                                                            .on_progress = on_progress});
     if (reviewed.report.is_complete) printer.print_new_verdicts(reviewed.report);

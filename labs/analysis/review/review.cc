@@ -153,7 +153,9 @@ class Reviewer {
     for (const Verdict& verdict : report_.verdicts)
       if (verdict.status == Status::met) met.push_back(verdict.topic);
     for (Verdict& verdict : report_.verdicts) {
-      if (verdict.status == Status::met) continue;
+      if (verdict.status == Status::met ||
+          verdict.topic != options_.only_fix.value_or(verdict.topic))
+        continue;
       const bool is_budget = verdict.topic == Topic::budget;
       if (is_budget ? verdict.status != Status::missed : judgments_[verdict.topic].causes.empty())
         continue;

@@ -16,6 +16,7 @@ struct Options {
   // but there is no knee, and few faults and weaknesses.
   bool is_thorough = true;
   bool tries_fixes = true;
+  std::optional<Topic> only_fix{};                    // If given, no fix is sought for any other.
   std::function<bool()> go_on = [] { return true; };  // Called often, from any thread.
   // Called on the caller's thread, with all that is known so far.
   std::function<void(const Report&)> on_progress = [](const Report&) {};

@@ -379,5 +379,13 @@ TEST(ReviewedFix, SpeedsUpAFailoverWithoutCuttingSlowCallsShort) {
   EXPECT_TRUE(report.verdicts.at(1).fix && report.verdicts[1].fix->is_enough) << summary_of(report);
 }
 
+TEST(ReviewedFix, CanBeSoughtForOneRequirementOnly) {
+  const Report report =
+      run_review(small_design("", api("on.quote = 'wait 250ms'"), {{"latency", "p99 < 1 s"}}),
+                 {.is_thorough = false, .only_fix = Topic::latency});
+  EXPECT_EQ(report.count(Status::missed), 2u);
+  EXPECT_TRUE(!report.verdicts[0].fix && report.verdicts[1].fix) << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
