@@ -407,6 +407,11 @@ std::string describe_harm(const Impact& impact) {
   return "after " + wording::time(impact.onset) + ", " + failures.clause();
 }
 
+std::string describe_slowness(const Tail& tail) {
+  return "the " + tail.name + " miss the required latency until the repair, with " +
+         wording::milliseconds(tail.ms);
+}
+
 std::string describe_repair(const Impact& impact) {
   return "When that is repaired after " + wording::time(*impact.repaired_after) +
          (impact.recovery == core::Duration{} ? ", requests wait for " : ", requests fail for ") +

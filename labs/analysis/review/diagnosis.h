@@ -31,6 +31,7 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 // What goes wrong for users or subscribers, as a clause.
 std::string describe_harm(const Impact& impact);
+std::string describe_slowness(const Tail& tail);  // Likewise, for a `slow_tail`.
 // A sentence, for an impact that has `repaired_after`.
 std::string describe_repair(const Impact& impact);
 std::string describe_later_risk(const Trial& trial);  // Likewise, for one that has such a risk.

@@ -36,6 +36,7 @@ std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& tria
   if (!impact.stopped_job.empty()) return {Harm::severe, "a timer stops"};
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
+  if (impact.slow_tail) return {Harm::some, "stays slow"};
   const double p99 = latency_ms(impact.outcome.all, 0.99);
   if (std::isfinite(p99) && p99 > 1.5 * latency_ms(calm.outcome.all, 0.99) + 20)
     return {Harm::some, "p99 " + wording::milliseconds(p99)};
@@ -63,6 +64,8 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   else
     text += "It causes no errors in " + wording::time(impact.run.end - impact.outcome.from) +
             ", and p99 is " + wording::milliseconds(latency_ms(impact.outcome.all, 0.99)) + ".";
+  if (impact.slow_tail)
+    text += " " + strings::capitalize(describe_slowness(*impact.slow_tail)) + ".";
   if (result.lost_writes)
     text += " Acknowledged writes lost: " +
             (result.lost_writes == 0u ? "none" : strings::format_integer(*result.lost_writes)) +

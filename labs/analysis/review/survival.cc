@@ -72,7 +72,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   std::size_t read_back = 0, unread = 0;
   std::uint64_t lost = 0;
   bool is_seamless = true;
-  std::string degraded;
+  std::string degraded, slow;
   for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage) {
     for (const Trial& trial : trials_of_stage(examination, types, stage)) {
       if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
@@ -80,6 +80,9 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
       if (!trial.impact.fallback.empty())
         degraded = " " + trial.fault.title + ": " + trial.impact.fallback +
                    " then uses its fallback until the repair.";
+      if (trial.impact.slow_tail && slow.empty())
+        slow =
+            " " + trial.fault.title + ", and " + describe_slowness(*trial.impact.slow_tail) + ".";
       if (!trial.loss) continue;
       ++(trial.loss->is_measured() ? read_back : unread);
       lost = std::max(lost, trial.loss->lost);
@@ -113,8 +116,8 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                              : is_checked ? " No acknowledged write is lost."
                                           : "";
   const std::string scope = scope_of_survival(examination.design().requirements);
-  return {.verdict =
-              verdict_of(Status::met, figure, recovery + writes + degraded + scope, slowest.run)};
+  return {.verdict = verdict_of(Status::met, figure, recovery + writes + degraded + slow + scope,
+                                slowest.run)};
 }
 
 // No fault is likely to hit the moment after a rare message. So the broker's own remedy for lost

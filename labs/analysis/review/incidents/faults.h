@@ -57,6 +57,7 @@ struct Impact {
   std::string late_subscriber{};    // One that has taken longer to resume than it may,
   core::Duration lag{};             // and how long its messages have waited.
   std::uint64_t lost_messages = 0;  // That subscribers have given up on, such as dead letters.
+  std::optional<Tail> slow_tail{};  // If the required latency is missed until the repair.
   Busiest busiest{};                // Near the end.
   Evidence run{};
 

@@ -198,6 +198,10 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   experiment.remove_listener(gauges);
   const LoadResult degraded = measure_since(experiment, design, start);
   if (add_late_failures(experiment, degraded.outcome, baseline, began, impact)) return;
+  if (const auto& latency = design.requirements.latency;
+      latency && std::isfinite(degraded.tail.ms) && degraded.tail.is_certain &&
+      degraded.tail.ms > std::max(core::to_ms(latency->limit), 1.5 * baseline.calm.tail.ms))
+    impact.slow_tail = degraded.tail;
   impact.later_risk = {gap_in_brokers(experiment.system(), gauges), degraded.point.run};
   if (is_decisive && impact.later_risk.empty())
     impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
