@@ -295,6 +295,22 @@ Causes diagnose_dual_writes(const world::System& system) {
   return causes;
 }
 
+Causes diagnose_duplicates(const LoadResult& load) {
+  Causes causes;
+  for (const outcome::Subscription& messages : load.outcome.subscriptions)
+    if (load.point.holds && messages.doubled > 2 && messages.published > 0)
+      causes.push_back(
+          {.weakness = {Type::doubled_effect, messages.subscriber,
+                        "Even without a fault, " + wording::group(messages.subscriber) +
+                            " processes " +
+                            wording::percent(static_cast<double>(messages.doubled) /
+                                             static_cast<double>(messages.published)) +
+                            " of its messages again. Check how long " +
+                            wording::group(messages.broker) + " waits before it sends one again.",
+                        load.point.load_run}});
+  return causes;
+}
+
 Cause diagnose_overload(const LoadResult& load) {
   const Busiest& busiest = load.busiest;
   const std::string at = load.occasion + ", ", name = wording::group(busiest.group);

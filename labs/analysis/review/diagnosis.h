@@ -26,7 +26,8 @@ Causes diagnose_data(const Design& design);
 // One for each service that writes a row and then publishes without an outbox, whether or not a
 // search hits the moment between the two.
 Causes diagnose_dual_writes(const world::System& system);
-Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
+Causes diagnose_duplicates(const LoadResult& load);  // Of messages, without any fault.
+Cause diagnose_overload(const LoadResult& load);     // One that does not hold.
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 // What goes wrong for users or subscribers, as a clause.

@@ -84,6 +84,7 @@ class Reviewer {
       if (options_.tries_fixes) try_fixes();
       if (options_.is_thorough) explore();
       add_weaknesses(diagnose_dual_writes(examination_.design().system));
+      add_weaknesses(diagnose_duplicates(examination_.usual()));
       report_.is_complete = true;
       report_.progress = 1;
     } catch (const Cancelled&) {

@@ -402,5 +402,21 @@ TEST(Survival, SaysThatRequestsStaySlowUntilTheRepair) {
   EXPECT_EQ(fast.faults.back().notice, "a fallback");
 }
 
+TEST(Weaknesses, IncludeMessagesThatComeTwiceWithoutAFault) {
+  const auto warns_with = [](const std::string& time) {
+    return program::has(
+        summary_of(quick_review(small_design(
+            "",
+            api("on.emit = 'q.publish hook'") +
+                "{ name = 'q', kind = 'queue', settings.visibility_timeout = '" + time +
+                "' }, { name = 'w', kind = 'service', count = 3, on.'q.hook' = 'wait "
+                "lognormal(250ms,0.7)' }",
+            {{"load", "20/s"}}))),
+        "of its messages again");
+  };
+  EXPECT_TRUE(warns_with("1s"));
+  EXPECT_FALSE(warns_with("10s"));
+}
+
 }  // namespace
 }  // namespace review
