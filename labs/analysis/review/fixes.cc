@@ -180,8 +180,9 @@ ReviewedFix review_fix(Examination& original, const Attempt& best, const std::ve
   for (const Verdict& other : other_unmet(best)) {
     const std::string title = "\"" + other.title + "\"";
     if (std::ranges::count(kept, other.topic) == 0) {
-      fix.sentence += " " + title + " is still not met" +
-                      (other.figure.empty() ? "." : " (" + other.figure + ").");
+      fix.sentence += " " + title +
+                      (other.status == Status::missed ? " is still missed (" + other.figure + ")."
+                                                      : " is then not measured.");
       continue;
     }
     fix.effect += (std::exchange(result.breaks_another, true) ? " and " : ", but misses ") + title;

@@ -489,7 +489,7 @@ std::string premise_of_peak(const Design& design) {
   };
   return design.requirements.peak > design.requirements.load &&
                  std::ranges::any_of(trace_data(design.system), adds_data)
-             ? " There is room for a week of new data, with a peak of " +
+             ? " There is room for a week of new data, if the peaks of that week add up to " +
                    wording::time(from_seconds(design.requirements.peak_seconds)) + "."
              : "";
 }

@@ -93,10 +93,10 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   const std::string no_errors = examination.baseline().calm.outcome.all.failed > 0
                                     ? "No more requests fail than usual"
                                     : "No request fails";
-  const std::string recovery = !is_seamless ? "Service resumes within " + time + "."
-                               : slowest.stall > core::Duration{}
-                                   ? no_errors + ", but some wait " + time + "."
-                                   : no_errors + ".";
+  const std::string recovery =
+      !is_seamless                       ? "Service resumes after " + time + " in the worst trial."
+      : slowest.stall > core::Duration{} ? no_errors + ", but some wait " + time + "."
+                                         : no_errors + ".";
   const std::vector<BlindSpot> unseen = durability_blind_spots(examination.design().system);
   if (!unseen.empty() && unseen[0].is_certain && !required.may_lose_writes)
     return missed_for(unseen[0], Weakness::Type::lost_writes, slowest.run);

@@ -89,7 +89,7 @@ Table availability_table(const Report& report) {
 
 Cell lost_writes_cell(const FaultResult& fault) {
   if (!fault.lost_writes)
-    return {fault.endangers_data ? "not measured" : "no store is hit", Tone::muted};
+    return {fault.endangers_data ? "not measured" : "none at risk", Tone::muted};
   const review::Evidence& run = fault.loss_run.empty() ? fault.run : fault.loss_run;
   if (*fault.lost_writes == 0) return figure("none", run);
   return figure(strings::format_integer(*fault.lost_writes), run, Tone::bad);
@@ -112,8 +112,16 @@ Table faults_table(const Report& report) {
   return table;
 }
 
+std::string timed_requests(const review::Requirements& required) {
+  using Latency = review::Requirements::Latency;
+  const Latency latency = required.latency.value_or(Latency{});
+  if (!latency.endpoint.empty()) return wording::group(latency.endpoint);
+  if (latency.of == Latency::Of::requests) return "the slowest endpoint";
+  return latency.of == Latency::Of::reads ? "the slowest reads" : "the slowest writes";
+}
+
 Table load_table(const Reviewed& reviewed) {
-  Table table{"Load test, with the times of the slowest endpoint",
+  Table table{"Load test, with the times of " + timed_requests(reviewed.design.requirements),
               {"load", "served", "median", tail_name(reviewed.design.requirements), "busiest", ""}};
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
     const std::string busiest =
