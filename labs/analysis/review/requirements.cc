@@ -102,19 +102,20 @@ double parse_peak_time(Phrase& phrase, double times) {
   return time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
 }
 
-// After its number. With no unit, a peak has that of the usual load. It may name its occasion and its length.
-void parse_peak(Phrase& phrase, double number, bool is_named, double usual_unit,
-                Requirements& into) {
-  const bool is_factor = phrase.take(kTimes);
-  const double peak =
-      number * (is_factor ? into.load : phrase.take_rate_unit().value_or(usual_unit));
+// `double` or `triple`. It is 0 if neither is next.
+double take_multiple(Phrase& phrase) {
+  if (phrase.take("double|doubles|doubling|twice")) return 2;
+  return phrase.take("triple|triples|tripling") ? 3 : 0;
+}
+
+// After its rate. It may name its occasion and its length.
+void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) {
   if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
   const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
   const auto [times, hours] = has_occasion ? parse_occasion(phrase) : Occasion{};
-  if (!has_occasion && !phrase.has_next("for") && !is_named && !is_factor)
-    phrase.expected("\"at peak\"");
+  if (!has_occasion && !phrase.has_next("for") && !is_named) phrase.expected("\"at peak\"");
   into.peak = std::max(into.peak, peak);
   into.peak_seconds +=
       phrase.take("for") ? parse_peak_time(phrase, times) : times * hours * kHourSeconds;
@@ -187,6 +188,10 @@ void parse_load(Phrase& phrase, Requirements& into) {
     const bool is_peak = phrase.take(kPeakWords);
     if (is_peak) phrase.skip_words("of|up|to|at");
     phrase.skip_fillers();
+    if (const double multiple = take_multiple(phrase); multiple > 0) {
+      parse_peak(phrase, multiple * into.load, true, into);
+      continue;
+    }
     const auto [least, number] = phrase.range();
     if (const auto share = is_peak ? std::nullopt : parse_write_share(phrase, number)) {
       if (least != number)
@@ -196,7 +201,9 @@ void parse_load(Phrase& phrase, Requirements& into) {
       into.write_share = share;
       continue;
     }
-    parse_peak(phrase, number, is_peak, unit, into);
+    // With no unit, a peak has that of the usual load.
+    if (phrase.take(kTimes)) parse_peak(phrase, number * into.load, true, into);
+    else parse_peak(phrase, number * phrase.take_rate_unit().value_or(unit), is_peak, into);
   }
   into.peak_seconds = std::clamp(into.peak_seconds, kHourSeconds, kWeekSeconds);
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
@@ -309,7 +316,8 @@ void parse_consistency(Phrase& phrase, Requirements& into) {
       {"eventual|eventually", "monotonic reads|monotonic",
        "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
        "write|read-after-write|read own writes|read my writes|read my own writes|ryw|see their own "
-       "writes|sees their own writes|see their own changes|read their own writes",
+       "writes|sees their own writes|see their own changes|see their own updates|see their own "
+       "edits|read their own writes",
        "causal|causally",
        "linearizable|linearisable|linearizability|strong|strongly|no stale reads|see the "
        "latest|sees the latest|read the latest",

@@ -280,6 +280,7 @@ TEST(Requirements, SayHowLongThePeakLasts) {
                                     {"10x on Black Friday for 3 hours", 3},
                                     {"3x on Saturday and Sunday", 48},
                                     {"3x on Friday evenings", 4},
+                                    {"double on Monday mornings", 4},
                                     {"3x at the top of every hour for 15 minutes", 42},
                                     {"3x on the hour during business hours for 6 min", 4},
                                     {"3x on every Friday", 24},
