@@ -22,7 +22,10 @@ class IncidentFinder {
   void add(const RequestRow& row, std::uint64_t count, bool is_bad) {
     enter_interval_of(row);
     interval_.requests += count;
-    if (!is_bad) return;
+    if (!is_bad) {
+      longest_answer_ = std::max<core::Duration>(longest_answer_, row.latency);
+      return;
+    }
     if (interval_.failed == 0) interval_.first_failure = row.began;
     interval_.failed += count;
     interval_.last_failure = row.began + row.spread();
@@ -36,7 +39,7 @@ class IncidentFinder {
         incidents.push_back({.affected = endpoint,
                              .from = outage.from,
                              .until = outage.is_over ? std::optional(outage.until) : std::nullopt,
-                             .command = last_command(commands, outage.blamed_until),
+                             .command = command_behind(outage, commands),
                              .failed = outage.failed});
   }
 
@@ -51,9 +54,22 @@ class IncidentFinder {
     core::Time from{}, until{};
     // Its first request may have been made just before the command that made it fail.
     core::Time blamed_until{};
+    core::Duration longest_answer{};  // Before it.
     std::uint64_t failed = 0;
     bool is_over = false;  // A good interval has followed.
   };
+
+  // A slow request may still have been under way at the next command.
+  static std::string command_behind(const Outage& outage,
+                                    const std::vector<GivenCommand>& commands) {
+    const auto next =
+        std::ranges::upper_bound(commands, outage.blamed_until, {}, &GivenCommand::at);
+    const bool was_calm =
+        next == commands.begin() || next[-1].at + kRecent + outage.longest_answer < outage.from;
+    return was_calm && next != commands.end() && next->at < outage.from + outage.longest_answer
+               ? next->text
+               : last_command(commands, outage.blamed_until);
+  }
 
   void enter_interval_of(const RequestRow& row) {
     if (floor_to(row.began, kTick) != interval_.start) close_interval();
@@ -71,8 +87,9 @@ class IncidentFinder {
       return;
     }
     if (outages_.empty() || (outages_.back().is_over && last.start - outages_.back().until > 1s))
-      outages_.push_back(
-          {.from = last.first_failure, .blamed_until = last.first_failure + last.spread + kTick});
+      outages_.push_back({.from = last.first_failure,
+                          .blamed_until = last.first_failure + last.spread + kTick,
+                          .longest_answer = longest_answer_});
     outages_.back().until = last.last_failure;
     outages_.back().failed += last.failed;
     outages_.back().is_over = false;
@@ -80,6 +97,7 @@ class IncidentFinder {
 
   Interval interval_;
   std::vector<Outage> outages_;
+  core::Duration longest_answer_{};
   bool has_answers_ = false;
 };
 

@@ -45,6 +45,17 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
             "users +1ms`.");
 }
 
+TEST(Outcome, BlamesACrashForTheSlowRequestsThatItHasCutOff) {
+  SystemRun run(users_of_api("rate = 8") +
+                group("api", "service", 1, R"(on.pay = ["wait 700ms"])"));
+  run.apply("set api workers=64");
+  run.run_for(10s);
+  run.apply("crash api");
+  run.run_for(4s);
+  const std::string verdict = summarize(run.stats.account()).verdict;
+  EXPECT_TRUE(verdict.ends_with("after `crash api`.")) << verdict;
+}
+
 TEST(Outcome, DoesNotVouchForMessagesThatAreStillMissing) {
   SystemRun run(R"(group = [
     { name = "users", kind = "users", count = 1, to = ["api"], settings.rate = 100 },
