@@ -262,6 +262,12 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
   return inflows;
 }
 
+// How many times as often as an average key that one is used.
+double skew_of(const DataUse& use, double key_share) {
+  return mentions(use.key, "{key}") ? std::max(1.0, key_share * variants_of("{key}", *use.origin))
+                                    : 1;
+}
+
 double key_count_of(const world::Group& users) {
   bool is_regional = false;
   core::parse(setting_of(users, controls_of(users).regional_keys), is_regional);
@@ -307,9 +313,7 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
 }
 
 Inflow hottest_key_of(Inflow inflow, double key_share) {
-  const double skew = mentions(inflow.write.key, "{key}")
-                          ? std::max(1.0, key_share * variants_of("{key}", *inflow.write.origin))
-                          : 1;
+  const double skew = skew_of(inflow.write, key_share);
   for (double* const rate : {&inflow.rate, &inflow.gross_rate, &inflow.return_rate})
     *rate *= skew / inflow.keys;
   if (inflow.is_cleared_by_key) inflow.lifetime /= skew;
@@ -333,7 +337,8 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share
     if (read.function == core::Function::find)
       entries = all / variants_of(inflow.write.value, *inflow.write.origin);
     if (read.function == core::Function::scan)
-      entries = std::min(all, inflow.keys) / variants_of(read.key, *read.origin);
+      entries = std::min(all * skew_of(read, key_share), inflow.keys) /
+                variants_of(read.key, *read.origin);
     if (read.searches()) entries = std::min(entries, static_cast<double>(clients::kMaxScanRows));
     found.entries += entries;
     found.bytes += entries * inflow.bytes;
@@ -349,7 +354,8 @@ double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& 
     if (!sizes.emplace(&current, 0).second) return sizes[&current];
     double bytes = 0;
     if (current.searches()) {
-      bytes = aged_read(current, inflows, 0).entries * static_cast<double>(current.key.size() + 8);
+      bytes = aged_read(current, inflows, key_share).entries *
+              static_cast<double>(current.key.size() + 8);
     } else if (current.reads()) {
       bytes = aged_read(current, inflows, key_share).bytes;
       for (const DataUse& copy : uses)

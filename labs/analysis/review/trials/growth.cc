@@ -143,17 +143,31 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
   return std::nullopt;
 }
 
+double aged_bytes_of_key(const DataUses& uses, const DataUse& read, const Inflows& inflows,
+                         double key_share) {
+  double bytes = grown_bytes(uses, inflows, read, key_share);
+  for (const Inflow& inflow : inflows)
+    if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
+      bytes = std::max(bytes, inflow.write.has_new_keys()
+                                  ? inflow.bytes
+                                  : hottest_key_of(inflow, key_share).bytes_after(kWeek));
+  return bytes;
+}
+
 // The mean size of what a read finds after a week. The keys that are read most have also grown most.
 double aged_value_bytes(const DataUses& uses, const DataUse& read, const Inflows& inflows,
                         const KeySkew& skew) {
-  double bytes = grown_bytes(uses, inflows, read, skew.same_key_chance);
-  for (const Inflow& inflow : inflows)
-    if (read.function == core::Function::get && inflow.write.meets(read) && inflow.rate > 0)
-      bytes =
-          std::max(bytes, inflow.write.has_new_keys()
-                              ? inflow.bytes
-                              : hottest_key_of(inflow, skew.same_key_chance).bytes_after(kWeek));
-  return bytes;
+  const double usual = aged_bytes_of_key(uses, read, inflows, 0);
+  double bytes = usual;
+  for (const auto& [key, popular] : skew.popular)
+    if (const auto share = popular.read_shares.find(read.origin->name);
+        share != popular.read_shares.end())
+      bytes +=
+          share->second * (aged_bytes_of_key(uses, read, inflows, popular.write_share) - usual);
+  // A search returns only so many rows, however popular its key is.
+  return read.searches()
+             ? bytes
+             : std::max(bytes, aged_bytes_of_key(uses, read, inflows, skew.same_key_chance));
 }
 
 // The share of their requests that their own cache does not answer.

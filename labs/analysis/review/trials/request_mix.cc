@@ -59,47 +59,71 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
   }
 }
 
-KeySkew key_skew_of(const world::Group& users, const world::System& system,
-                    const KeptEvents& calls) {
+struct KeySample {
   std::map<std::string, double> counts;
-  double most = 0, all = 1;
-  for (const auto& [event, body] : calls.all()) {
-    if (&group_of(system, event.node) != &users) continue;
-    // The first letter only tells a set or a counter from a plain value.
-    most = std::max(most, ++counts[core::decode<core::Invocation>(body).key.erase(0, 1)]);
-    ++all;
+  double size = 0;
+
+  double share_of(const std::string& key) const {
+    return counts.contains(key) ? counts.at(key) / size : 0;
   }
-  double pairs = 0;
-  for (const auto& [key, count] : counts) pairs += count * (count - 1);
-  // Of many equal keys, one is ahead by chance.
-  return {.hottest_share = std::max(0.0, most - 3 * std::sqrt(most)) / all,
-          .same_key_chance = std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (all * all)};
+  // Of many equal keys, some are ahead by chance.
+  bool stands_out(double count) const {
+    return count - 3 * std::sqrt(count) > 1.2 * size / static_cast<double>(counts.size());
+  }
+  double same_key_chance() const {
+    double pairs = 0;
+    for (const auto& [key, count] : counts) pairs += count * (count - 1);
+    return std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (size * size + 1);
+  }
+};
+
+// By group of users, however seldom it sends. Without servers, thousands of requests cost little.
+std::map<std::string, KeySample> sample_keys(Experiment experiment) {
+  KeptEvents calls(
+      [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
+  experiment.give("crash " + selector_of(experiment.world(), servers_of(experiment.system())));
+  experiment.add_listener(calls);
+  experiment.set_pace({.floor = 200, .ceiling = 200});
+  experiment.run_for(40s);
+  std::map<std::string, KeySample> samples;
+  for (const auto& [event, body] : calls.all()) {
+    KeySample& sample = samples[group_of(experiment.system(), event.node).name];
+    // The first letter only tells a set or a counter from a plain value.
+    ++sample.counts[core::decode<core::Invocation>(body).key.erase(0, 1)];
+    ++sample.size;
+  }
+  return samples;
 }
 
 }  // namespace
 
 KeySkew measure_key_skew(const Experiment& warm) {
-  constexpr double kRequests = 4000;
   const auto grows = [](const DataUse& use) {
     return use.writes() && mentions(use.key, "{key}") &&
-           (use.function != core::Function::put || mentions(use.value, "{result}"));
+           (use.function != core::Function::put || mentions(use.value, "{result}") ||
+            use.has_new_keys());
   };
-  std::set<const world::Group*> writers;
+  std::set<std::string> writers;
   for (const DataUse& use : trace_data(warm.system()))
-    if (grows(use)) writers.insert(use.origin);
+    if (grows(use)) writers.insert(use.origin->name);
   if (writers.empty()) return {};
-  KeptEvents calls(
-      [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
-  Experiment experiment = warm;
-  experiment.add_listener(calls);
-  experiment.run_for(from_seconds(std::min(kRequests / warm.rate(), 600.0)));
-  KeySkew most;
-  for (const world::Group* const users : writers) {
-    const KeySkew own = key_skew_of(*users, warm.system(), calls);
-    most = {std::max(most.hottest_share, own.hottest_share),
-            std::max(most.same_key_chance, own.same_key_chance)};
+  const std::map<std::string, KeySample> samples = sample_keys(warm);
+  KeySkew skew;
+  for (const auto& [group, sample] : samples) {
+    if (!writers.contains(group)) continue;
+    skew.same_key_chance = std::max(skew.same_key_chance, sample.same_key_chance());
+    for (const auto& [key, count] : sample.counts) {
+      if (!sample.stands_out(count)) continue;
+      KeySkew::Popular& popular = skew.popular[key];
+      popular.write_share = std::max(popular.write_share, count / sample.size);
+      for (const auto& [readers, reads] : samples)
+        popular.read_shares[readers] = reads.share_of(key);
+      skew.hottest_share = std::max(skew.hottest_share, popular.write_share);
+    }
   }
-  return most;
+  // It has at least that share, even if no key stands out.
+  skew.hottest_share = std::max(skew.hottest_share, skew.same_key_chance);
+  return skew;
 }
 
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {

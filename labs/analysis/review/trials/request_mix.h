@@ -7,6 +7,11 @@ namespace review {
 struct KeySkew {
   double hottest_share = 0;    // Of the users' requests.
   double same_key_chance = 0;  // For two of them.
+  struct Popular {
+    double write_share = 0;
+    std::map<std::string, double> read_shares{};  // By group of users.
+  };
+  std::map<std::string, Popular> popular{};  // By key.
 };
 // It matters only if a value can grow, and is not measured otherwise.
 KeySkew measure_key_skew(const Experiment& warm);

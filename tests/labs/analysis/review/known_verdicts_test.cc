@@ -349,6 +349,9 @@ const KnownDesign kKnownDesigns[] = {
     {"page-is-only-created", "", "keeps a copy"},
     {"spare-exporter", "", ""},
     {"survivors-take-too-few-messages", "survive", "a low `concurrency`"},
+    {"quiet-hot-customer", "load", "is used up"},
+    {"readers-follow-the-top-thread", "budget", "for traffic"},
+    {"scan-of-hot-comments", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
