@@ -83,8 +83,9 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   if (write.store != nullptr && mentions(write.key, "{shard}") && write.shard_key.empty())
     inflow.keys *= shards_in_use(write);
   if (write.function == Function::insert)
-    inflow.entries =
-        mentions(write.value, "{second}") ? kCountless : variants_of(write.value, *write.origin);
+    inflow.entries = mentions(write.value, "{second}") || mentions(write.value, "{tick}")
+                         ? kCountless
+                         : variants_of(write.value, *write.origin);
   if (write.function == Function::append || rebuilds(uses, write)) inflow.entries = kCountless;
   if (const double names = new_names_for(uses, write);
       names > 0 && inflow.entries == 1 && !write.action.limit) {

@@ -352,6 +352,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quiet-hot-customer", "load", "is used up"},
     {"readers-follow-the-top-thread", "budget", "for traffic"},
     {"scan-of-hot-comments", "budget", "for traffic"},
+    {"index-of-ticks", "budget", "for traffic"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
