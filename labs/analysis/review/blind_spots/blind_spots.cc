@@ -169,13 +169,15 @@ bool copies_part_of_scan(const DataUses& uses, const DataUse& copy) {
   for (const DataUse& scan : uses) {
     if (!mentions(copy.key, "{item}") || !scan.searches() || scan.request != copy.request) continue;
     double keys = 0;
+    std::map<std::string, double> counted;  // By pattern.
     bool is_drained = false;
     for (const DataUse& write : uses) {
       if (!write.writes() || !write.meets(scan)) continue;
       if (write.request != scan.request && scan.leaves_out(write)) return true;
       is_drained |= write.function == Function::del && write.request == scan.request;
-      keys = std::max(keys, variants_of(write.key, *write.origin));
+      counted[write.key] = std::max(counted[write.key], variants_of(write.key, *write.origin));
     }
+    for (const auto& [pattern, count] : counted) keys += pattern == "{item}" ? 0 : count;
     if (!is_drained && keys > clients::kMaxScanRows * variants_of(scan.key, *scan.origin))
       return true;
   }

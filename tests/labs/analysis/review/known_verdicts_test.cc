@@ -353,6 +353,7 @@ const KnownDesign kKnownDesigns[] = {
     {"readers-follow-the-top-thread", "budget", "for traffic"},
     {"scan-of-hot-comments", "budget", "for traffic"},
     {"index-of-ticks", "budget", "for traffic"},
+    {"sync-of-two-kinds", "", "first keys that a scan finds"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
