@@ -139,6 +139,15 @@ bool has_too_much_stock(const DataUses& uses, const DataUse& use, const world::R
   return total > static_cast<double>(rule.amount);
 }
 
+// Only its own check keeps a key above its bound, once another step may have drained it.
+bool draws_on_shared_balance(const DataUses& uses, const DataUse& use) {
+  return use.amount() < 0 && std::ranges::count(use.guards, use.key) == 0 &&
+         std::ranges::any_of(uses, [&](const DataUse& other) {
+           return other.amount() < 0 && other.step != use.step && other.step.position > 0 &&
+                  other.meets(use) && other.guards != use.guards;
+         });
+}
+
 // A search may never get that key near its bound.
 bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule& rule) {
   const auto bound = static_cast<double>(rule.amount);
@@ -206,7 +215,8 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
     const bool nears_bound = use.function == Function::add && use.amount() != 0 &&
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
-    if (!rule.needs_final_values() && nears_bound && !has_own_guard(use))
+    if (!rule.needs_final_values() && nears_bound &&
+        (!has_own_guard(use) || draws_on_shared_balance(uses, use)))
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");

@@ -354,6 +354,7 @@ const KnownDesign kKnownDesigns[] = {
     {"scan-of-hot-comments", "budget", "for traffic"},
     {"index-of-ticks", "budget", "for traffic"},
     {"sync-of-two-kinds", "", "first keys that a scan finds"},
+    {"one-time-fee", "", "without any check"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
