@@ -455,6 +455,10 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
            "load\".";
   std::string gap = gap_under_load(examination, topic);
   if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
+  if (gap.empty() && topic == Topic::survival)
+    gap = gap_in_missed_resets(design, examination.usual());
+  if (gap.empty() && topic == Topic::load)
+    gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare);
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;

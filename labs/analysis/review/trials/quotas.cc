@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -77,6 +78,33 @@ std::string gap_in_slots(const DataUses& uses) {
   return "";
 }
 
+// For how many seconds a counter is at its limit if its timer fails once. Nothing makes up for that run.
+double outage_after_missed_reset(const Inflow& counters, double key_share) {
+  const Inflow hot = hottest_key_of(counters, key_share);
+  if (hot.clearing != Inflow::Clearing::periodic || hot.lifetime > kWeek || hot.rate == 0 ||
+      hot.quota == kCountless)
+    return 0;
+  return std::max(0.0, 2 * hot.lifetime - hot.quota / hot.rate);
+}
+
+// At most, and without any fault.
+double chance_of_failed_job(const world::System& system, const DataUses& uses) {
+  double chance = 0;
+  for (const OwnSetting& own : own_settings(system, core::LateEffect::chance))
+    if (std::ranges::any_of(uses, [&](const DataUse& use) {
+          return use.timing == DataUse::Timing::timer && use.store == own.group &&
+                 !use.action.fallback;
+        }))
+      chance += number_of(*own.group, own.name);
+  return chance;
+}
+
+std::string describe_missed_reset(const Inflow& counters, double outage) {
+  return "But if a timer fails just once to reset " + wording::group(counters.write.key) +
+         ", its `limit` is used up for " + wording::time(from_seconds(outage)) +
+         ". Make that limit last two periods.";
+}
+
 }  // namespace
 
 std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew) {
@@ -94,9 +122,25 @@ std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew)
 
 std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare) {
   const world::System system = system_under_load(design, design.requirements.load);
-  for (const Inflow& counters : inflows_of(trace_data(system, usual.actions)))
+  const DataUses uses = trace_data(system, usual.actions);
+  for (const Inflow& counters : inflows_of(uses)) {
     if (const double share = share_over_quotas(counters, usual.key_skew); share > spare)
       return "But in " + describe_overflow(counters, share) + " Raise that limit.";
+    const double hottest = usual.key_skew.hottest_share,
+                 outage = outage_after_missed_reset(counters, hottest);
+    const double downtime = std::max(outage_after_missed_reset(counters, 0), hottest * outage);
+    if (outage > 0 && chance_of_failed_job(system, uses) * downtime > spare * counters.lifetime)
+      return describe_missed_reset(counters, outage);
+  }
+  return "";
+}
+
+std::string gap_in_missed_resets(const Design& design, const LoadResult& usual) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  for (const Inflow& counters : inflows_of(trace_data(system, usual.actions)))
+    if (const double outage = outage_after_missed_reset(counters, usual.key_skew.hottest_share);
+        outage > seconds(design.requirements.survival->within))
+      return describe_missed_reset(counters, outage);
   return "";
 }
 

@@ -355,6 +355,8 @@ const KnownDesign kKnownDesigns[] = {
     {"index-of-ticks", "budget", "for traffic"},
     {"sync-of-two-kinds", "", "first keys that a scan finds"},
     {"one-time-fee", "", "without any check"},
+    {"restart-skips-a-reset", "", "fails just once"},
+    {"reset-job-sometimes-fails", "", "fails just once"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
