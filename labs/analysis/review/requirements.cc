@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "labs/guide/requirements/occasion.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -30,67 +31,6 @@ void skip_hedges(Phrase& phrase) {
 
 constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
 
-struct Occasion {
-  double times = 1, hours = 0;  // In a week, and of each of them. 0: its words do not tell.
-};
-
-// From 0 for Monday.
-std::optional<int> take_weekday(Phrase& phrase) {
-  int number = 0;
-  for (const std::string day :
-       {"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}) {
-    if (phrase.take(day + "s|" + day + "|" + day.substr(0, 3))) return number;
-    ++number;
-  }
-  return std::nullopt;
-}
-
-// How many days `Friday`, `Monday to Friday` or `Friday, Saturday` are. 0 if no such name is next.
-int take_weekdays(Phrase& phrase) {
-  const std::optional<int> first = take_weekday(phrase);
-  if (!first) return 0;
-  if (!phrase.take("to|through|until|-")) return 1 + take_weekdays(phrase);
-  const std::optional<int> last = take_weekday(phrase);
-  if (!last) phrase.expected("a day of the week");
-  return (*last - *first + 7) % 7 + 1;
-}
-
-// `weekends`, `Friday and Saturday evenings` or `the launch`.
-Occasion parse_occasion(Phrase& phrase) {
-  constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
-      {"week|season|holidays|days|every day|daily|to|through|until", 7, 0},
-      {"weekday|weekdays|workdays", 5, 0},
-      {"weekend|weekends", 2, 0},
-      {"day|payday", 1, 0},
-      {"business|office|working|trading|market", 5, 8},
-      {"the day", 7, 12},
-      {"night|nights|daytime", 0, 12},
-      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
-      {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
-  constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
-      {"every hour|the hour|full hour|hourly", 1},
-      {"half hour|half-hour", 2},
-      {"quarter hour|quarter-hour", 4},
-      {"every minute|the minute", 60}};
-  double hourly = 0;
-  double days = 0, hours = 0;
-  do {
-    days += take_weekdays(phrase);
-    for (const auto& [words, times] : kTimesAnHour)
-      if (phrase.has_next(words)) hourly = times;
-    for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
-      if (!phrase.has_next(words)) continue;
-      days += more_days;
-      hours += more_hours;
-    }
-  } while (phrase.skip_word_of_remark());
-  if (days + hours + hourly == 0) return {};
-  const Occasion whole{days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
-  if (hourly == 0) return whole;
-  if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
-  return {.times = whole.times * whole.hours * hourly};
-}
-
 // `2 hours` so many times a week, or `2 hours a day`. It returns the seconds in a week.
 double parse_peak_time(Phrase& phrase, double times) {
   skip_hedges(phrase);
@@ -114,7 +54,7 @@ void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) 
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
   const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
-  const auto [times, hours] = has_occasion ? parse_occasion(phrase) : Occasion{};
+  const auto [times, hours] = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
   if (!has_occasion && !phrase.has_next("for") && !is_named) phrase.expected("\"at peak\"");
   into.peak = std::max(into.peak, peak);
   into.peak_seconds +=

@@ -1,0 +1,67 @@
+#include "labs/guide/requirements/occasion.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace guide {
+namespace {
+
+// From 0 for Monday.
+std::optional<int> take_weekday(Phrase& phrase) {
+  int number = 0;
+  for (const std::string day :
+       {"monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"}) {
+    if (phrase.take(day + "s|" + day + "|" + day.substr(0, 3))) return number;
+    ++number;
+  }
+  return std::nullopt;
+}
+
+// How many days `Friday`, `Monday to Friday` or `Friday, Saturday` are. 0 if no such name is next.
+int take_weekdays(Phrase& phrase) {
+  const std::optional<int> first = take_weekday(phrase);
+  if (!first) return 0;
+  if (!phrase.take("to|through|until|-")) return 1 + take_weekdays(phrase);
+  const std::optional<int> last = take_weekday(phrase);
+  if (!last) phrase.expected("a day of the week");
+  return (*last - *first + 7) % 7 + 1;
+}
+
+}  // namespace
+
+Occasion parse_occasion(Phrase& phrase) {
+  constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
+      {"week|season|holidays|days|every day|daily|to|through|until", 7, 0},
+      {"weekday|weekdays|workdays", 5, 0},
+      {"weekend|weekends", 2, 0},
+      {"day|payday", 1, 0},
+      {"business|office|working|trading|market", 5, 8},
+      {"the day", 7, 12},
+      {"night|nights|daytime", 0, 12},
+      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
+      {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
+  constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
+      {"every hour|the hour|full hour|hourly", 1},
+      {"half hour|half-hour", 2},
+      {"quarter hour|quarter-hour", 4},
+      {"every minute|the minute", 60}};
+  double hourly = 0;
+  double days = 0, hours = 0;
+  do {
+    days += take_weekdays(phrase);
+    for (const auto& [words, times] : kTimesAnHour)
+      if (phrase.has_next(words)) hourly = times;
+    for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
+      if (!phrase.has_next(words)) continue;
+      days += more_days;
+      hours += more_hours;
+    }
+  } while (phrase.skip_word_of_remark());
+  if (days + hours + hourly == 0) return {};
+  const Occasion whole{days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
+  if (hourly == 0) return whole;
+  if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
+  return {.times = whole.times * whole.hours * hourly};
+}
+
+}  // namespace guide
