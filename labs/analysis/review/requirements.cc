@@ -31,15 +31,16 @@ void skip_hedges(Phrase& phrase) {
 
 constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
 
-// `2 hours` so many times a week, or `2 hours a day`. It returns the seconds in a week.
-double parse_peak_time(Phrase& phrase, double times) {
+// `2 hours` so many times a week, or `2 hours a day`.
+void parse_peak_time(Phrase& phrase, double times, Requirements& into) {
   skip_hedges(phrase);
   const double time = phrase.seconds();
   if (time > kWeekSeconds)
     phrase.refuse("that peak fills a whole week, so give it as the usual load");
   const bool recurs =
       phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly");
-  return time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
+  into.shortest_peak = std::min(into.shortest_peak, time);
+  into.peak_seconds += time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
 }
 
 // `double` or `triple`. It is 0 if neither is next.
@@ -57,8 +58,8 @@ void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) 
   const auto [times, hours] = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
   if (!has_occasion && !phrase.has_next("for") && !is_named) phrase.expected("\"at peak\"");
   into.peak = std::max(into.peak, peak);
-  into.peak_seconds +=
-      phrase.take("for") ? parse_peak_time(phrase, times) : times * hours * kHourSeconds;
+  if (phrase.take("for")) parse_peak_time(phrase, times, into);
+  else into.peak_seconds += times * hours * kHourSeconds;
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.

@@ -419,6 +419,16 @@ void await_scaling_in(Experiment& experiment, const Design& design) {
     measure_up_to(experiment, design, wait * 3 / 2, 1e6 * (2 + design.assumptions.soak_events));
 }
 
+// A short peak may be over before an autoscaler has reacted, and the rest of the soak would hide that.
+void add_short_peak(Experiment experiment, const Design& design, LoadResult& soak) {
+  const core::Duration length = from_seconds(std::max(1.0, design.requirements.shortest_peak));
+  if (!soak.point.holds || length > std::min<core::Duration>(soak.usage.length, 30min)) return;
+  LoadResult peak = measure_window(experiment, design, length);
+  peak.occasion += ", in a peak of " + wording::time(length);
+  peak.point.holds = !peak.failures.are_too_many() || !peak.failures.is_certain;
+  add_stretch(soak, std::move(peak), design);
+}
+
 // Every other run waits for the first elections, and warms its caches by a ramp. A person who presses Run gets neither.
 Doubt gap_in_cold_start(Runner& runner, const Design& design, const world::System& system,
                         core::Duration patience) {
@@ -498,6 +508,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     experiment.set_pace({.factor = factor});
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
+    if (factor > 1) add_short_peak(experiment, design, soak.load);
     if (!soak.load.point.holds) return soak;
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);

@@ -357,6 +357,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-time-fee", "", "without any check"},
     {"restart-skips-a-reset", "", "fails just once"},
     {"reset-job-sometimes-fails", "", "fails just once"},
+    {"short-hourly-peak", "load latency", "in a peak of"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
