@@ -90,6 +90,8 @@ std::string describe_short_timeout(const LoadResult& load) {
   for (const auto& [length, count] : worst.latencies)
     waited_ms -= core::to_ms(length) * static_cast<double>(count);
   waited_ms /= static_cast<double>(worst.failed);
+  // A request that is usually far faster has waited in a queue, and more time is no cure for that.
+  if (waited_ms > 6 * std::max(core::to_ms(work), worst.percentile_ms(0.5).value_or(0))) return "";
   const double slow_ms = worst.percentile_ms(0.99).value_or(0);
   if ((waited_ms > 0.8 * core::to_ms(deadline) && !is_deadline_near) || waited_ms < 0.9 * slow_ms ||
       waited_ms > 2 * slow_ms)
