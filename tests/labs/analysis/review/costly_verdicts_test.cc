@@ -206,6 +206,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"stored-page-never-renewed", "", "keeps a copy"},
     {"lag-behind-a-linger", "rules", "behind"},
     {"release-renames-the-stock", "", "during the release"},
+    {"spare-exporter", "", ""},
+    {"sync-of-two-kinds", "", "first keys that a scan finds"},
+    {"one-time-fee", "", "without any check"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
