@@ -127,10 +127,7 @@ Inflows Census::corrected(const world::System& system, const Inflows& computed) 
       bytes += row.bytes;
     }
     if (bytes > kTolerance * largest * seen) inflow.bytes = bytes / seen;
-    // A key that was deleted looks new when it is written again.
-    if (inflow.lifetime == kCountless &&
-        seen + unseen_keys(once, twice + 4 * std::sqrt(twice) + 8) > kTolerance * keys)
-      inflow.keys = seen + unseen_keys(once, twice);
+    if (seen > kTolerance * keys) inflow.keys = seen + unseen_keys(once, twice);
   }
   return inflows;
 }

@@ -355,6 +355,7 @@ const KnownDesign kKnownDesigns[] = {
     {"restart-skips-a-reset", "", "fails just once"},
     {"reset-job-sometimes-fails", "", "fails just once"},
     {"short-hourly-peak", "load latency", "in a peak of"},
+    {"bounded-keys-are-created-once", "", ""},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
