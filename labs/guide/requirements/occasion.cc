@@ -23,8 +23,7 @@ int take_weekdays(Phrase& phrase) {
   if (!first) return 0;
   if (!phrase.take("to|through|until|-")) return 1 + take_weekdays(phrase);
   const std::optional<int> last = take_weekday(phrase);
-  if (!last) phrase.expected("a day of the week");
-  return (*last - *first + 7) % 7 + 1;
+  return last ? (*last - *first + 7) % 7 + 1 : 1;
 }
 
 }  // namespace
@@ -41,11 +40,12 @@ Occasion parse_occasion(Phrase& phrase) {
       {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
       {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
   constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
-      {"every hour|the hour|full hour|hourly", 1},
-      {"half hour|half-hour", 2},
-      {"quarter hour|quarter-hour", 4},
-      {"every minute|the minute", 60}};
+      {"every hour|the hour for|the hour during|the hour on|full hour|hourly", 1},
+      {"every half hour|every half-hour", 2},
+      {"every quarter hour|every quarter-hour", 4},
+      {"every minute", 60}};
   double hourly = 0;
+  const bool recurs = phrase.has_next("every");
   double days = 0, hours = 0;
   do {
     days += take_weekdays(phrase);
@@ -57,7 +57,7 @@ Occasion parse_occasion(Phrase& phrase) {
       hours += more_hours;
     }
   } while (phrase.skip_word_of_remark());
-  if (days + hours + hourly == 0) return {};
+  if (days + hours + hourly == 0 && !recurs) return {};
   const Occasion whole{days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
   if (hourly == 0) return whole;
   if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
