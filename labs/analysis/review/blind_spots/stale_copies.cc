@@ -38,12 +38,12 @@ bool is_served_later(const DataUses& uses, const DataUse& copy) {
 }
 
 bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse& copy) {
+  if (change.function == core::Function::create) return false;
   // One request may read the original just before another changes it, and store the copy just after.
   if (change.request != copy.request && mentions(copy.value, "{result}")) return true;
-  return change.function != core::Function::create &&
-         std::ranges::none_of(uses, [&](const DataUse& write) {
-           return write.request == change.request && renews(write, copy);
-         });
+  return std::ranges::none_of(uses, [&](const DataUse& write) {
+    return write.request == change.request && renews(write, copy);
+  });
 }
 
 }  // namespace
@@ -63,7 +63,8 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
                        "keeps a copy in " + wording::group(copy.key) +
                            ", which may stay as it is after " +
                            describe_action(change.step, change.action),
-                       "Change both in one transaction, or read the original.");
+                       "Write the copy only in the transactions that change its original, or read "
+                       "the original.");
   }
   return std::nullopt;
 }
