@@ -154,13 +154,14 @@ TEST(GatewayRedis, RedisBenchmarkIsLinearizableAcrossALeaderCrash) {
       return at == told.npos ? 0 : std::stoi(told.substr(at + 5));
     };
     const int first = term();
-    int rounds = 0;
-    for (; rounds < 200 && (term() < first + 2 || rounds < 3); ++rounds) {
+    int highest = first;  // A single look may come just after the next crash, and find no term.
+    for (int rounds = 0; rounds < 200 && (highest < first + 2 || rounds < 3); ++rounds) {
       const Ran ran = program::run({"redis-benchmark", "-p", served.ports()[0], "-t",
                                     "set,get,incr", "-n", "600", "-c", "20", "-r", "40", "--csv"});
       EXPECT_EQ(ran.code, 0) << ran.err;
+      highest = std::max(highest, term());
     }
-    EXPECT_GE(term(), first + 2) << "nobody else ever led";
+    EXPECT_GE(highest, first + 2) << "nobody else ever led";
   }
   const Ran checked = program::faultline({"check", folder / "a.run"});
   EXPECT_EQ(checked.code, 0) << checked.out << checked.err;
