@@ -424,7 +424,7 @@ Doubt gap_in_variants(const std::vector<Examination::Variant>& variants, Topic t
     const Verdict verdict = judge(*variant, topic).verdict;
     if (verdict.status == Status::not_measured) return {gap, verdict.run};
     if (verdict.status == Status::missed)
-      return {gap + " The verdict on that case is: \"" + verdict.sentence + "\"", verdict.run};
+      return {gap + " The failed trial reports: \"" + verdict.sentence + "\"", verdict.run};
   }
   return {};
 }
