@@ -17,11 +17,11 @@ std::optional<int> take_weekday(Phrase& phrase) {
   return std::nullopt;
 }
 
-// How many days `Friday`, `Monday to Friday` or `Friday, Saturday` are. 0 if no such name is next.
+// How many days `Friday` or `Monday to Friday` is. 0 if no such name is next.
 int take_weekdays(Phrase& phrase) {
   const std::optional<int> first = take_weekday(phrase);
   if (!first) return 0;
-  if (!phrase.take("to|through|until|-")) return 1 + take_weekdays(phrase);
+  if (!phrase.take("to|through|until|-")) return 1;
   const std::optional<int> last = take_weekday(phrase);
   return last ? (*last - *first + 7) % 7 + 1 : 1;
 }
@@ -48,7 +48,7 @@ Occasion parse_occasion(Phrase& phrase) {
   const bool recurs = phrase.has_next("every");
   double days = 0, hours = 0;
   do {
-    days += take_weekdays(phrase);
+    while (const int named = take_weekdays(phrase)) days += named;
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
