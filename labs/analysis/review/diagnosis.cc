@@ -102,6 +102,8 @@ std::string describe_short_timeout(const LoadResult& load) {
 
 std::string full_resource(const Busiest& busiest, const std::string& where) {
   if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
+  if (busiest.resource == core::Resource::inbox)
+    return where + " handles as many messages at a time as its `concurrency` allows";
   if (busiest.resource == core::Resource::network)
     return "a link or the network card of " + where + " is saturated";
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
@@ -155,8 +157,11 @@ Cause diagnose_backlog(const LoadResult& load) {
   const world::Group& hop = slowest_hop(load, subscriber);
   std::string group = subscriber.name;
   const Busiest own = busiest_in(load.outcome, group), callee = busiest_in(load.outcome, hop.name);
-  if (const Busiest& full = callee.utilization >= kNearlyFull ? callee : own;
-      full.utilization >= kNearlyFull) {
+  // An inbox is also full of messages that fail, or that queue for a lock.
+  const bool is_held_up = own.resource == core::Resource::inbox &&
+                          (behind.always_fails() || hop.contract.offer.is_lock());
+  const Busiest& full = callee.utilization >= kNearlyFull ? callee : own;
+  if (full.utilization >= kNearlyFull && !(is_held_up && full.group == own.group)) {
     group = full.group;
     if (group == subscriber.name && own.group_utilization < kComfortable)
       sentence +=
@@ -165,11 +170,10 @@ Cause diagnose_backlog(const LoadResult& load) {
     else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
   } else if (behind.always_fails()) {
     sentence += " Every attempt fails.";
-  } else if (&hop != &subscriber && own.utilization < 0.05) {
+  } else if (&hop != &subscriber && (own.utilization < 0.05 || is_held_up)) {
     sentence += " Each waits for " + awaited(hop) + ".";
   } else {
-    sentence +=
-        " No node is saturated, so look for a hot key, too few partitions, or a low `concurrency`.";
+    sentence += " No node is saturated, so look for a hot key or too few partitions.";
   }
   return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
@@ -225,12 +229,12 @@ std::optional<Cause> diagnose_slow_survivors(const world::System& system, const 
   const double share =
       static_cast<double>(behind->processed) / static_cast<double>(behind->published);
   return Cause{
-      .weakness =
-          {Type::no_headroom, behind->subscriber,
-           trial.fault.title + ", and " + describe_harm(trial.impact) +
-               ". The rest of that group processes only " + wording::percent(share) +
-               " of the messages, although no node is saturated. Look for a low `concurrency`.",
-           trial.impact.run},
+      .weakness = {Type::no_headroom, behind->subscriber,
+                   trial.fault.title + ", and " + describe_harm(trial.impact) +
+                       ". The rest of that group processes only " + wording::percent(share) +
+                       " of the messages, although no node is saturated. Look for a hot key or too "
+                       "few partitions.",
+                   trial.impact.run},
       .growth = 1.5};
 }
 
@@ -382,7 +386,8 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   std::optional<SlowRequest> slow = trace_slow_request(runner, design, load);
   const std::string example = slow ? " One of them takes " + slow->breakdown + "." : "";
   // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
-  if (point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
+  if (load.busiest.resource != core::Resource::inbox &&
+      point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
       (!slow || slow->shares[point.busiest] > 0.1))
     return {.weakness = {Type::bottleneck, point.busiest,
                          "Requests queue at " + wording::group(point.busiest) + ", which is " +

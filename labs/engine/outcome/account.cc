@@ -185,7 +185,7 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   const Meaning meaning = metric->meaning;
   const double samples = body.empty() ? 1 : bounded_count(core::decode<double>(body));
   if (meaning == Meaning::utilization) {
-    nodes.set_utilization(event.node, metric->resource, event.value / 100, now, totals);
+    nodes.set_utilization(event, metric->resource, now, totals);
   } else if (meaning == Meaning::response_time) {
     nodes.on_answer(event.node, samples, totals);
   } else if (meaning == Meaning::lost_writes) {
@@ -260,12 +260,14 @@ void Account::on_name(record::NameId id, std::string_view name) {
   if (metric == nullptr || metric->meaning == Meaning::none ||
       metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job)
     return;
-  // What a part reports of its node is also in the node's own metric.
+  // What a part reports of its node is also in the node's own metric. But inboxes count one by one,
+  // since some inbox may be full at every moment while each has room on average.
   const bool is_about_node =
       metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time ||
       metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes ||
       metric->meaning == Meaning::unpublished;
-  if (!is_about_node || !core::is_part_name(name)) impl_->metrics[id] = metric;
+  const bool is_by_part = metric->resource == core::Resource::inbox;
+  if (!is_about_node || core::is_part_name(name) == is_by_part) impl_->metrics[id] = metric;
 }
 
 void Account::on_event(const record::Event& event, core::BytesView body) try {

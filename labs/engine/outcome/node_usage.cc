@@ -8,16 +8,21 @@ namespace {
 
 double in_seconds(core::Duration length) { return core::to_ms(length) / 1000; }
 
-// Workers wait for the machine, so they are full whenever it is.
+// Workers wait for the machine, so they are full whenever it is. The messages of an inbox wait for both.
 void set_fullest(NodeLoad& load, const std::array<double, core::kResourceCount>& shares,
                  bool has_workers) {
+  using enum core::Resource;
   constexpr double kWorthShowing = 0.1, kAsFull = 0.95;
-  const auto machine = std::max_element(shares.begin() + 1, shares.end());
-  load.cpu_share = shares[static_cast<std::size_t>(core::Resource::cpu)];
-  if (!has_workers && *machine < kWorthShowing) return;
-  load.utilization = std::max(shares.front(), *machine);
-  if (*machine > kAsFull * shares.front())
-    load.fullest = static_cast<core::Resource>(machine - shares.begin());
+  const auto share = [&](core::Resource resource) {
+    return shares[static_cast<std::size_t>(resource)];
+  };
+  const core::Resource machine = std::ranges::max({cpu, disk, network}, {}, share);
+  const double most = std::ranges::max(shares);
+  load.cpu_share = share(cpu);
+  if (!has_workers && most < kWorthShowing) return;
+  load.utilization = most;
+  if (share(machine) > kAsFull * most) load.fullest = machine;
+  else if (share(workers) < kAsFull * most) load.fullest = inbox;
 }
 
 }  // namespace
@@ -53,19 +58,24 @@ void NodeUsage::on_send(const record::Event& event, std::size_t bytes, const Mem
   else if (from.location.zone != to.location.zone) zone_bytes_ += size;
 }
 
-void NodeUsage::set_utilization(core::NodeId node, core::Resource resource, double share,
+void NodeUsage::set_utilization(const record::Event& sample, core::Resource resource,
                                 core::Time now, Totals& totals) {
   // A node reports more than 1 just after it has lost workers, and a damaged file reports anything.
   constexpr double kMaxShare = 1000;
-  count_busy_time(node, now, totals);
-  nodes_[node].shares[static_cast<std::size_t>(resource)] =
-      share >= 0 ? std::min(share, kMaxShare) : 0;
-  if (resource == core::Resource::workers) nodes_[node].has_workers = true;
+  constexpr std::size_t kMaxMeters = 64;
+  count_busy_time(sample.node, now, totals);
+  std::vector<Meter>& meters = nodes_[sample.node].meters;
+  auto meter = std::ranges::find(meters, sample.type, &Meter::metric);
+  if (meter == meters.end()) {
+    if (meters.size() == kMaxMeters) return;
+    meter = meters.insert(meter, {sample.type, resource, totals.add_columns(1)});
+  }
+  meter->share = sample.value >= 0 ? std::min(sample.value / 100, kMaxShare) : 0;
 }
 
 void NodeUsage::on_crash(core::NodeId node, core::Time now, Totals& totals) {
   count_busy_time(node, now, totals);
-  nodes_[node].shares = {};
+  for (Meter& meter : nodes_[node].meters) meter.share = 0;
 }
 
 void NodeUsage::on_tick(core::Time tick, Totals& totals) {
@@ -74,8 +84,8 @@ void NodeUsage::on_tick(core::Time tick, Totals& totals) {
 
 void NodeUsage::count_busy_time(std::size_t node, core::Time until, Totals& totals) {
   const core::Time since = std::exchange(nodes_[node].counted, until);
-  for (std::size_t r = 0; r < core::kResourceCount; ++r)
-    totals[column(node, kBusySeconds) + r] += nodes_[node].shares[r] * in_seconds(until - since);
+  for (const Meter& meter : nodes_[node].meters)
+    totals[meter.column] += meter.share * in_seconds(until - since);
 }
 
 Usage NodeUsage::usage(core::Time now, const Totals& totals) const {
@@ -107,14 +117,18 @@ std::vector<NodeLoad> NodeUsage::loads(core::Time from, core::Time until, core::
                  .shed = after.count_since(before, column(id, kShed))});
     load.calls = after.count_since(before, column(id, kCalls)) +
                  after.count_since(before, column(id, kRetries));
-    // What it has last reported says nothing about an earlier moment.
-    auto shares = until < totals.last_tick() ? Node{}.shares : nodes_[id].shares;
-    for (std::size_t r = 0; r < shares.size(); ++r) {
-      const std::size_t busy = column(id, kBusySeconds) + r;
-      if (counted > from) shares[r] = (complete[busy] - before[busy]) / in_seconds(counted - from);
-      shares[r] = std::clamp(shares[r], 0.0, 1.0);
+    std::array<double, core::kResourceCount> shares{};
+    for (const Meter& meter : nodes_[id].meters) {
+      // What it has last reported says nothing about an earlier moment.
+      double share = until < totals.last_tick() ? 0 : meter.share;
+      if (counted > from)
+        share = (complete[meter.column] - before[meter.column]) / in_seconds(counted - from);
+      double& most = shares[static_cast<std::size_t>(meter.resource)];
+      most = std::clamp(share, most, 1.0);
     }
-    set_fullest(load, shares, nodes_[id].has_workers);
+    set_fullest(
+        load, shares,
+        std::ranges::count(nodes_[id].meters, core::Resource::workers, &Meter::resource) > 0);
   }
   return result;
 }

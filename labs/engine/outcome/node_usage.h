@@ -20,8 +20,8 @@ class NodeUsage {
   void on_shed(core::NodeId node, double count, Totals& totals) const {
     totals[column(node, kShed)] += count;
   }
-  // `share` is how much of that resource is busy from now on.
-  void set_utilization(core::NodeId node, core::Resource resource, double share, core::Time now,
+  // The value of the sample is the percentage of that resource that is busy from now on.
+  void set_utilization(const record::Event& sample, core::Resource resource, core::Time now,
                        Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
   // Adds the time that the nodes have been busy since they last reported.
@@ -32,17 +32,16 @@ class NodeUsage {
                               const Members& members, const Totals& totals) const;
 
  private:
-  enum Column : std::size_t {
-    kBusySeconds,  // One for each resource.
-    kCalls = core::kResourceCount,
-    kRetries,
-    kAnswers,
-    kShed,
-    kColumns
+  enum Column : std::size_t { kCalls, kRetries, kAnswers, kShed, kColumns };
+  // A node can have several of one resource, such as an inbox for each subscription.
+  struct Meter {
+    record::NameId metric = 0;
+    core::Resource resource{};
+    std::size_t column = 0;  // Of its busy seconds.
+    double share = 0;        // As last reported.
   };
   struct Node {
-    bool has_workers = false;
-    std::array<double, core::kResourceCount> shares{};  // As last reported.
+    std::vector<Meter> meters{};
     core::Time counted{};  // Its busy time is in the totals until then.
   };
 

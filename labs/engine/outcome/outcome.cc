@@ -41,7 +41,8 @@ std::optional<double> Connection::mean_answer_ms() const {
 }
 
 bool NodeLoad::is_machine_full() const {
-  return utilization >= 0.95 && fullest != core::Resource::workers;
+  return utilization >= 0.95 && fullest != core::Resource::workers &&
+         fullest != core::Resource::inbox;
 }
 
 // A node that answers nothing is stuck, however busy its workers look.

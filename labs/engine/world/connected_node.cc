@@ -55,8 +55,10 @@ void ConnectedNode::run_library(core::Step& step, Mailbox& mailbox, std::size_t 
                                 const Handler& handler) {
   const std::size_t first_send = step.sends.size(), first_sample = step.samples.size();
   step.as(libraries_[index].part, [&] { handler(*libraries_[index].node); });
-  // To the servers and in plots, the library is the node itself.
-  for (std::size_t i = first_sample; i < step.samples.size(); ++i) step.samples[i].part = 0;
+  // To the servers and in plots, the library is the node itself. But each library can be full by itself.
+  for (std::size_t i = first_sample; i < step.samples.size(); ++i)
+    if (step.samples[i].metric->meaning != core::Metric::Meaning::utilization)
+      step.samples[i].part = 0;
   take_sends(step, first_send, [&](core::Effects::Send& send) {
     send.message.part = 0;
     if (send.to != self_) return false;

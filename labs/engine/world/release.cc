@@ -293,7 +293,8 @@ void World::record_sample(core::NodeId node, record::NameId part,
   emit_metric(node, tallies[part_index], now, cause, has_meaning ? sample.peer : core::kNobody);
   if (part == 0 || is_same) return;
   double total = metric.kind == Of::timing ? now : tallies[whole].value + now - before;
-  if (metric.kind == Of::gauge && metric.unit.empty()) {
+  if (metric.kind == Of::gauge &&
+      (metric.unit.empty() || metric.meaning == core::Metric::Meaning::utilization)) {
     total = now;
     for (const MetricValue& t : tallies)
       if (t.metric == &metric && t.part != 0) total = std::max(total, t.value);

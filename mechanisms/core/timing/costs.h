@@ -11,10 +11,11 @@
 
 namespace core {
 
-// What can be full. Workers are a mechanism's own limit, and the others are its machine's.
-enum class Resource : std::uint8_t { workers, cpu, disk, network };
+// What can be full. The workers and a subscriber's inbox are limits of the mechanism, and the others belong
+// to its machine.
+enum class Resource : std::uint8_t { workers, cpu, disk, network, inbox };
 constexpr auto names(Resource) {
-  return std::array<std::string_view, 4>{"workers", "CPU", "disk", "network"};
+  return std::array<std::string_view, 5>{"workers", "CPU", "disk", "network", "inbox"};
 }
 inline constexpr std::size_t kResourceCount = names(Resource{}).size();
 

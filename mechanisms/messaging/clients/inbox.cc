@@ -17,12 +17,13 @@ void Inbox::add(Origin origin, interfaces::Delivery message) {
 void Inbox::deliver(core::Step& step) {
   std::set<std::pair<std::string_view, std::string_view>> earlier_keys;  // With their topics.
   for (const auto& [id, entry] : entries_) {
-    if (active_.size() >= concurrency_) return;
+    if (active_.size() >= concurrency_) break;
     const interfaces::Delivery& message = entry.message;
     const bool is_next =
         message.key.empty() || earlier_keys.emplace(message.topic, message.key).second;
     if (is_next && active_.insert(id).second) step.send(caller_, message);
   }
+  step.gauge(kInboxUtilization, 100.0 * static_cast<double>(active_.size()) / concurrency_);
 }
 
 std::optional<Inbox::Origin> Inbox::on_acknowledge(core::Step& step,

@@ -10,6 +10,7 @@
 #include <set>
 #include <vector>
 
+#include "mechanisms/core/metric.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/interfaces/call.h"
 #include "mechanisms/messaging/log/messages.h"
@@ -21,6 +22,10 @@ inline constexpr std::uint32_t kDefaultConcurrency = 16;
 inline constexpr core::Setting kConcurrencySetting{
     "concurrency", "1", "1000", "messages",
     "How many messages a subscribing node handles at once. With 1, it handles them in order."};
+
+inline constexpr core::Metric kInboxUtilization =
+    core::utilization_of(core::Resource::inbox, "inbox_utilization_percent",
+                         "Share of a subscriber's concurrency that is in use.");
 
 enum class InboxTimer : std::uint8_t {
   redeliver,  // Per delivery: its pause is over.

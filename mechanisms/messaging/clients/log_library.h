@@ -15,7 +15,8 @@ namespace messaging {
 
 class LogSubscriber final : public GroupMember {
  public:
-  static constexpr std::array kMetrics{&kConsumed, &kAssigned, &kAge, &kPaused, &kStops, &kResets};
+  static constexpr std::array kMetrics{&kConsumed, &kAssigned,        &kAge, &kPaused, &kStops,
+                                       &kResets,   &kInboxUtilization};
 
   LogSubscriber(const core::Roster& roster, std::uint32_t concurrency);
   void subscribe(Step& step, const interfaces::Subscribe& m);

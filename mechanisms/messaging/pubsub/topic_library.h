@@ -78,7 +78,8 @@ class TopicLibrary {
   using Durable = core::NoDurableState;
   using Step = core::Step;
   static constexpr auto kMetrics = core::concat_metrics(
-      TopicPublisher::kMetrics, std::array{&kReceived}, messaging::MessageHistory::kMetrics);
+      TopicPublisher::kMetrics, std::array{&kReceived, &messaging::kInboxUtilization},
+      messaging::MessageHistory::kMetrics);
 
   TopicLibrary(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);

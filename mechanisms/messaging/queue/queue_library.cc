@@ -27,6 +27,9 @@ void QueueLibrary::on_message(Step& step, core::NodeId, const interfaces::Subscr
 }
 
 void QueueLibrary::take_jobs(Step& step) {
+  if (!topic_.empty())
+    step.gauge(kInboxUtilization,
+               100.0 * static_cast<double>(jobs_.size()) / settings_.concurrency);
   if (!wants_more_ || is_taking_ || jobs_.size() >= settings_.concurrency) return;
   is_taking_ = true;
   const auto room = static_cast<std::uint32_t>(settings_.concurrency - jobs_.size());

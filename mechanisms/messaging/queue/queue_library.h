@@ -43,7 +43,8 @@ class QueueLibrary {
   using Timers = core::Types<BatchTimer, PublishTimer, TimerKind>;
   using Durable = core::NoDurableState;
   using Step = core::Step;
-  static constexpr auto kMetrics = CallPublisher::kMetrics;
+  static constexpr auto kMetrics =
+      core::concat_metrics(CallPublisher::kMetrics, std::array{&kInboxUtilization});
 
   QueueLibrary(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);

@@ -154,7 +154,11 @@ Headroom headroom_in_front(const RunView& view, RequestSample sample, const Ids&
     const double capacity = capacity_of(view, members, now);
     if (capacity == 0 || share_reaching(sample, members) < 0.5 || members[0] > loads.size())
       continue;
-    const double rate = capacity * (kUsable - loads[members[0] - 1].utilization.value_or(0));
+    // No request waits for an inbox.
+    const outcome::NodeLoad& load = loads[members[0] - 1];
+    const double busy =
+        load.fullest == core::Resource::inbox ? load.cpu_share : load.utilization.value_or(0);
+    const double rate = capacity * (kUsable - busy);
     if (rate < least.rate) least = {group, rate};
   }
   return least;

@@ -246,19 +246,6 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
   return "";
 }
 
-// A subscriber that takes few messages at a time is full long before its workers are. Rare messages that
-// were made more frequent must not be what overloads the survivors of a fault.
-bool has_room_for_more_messages(const Experiment& warm, const Design& design) {
-  const core::Duration work = longest_work(warm.system());
-  if (warm.account().subscriptions().empty() || warm.pace().floor * seconds(work) < 0.5)
-    return true;
-  Experiment probe = warm;
-  probe.set_pace({.floor = 3 * warm.pace().floor, .ceiling = 3 * warm.pace().floor});
-  probe.run_for(work);
-  const QueueTrend queue = measure_up_to(probe, design, 20 * work, kBriefEffort.events).queue;
-  return !queue.subscription || !queue.rises();
-}
-
 }  // namespace
 
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
@@ -320,7 +307,7 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     const bool is_faithful =
         calm.point.holds && !is_worse(calm.outcome, load.outcome) &&
         calm.point.utilization <= std::max(0.2, load.point.utilization / surge + 0.05);
-    if (is_real_mix || (is_faithful && has_room_for_more_messages(*warm, design))) break;
+    if (is_real_mix || is_faithful) break;
   }
   write_rate = warm->write_rate();
   shortest_window = shortest_window_for(design, surge * warm->rate());

@@ -347,7 +347,7 @@ const KnownDesign kKnownDesigns[] = {
     {"inserts-behind-a-prefix", "", "by the rows"},
     {"one-rendition-per-shard", "load", "each disk of `db`"},
     {"page-is-only-created", "", "keeps a copy"},
-    {"survivors-take-too-few-messages", "survive", "a low `concurrency`"},
+    {"survivors-take-too-few-messages", "survive", "`w` cannot take the load"},
     {"quiet-hot-customer", "load", "is used up"},
     {"readers-follow-the-top-thread", "budget", "for traffic"},
     {"scan-of-hot-comments", "budget", "for traffic"},

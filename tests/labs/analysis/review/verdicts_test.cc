@@ -418,5 +418,20 @@ TEST(Weaknesses, IncludeMessagesThatComeTwiceWithoutAFault) {
   EXPECT_FALSE(warns_with("10s"));
 }
 
+TEST(Bottleneck, CanBeTheConcurrencyOfEachSubscription) {
+  const auto at = [](const std::string& load) {
+    return small_design(
+        "",
+        api("on.one = 'a.publish hook', on.other = 'b.publish hook'") +
+            "{ name = 'a', kind = 'queue' }, { name = 'b', kind = 'queue' }, "
+            "{ name = 'w', kind = 'service', count = 1, on.'a.hook' = 'wait 40ms', on.'b.hook' = "
+            "'wait 40ms', "
+            "settings = { workers = 100, to.a.concurrency = 4, to.b.concurrency = 4 } }",
+        {{"load", load}});
+  };
+  EXPECT_NEAR(quick_review(at("100/s")).load.curve.at(0).utilization, 0.5, 0.06);
+  EXPECT_TRUE(ends_as(Status::missed, "its `concurrency` allows", at("300/s")));
+}
+
 }  // namespace
 }  // namespace review
