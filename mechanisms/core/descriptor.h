@@ -63,6 +63,8 @@ struct WorkerSettings {
   std::string_view count{};     // How many requests it works on at once.
   std::string_view time{};      // The CPU time of one.
   std::string_view cooldown{};  // How long an autoscaler keeps the nodes that it no longer needs.
+  // Of each connection to a broker: how many messages a subscribing node takes at once.
+  std::string_view concurrency{};
 };
 
 // The names of the settings that say what a kind holds at first, and for how long it keeps data.

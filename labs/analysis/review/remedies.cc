@@ -10,7 +10,6 @@
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
-#include "mechanisms/messaging/clients/inbox.h"
 
 namespace review {
 namespace {
@@ -194,10 +193,11 @@ double cpu_share_of(world::Group group) {
 }
 
 // More workers would stay idle if the node took no more messages at a time.
-void raise_concurrency(world::Group& subscriber, std::size_t workers) {
+void raise_concurrency(const world::System& system, world::Group& subscriber, std::size_t workers) {
   for (const core::Connection& to : subscriber.connections) {
     const std::string setting =
-        world::connection_prefix(to.group) + std::string(messaging::kConcurrencySetting.name);
+        world::connection_prefix(to.group) +
+        std::string(system.find(to.group)->kind->descriptor.workers.concurrency);
     // With one at a time, the design may rely on their order.
     if (const double own = number_of(subscriber, setting);
         to.subscribes && own > 1 && own < static_cast<double>(workers))
@@ -214,7 +214,7 @@ std::size_t set_workers(const world::System& system, world::Group& group, std::s
       static_cast<std::size_t>(std::ceil(static_cast<double>(workers) * cpu_share_of(group)));
   if (cores > machine_to_buy(system.machine_of(group)).cores)
     group.change_machine("cores", std::to_string(cores));
-  raise_concurrency(group, workers);
+  raise_concurrency(system, group, workers);
   return workers;
 }
 

@@ -25,6 +25,7 @@ inline constexpr core::Descriptor kBroker{
                       .caption = "records behind",
                       .limit = 1000,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .workers = {.concurrency = "concurrency"},
     .data = {.max_age = "retention_age", .ignores_age = "cleanup=compact"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},

@@ -18,6 +18,7 @@ inline constexpr core::Descriptor kTopicBroker{
                       .title = "Longest backlog",
                       .caption = "backlog",
                       .limit = 100}}},
+    .workers = {.concurrency = "concurrency"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .costs = core::kBrokerCosts,

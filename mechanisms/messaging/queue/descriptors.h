@@ -25,6 +25,7 @@ inline constexpr core::Descriptor kQueue{
                       .caption = "jobs waiting",
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .workers = {.concurrency = "concurrency"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .properties = {core::Property::durable},
