@@ -35,6 +35,18 @@ double logged_bytes(const world::Group& backup, const Inflows& inflows, double l
   return bytes;
 }
 
+// A deleted row leaves its key and its version behind.
+double tombstone_bytes(const Inflow& inflow, double length) {
+  constexpr double kBytesOfVersion = 40;
+  const world::Group& store = inflow.home();
+  core::Duration grace{};
+  core::parse(setting_of(store, store.kind->descriptor.data.tombstones), grace);
+  const double kept = std::min(length, seconds(grace));
+  const double deleted =
+      std::min(inflow.keys, inflow.gross_rate * kept) - inflow.entries_after(kept);
+  return std::max(0.0, deleted) * (static_cast<double>(inflow.write.key.size()) + kBytesOfVersion);
+}
+
 bool has_one_shard_per_key(const DataUse& write) {
   return !write.shard_key.empty() && mentions(write.key, write.shard_key);
 }
@@ -254,7 +266,7 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
     if (inflow.write.store != nullptr && !mentions(inflow.write.key, "{key}"))
       inflow.keys *= static_cast<double>(inflow.write.store->cells);
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
-      bytes += std::max(inflow.bytes_after(length),
+      bytes += std::max(inflow.bytes_after(length) + tombstone_bytes(inflow, length),
                         inflow.gross_bytes_in(std::min(length, seconds(history)))) *
                group.copies() / nodes;
     if (inflow.write.store != nullptr)

@@ -356,6 +356,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reset-job-sometimes-fails", "", "fails just once"},
     {"short-hourly-peak", "load latency", "in a peak of"},
     {"bounded-keys-are-created-once", "", ""},
+    {"tombstones-fill-the-disk", "load", "each disk of `db`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
