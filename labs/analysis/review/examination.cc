@@ -174,20 +174,15 @@ const std::vector<Examination::Variant>& Examination::releases() {
   if (releases_) return *releases_;
   std::vector<Variant>& stages = releases_.emplace();
   if (written_.text == design_.text) return stages;
-  const std::string advice = " To review only the new version, make that version 1.";
   world::System old = written_.system;
   for (world::Group& group : old.groups) change_settings(group, {{versions::kWantedSetting, "1"}});
-  stages.push_back(
-      {std::make_unique<Examination>(runner_, with_system(written_, old)),
-       "But version 1 does not meet this, and it serves until the release has succeeded." +
-           advice});
+  stages.push_back({std::make_unique<Examination>(runner_, with_system(written_, old)),
+                    "That is for version 1, which serves until the release has succeeded."});
   auto rollout = std::make_unique<Examination>(runner_, written_);
   rollout->design_ = written_;
   rollout->worst_cases_.emplace();  // Those of both versions are tried anyway.
-  stages.push_back(
-      {std::move(rollout),
-       "But this is not met during the release, while nodes restart and both versions serve." +
-           advice});
+  stages.push_back({std::move(rollout),
+                    "That is during the release, while nodes restart and both versions serve."});
   return stages;
 }
 

@@ -509,9 +509,8 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
     return {
         "But requests can take too many paths to follow their data. Review fewer endpoints at a "
         "time."};
-  Doubt gap = gap_in_variants(examination.releases(), topic);
-  if (gap.empty() && (topic == Topic::consistency || topic == Topic::rules))
-    gap = gap_in_search(examination, topic);
+  Doubt gap;
+  if (topic == Topic::consistency || topic == Topic::rules) gap = gap_in_search(examination, topic);
   const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                                              &world::Rule::type) > 0;
   if (topic == Topic::consistency || (topic == Topic::rules && !limits_lag)) return gap;

@@ -452,6 +452,18 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
   return judge_budget(examination);
 }
 
+// Unlike a worst case, each stage of a release really happens. So its verdict is that of the design.
+Judgment judge_release(Examination& examination, Topic topic, Judgment released) {
+  for (const auto& [stage, occasion] : examination.releases()) {
+    Judgment earlier = judge(*stage, topic);
+    if (earlier.verdict.status == Status::met) continue;
+    earlier.verdict.sentence +=
+        " " + occasion + " To review only the new version, make that version 1.";
+    return earlier;
+  }
+  return released;
+}
+
 std::string title_of(Topic topic, const Requirements& requirements) {
   if (topic == Topic::survival && requirements.survival->is_of_two_nodes)
     return "Survives two nodes";
@@ -493,6 +505,7 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
       result = missed_for({{.weakness = dropped->weakness}}, "lost messages", 1);
       if (!dropped->is_certain) result.verdict.status = Status::not_measured;
     }
+  if (result.verdict.status == Status::met) result = judge_release(examination, topic, result);
   if (result.verdict.status == Status::met)
     add_doubt(result.verdict, gap_in_trials(examination, topic));
   result.verdict.topic = topic;

@@ -205,7 +205,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"price-list-starts-a-storm", "", "chance alone"},
     {"stored-page-never-renewed", "", "keeps a copy"},
     {"lag-behind-a-linger", "rules", "behind"},
-    {"release-renames-the-stock", "", "during the release"},
+    {"release-renames-the-stock", "rules", "during the release"},
     {"spare-exporter", "", ""},
     {"sync-of-two-kinds", "", "first keys that a scan finds"},
     {"one-time-fee", "", "without any check"},
