@@ -137,7 +137,11 @@ std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, 
 
 std::string gap_in_missed_resets(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
-  for (const Inflow& counters : inflows_of(trace_data(system, usual.actions)))
+  const DataUses uses = trace_data(system, usual.actions);
+  const Inflows inflows = design.requirements.must_survive_at_peak()
+                              ? inflows_with_peak(uses, /*key_share=*/0, design.requirements)
+                              : inflows_of(uses);
+  for (const Inflow& counters : inflows)
     if (const double outage = outage_after_missed_reset(counters, usual.key_skew.hottest_share);
         outage > seconds(design.requirements.survival->within))
       return describe_missed_reset(counters, outage);
