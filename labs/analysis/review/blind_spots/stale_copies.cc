@@ -1,5 +1,6 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/wording.h"
 
@@ -28,6 +29,17 @@ bool renews(const DataUse& write, const DataUse& copy) {
   return write.writes() && write.function != core::Function::create && write.meets(copy);
 }
 
+// A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
+bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& copy) {
+  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy))
+    return false;
+  const bool sweeps =
+      write.source && uses[*write.source].searches() && mentions(write.key, "{item}");
+  if (sweeps && write.key == "{item}" && uses[*write.source].leaves_out(copy)) return false;
+  return (sweeps && write.function == core::Function::del && uses[*write.source].meets(copy)) ||
+         variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
+}
+
 // Some answer comes from it, other than one that has just made it.
 bool is_served_later(const DataUses& uses, const DataUse& copy) {
   return std::ranges::any_of(uses, [&](const DataUse& read) {
@@ -53,9 +65,7 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
   for (const DataUse& copy : uses) {
     const DataUse* const original = original_of(uses, copy);
     if (original == nullptr || !is_served_later(uses, copy)) continue;
-    const auto repairs = [&](const DataUse& write) {
-      return write.timing == DataUse::Timing::timer && renews(write, copy);
-    };
+    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, copy); };
     if (required == Consistency::eventual && std::ranges::any_of(uses, repairs)) continue;
     for (const DataUse& change : uses)
       if (change.writes() && change.meets(*original) && can_leave_behind(uses, change, copy))

@@ -358,6 +358,7 @@ const KnownDesign kKnownDesigns[] = {
     {"bounded-keys-are-created-once", "", ""},
     {"tombstones-fill-the-disk", "load", "each disk of `db`"},
     {"reset-is-skipped-at-the-peak", "", "fails just once"},
+    {"timer-renews-one-page", "", "keeps a copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
