@@ -335,19 +335,21 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
   if (doubt.empty()) doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
 }
 
+// A short stretch would give a timer's traffic too much weight. So another one is billed, which has
+// either one whole period of that timer or no run of it.
+void bill_worn_state(Experiment experiment, const Design& design, LoadResult worn, Soak& soak) {
+  for (const Period& timer : awaited_timers(design.system))
+    if (const core::Duration length = worn.usage.length;
+        timer.length > length / 4 && experiment.has_run_job(timer, worn.outcome.from))
+      worn = measure_window(experiment, design, timer.length < 3 * length ? timer.length : length);
+  correct_rare_traffic(experiment, worn.outcome, worn.usage);
+  keep_higher_traffic(worn.usage, soak.load.usage);
+}
+
 void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
   std::optional<LoadResult> worn = measure_worn(experiment, design, soak.load);
   if (!worn) return;
-  // So short a stretch would give a timer's traffic too much weight.
-  const std::vector<Period> timers = awaited_timers(design.system);
-  const auto has_met = [&](const Period& timer) {
-    return timer.length > worn->usage.length / 4 &&
-           experiment.has_run_job(timer, worn->outcome.from);
-  };
-  if (design.requirements.budget && std::ranges::none_of(timers, has_met)) {
-    correct_rare_traffic(experiment, worn->outcome, worn->usage);
-    keep_higher_traffic(worn->usage, soak.load.usage);
-  }
+  if (design.requirements.budget) bill_worn_state(experiment, design, *worn, soak);
   if (worn->point.utilization > 0.1 + 1.2 * soak.load.point.utilization) {
     if (soak.doubt.empty())
       soak.doubt = gap_in_stability(experiment, design, *worn, from_seconds(kWeek));

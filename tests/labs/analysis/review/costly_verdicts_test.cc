@@ -209,6 +209,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"spare-exporter", "", ""},
     {"sync-of-two-kinds", "", "first keys that a scan finds"},
     {"one-time-fee", "", "without any check"},
+    {"price-list-beside-a-timer", "budget", "for traffic"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
