@@ -16,6 +16,7 @@ namespace {
 
 using Action = Remedy::Action;
 
+// No kind needs to list these. A setting is skipped where a group does not have it.
 // In the settings of callers, `{deadline}` is how long the users wait.
 constexpr std::array kForAnyGroup{
     Remedy{.title = "Spread every group over the zones",
@@ -296,8 +297,6 @@ bool applies_to(const Remedy& remedy, const world::Kind& kind) {
 }
 
 }  // namespace
-
-std::span<const Remedy> remedies_for_any_group() { return kForAnyGroup; }
 
 std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakness weakness) {
   std::vector<const Remedy*> found;

@@ -6,8 +6,6 @@ namespace review {
 
 using core::Remedy;
 
-// No kind needs to list these. A setting is skipped where a group does not have it.
-std::span<const Remedy> remedies_for_any_group();
 // Those of any group and of the kinds of this system, each once, in the order in which to try them.
 std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakness weakness);
 

@@ -172,7 +172,10 @@ TEST(Review, DescriptorsNameOnlyWhatExists) {
       for (const core::SettingInfo& setting : *list) known.insert(setting.name);
   }
   std::vector<std::string_view> lists;
-  std::vector<core::Remedy> all(remedies_for_any_group().begin(), remedies_for_any_group().end());
+  std::vector<core::Remedy> all;
+  for (std::size_t i = 0; i < names(core::Weakness{}).size(); ++i)
+    for (const core::Remedy* remedy : remedies_for({}, static_cast<core::Weakness>(i)))
+      all.push_back(*remedy);
   for (const world::Kind* kind : catalog::kinds()) {
     const core::WorkloadControls& users = kind->descriptor.workload;
     lists.insert(lists.end(), users.contention.begin(), users.contention.end());
