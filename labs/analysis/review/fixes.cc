@@ -98,6 +98,24 @@ Changes followed_by(Changes changes, const Changes& more) {
   return changes;
 }
 
+// The same settings for several groups share one title.
+std::vector<std::string> merge_titles(const Changes& changes,
+                                      const std::vector<std::string>& titles) {
+  std::vector<std::string> patterns;
+  std::map<std::string, std::vector<std::string>> groups;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const std::string group = wording::group(changes[i].group);
+    const std::string pattern = changes[i].remedy->action == Remedy::Action::none
+                                    ? strings::replace_all(titles[i], group, "{}")
+                                    : titles[i];
+    if (!groups.contains(pattern)) patterns.push_back(pattern);
+    groups[pattern].push_back(group);
+  }
+  for (std::string& pattern : patterns)
+    pattern = strings::replace_all(pattern, "{}", strings::join_list(groups[pattern]));
+  return patterns;
+}
+
 Attempt attempt(Examination& original, const Judgment& before, const Changes& changes) {
   Attempt result;
   Design design = original.written_design();
@@ -107,6 +125,7 @@ Attempt attempt(Examination& original, const Judgment& before, const Changes& ch
     result.changes.push_back(change);
     result.titles.push_back(title);
   }
+  result.titles = merge_titles(result.changes, result.titles);
   result.examination = std::make_shared<Examination>(original.runner(), std::move(design));
   result.judgment = judge(*result.examination, before.verdict.topic, before);
   return result;

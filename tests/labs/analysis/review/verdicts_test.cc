@@ -433,5 +433,16 @@ TEST(Bottleneck, CanBeTheConcurrencyOfEachSubscription) {
   EXPECT_TRUE(ends_as(Status::missed, "its `concurrency` allows", at("300/s")));
 }
 
+TEST(ReviewedFix, NamesTheSameSettingsForSeveralGroupsOnce) {
+  const Report report = quick_review(
+      small_design("",
+                   api("on.pay = 'bank.charge'") +
+                       "{ name = 'bank', kind = 'service', on.charge = 'wait 1500ms' }",
+                   {{"load", "2/s"}}),
+      true);
+  EXPECT_EQ(report.verdicts[0].fix.value().changes,
+            std::vector<std::string>{"Give calls to `api` and `bank` more time and room"});
+}
+
 }  // namespace
 }  // namespace review
