@@ -210,6 +210,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"sync-of-two-kinds", "", "first keys that a scan finds"},
     {"one-time-fee", "", "without any check"},
     {"price-list-beside-a-timer", "budget", "for traffic"},
+    {"reset-is-skipped-at-the-peak", "", "fails just once"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -357,7 +357,7 @@ const KnownDesign kKnownDesigns[] = {
     {"short-hourly-peak", "load latency", "in a peak of"},
     {"bounded-keys-are-created-once", "", ""},
     {"tombstones-fill-the-disk", "load", "each disk of `db`"},
-    {"reset-is-skipped-at-the-peak", "", "fails just once"},
+
     {"timer-renews-one-page", "", "keeps a copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
