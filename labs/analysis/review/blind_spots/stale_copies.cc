@@ -12,9 +12,13 @@ const DataUse* original_of(const DataUses& uses, const DataUse& write) {
   if (!sets_value(write.function) || write.is_volatile() || !write.store->kind->has_local_store ||
       write.has_new_keys() || write.timing != DataUse::Timing::awaited)
     return nullptr;
+  const bool is_filled_on_miss =
+      write.is_conditional && std::any_of(uses.data(), &write, [&](const DataUse& read) {
+        return read.request == write.request && read.reads() && read.meets(write);
+      });
   const auto is_elsewhere = [&](const DataUse& other) {
     return !other.is_volatile() && other.store->kind->has_local_store && !other.meets(write) &&
-           mentions(other.key, "{key}") == mentions(write.key, "{key}");
+           (is_filled_on_miss || mentions(other.key, "{key}") == mentions(write.key, "{key}"));
   };
   if (write.source && mentions(write.value, "{result}") && is_elsewhere(uses[*write.source]))
     return &uses[*write.source];
@@ -50,7 +54,13 @@ bool is_served_later(const DataUses& uses, const DataUse& copy) {
 }
 
 bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse& copy) {
-  if (change.function == core::Function::create) return false;
+  // A row that is only created never changes, but a value may be built while that row is still absent.
+  const bool follows_creation = std::any_of(uses.data(), &copy, [&](const DataUse& write) {
+    return write.request == copy.request && sets_value(write.function) && write.meets(change);
+  });
+  const bool hides_absence = !follows_creation && mentions(copy.value, "{result}") &&
+                             copy.value != "{result}" && !copy.action.is_conditional();
+  if (change.function == core::Function::create && !hides_absence) return false;
   // One request may read the original just before another changes it, and store the copy just after.
   if (change.request != copy.request && mentions(copy.value, "{result}")) return true;
   return std::ranges::none_of(uses, [&](const DataUse& write) {

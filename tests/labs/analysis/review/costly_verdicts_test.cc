@@ -211,6 +211,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"one-time-fee", "", "without any check"},
     {"price-list-beside-a-timer", "budget", "for traffic"},
     {"reset-is-skipped-at-the-peak", "", "fails just once"},
+    {"page-before-its-row", "", "keeps a copy"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -359,6 +359,7 @@ const KnownDesign kKnownDesigns[] = {
     {"tombstones-fill-the-disk", "load", "each disk of `db`"},
 
     {"timer-renews-one-page", "", "keeps a copy"},
+    {"pages-of-one-price", "", "keeps a copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
