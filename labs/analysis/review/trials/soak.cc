@@ -425,6 +425,10 @@ void await_scaling_in(Experiment& experiment, const Design& design) {
 void add_short_peak(Experiment experiment, const Design& design, LoadResult& soak) {
   const core::Duration length = from_seconds(std::max(1.0, design.requirements.shortest_peak));
   if (!soak.point.holds || length > std::min<core::Duration>(soak.usage.length, 30min)) return;
+  // A job may be due just then, and meet the nodes that were enough for the usual load.
+  for (const Period& timer : timers_of(experiment.system()))
+    if (timer.length - (experiment.now() - core::kStart) % timer.length > length)
+      experiment.start_job(timer);
   LoadResult peak = measure_window(experiment, design, length);
   peak.occasion += ", in a peak of " + wording::time(length);
   peak.point.holds = !peak.failures.are_too_many() || !peak.failures.is_certain;
