@@ -5,6 +5,7 @@
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/worst_case.h"
+#include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
@@ -170,19 +171,30 @@ const std::vector<Examination::Variant>& Examination::worst_cases() {
   return worst_cases_.emplace(std::move(variants));
 }
 
-const std::vector<Examination::Variant>& Examination::releases() {
-  if (releases_) return *releases_;
-  std::vector<Variant>& stages = releases_.emplace();
+const std::vector<Examination::Variant>& Examination::other_occasions() {
+  if (occasions_) return *occasions_;
+  std::vector<Variant>& stages = occasions_.emplace();
+  // A lower peak can be the harder one, if it stays below the threshold of an autoscaler.
+  for (const double peak : design_.requirements.lower_peaks) {
+    Design milder = design_;
+    milder.requirements.peak = peak;
+    milder.requirements.lower_peaks.clear();
+    stages.push_back({std::make_unique<Examination>(runner_, milder),
+                      "That is for the peak of " + wording::rate(peak) + "."});
+  }
   if (written_.text == design_.text) return stages;
+  const std::string advice = " To review only the new version, make that version 1.";
   world::System old = written_.system;
   for (world::Group& group : old.groups) change_settings(group, {{versions::kWantedSetting, "1"}});
-  stages.push_back({std::make_unique<Examination>(runner_, with_system(written_, old)),
-                    "That is for version 1, which serves until the release has succeeded."});
+  stages.push_back(
+      {std::make_unique<Examination>(runner_, with_system(written_, old)),
+       "That is for version 1, which serves until the release has succeeded." + advice});
   auto rollout = std::make_unique<Examination>(runner_, written_);
   rollout->design_ = written_;
   rollout->worst_cases_.emplace();  // Those of both versions are tried anyway.
-  stages.push_back({std::move(rollout),
-                    "That is during the release, while nodes restart and both versions serve."});
+  stages.push_back(
+      {std::move(rollout),
+       "That is during the release, while nodes restart and both versions serve." + advice});
   return stages;
 }
 

@@ -40,8 +40,8 @@ class Examination {
     std::string gap{};
   };
   const std::vector<Variant>& worst_cases();
-  // The other runs have each new version from the start. These are for the time until then.
-  const std::vector<Variant>& releases();
+  // The other runs have the highest peak, and each new version from the start. These are for the rest of the time.
+  const std::vector<Variant>& other_occasions();
 
   // What has been asked for so far.
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
@@ -59,7 +59,7 @@ class Examination {
   std::map<FaultType, std::vector<Trial>> trials_, peak_trials_;
   std::optional<AvailabilityResult> availability_;
   std::map<core::Weakness, Causes> wrong_effects_;
-  std::optional<std::vector<Variant>> worst_cases_, releases_;
+  std::optional<std::vector<Variant>> worst_cases_, occasions_;
   std::map<double, std::vector<OtherSeed>> other_seeds_;  // By rate.
   std::optional<std::vector<Soak>> soaks_;
 };

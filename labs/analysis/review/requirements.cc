@@ -57,6 +57,8 @@ void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) 
   const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
   const auto [times, hours] = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
   if (!has_occasion && !phrase.has_next("for") && !is_named) phrase.expected("\"at peak\"");
+  if (const double lower = std::min(into.peak, peak); lower > into.load && peak != into.peak)
+    into.lower_peaks.push_back(lower);
   into.peak = std::max(into.peak, peak);
   if (phrase.take("for")) parse_peak_time(phrase, times, into);
   else into.peak_seconds += times * hours * kHourSeconds;

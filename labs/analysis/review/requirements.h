@@ -67,6 +67,7 @@ struct Requirements {
   };
 
   double load = 0, peak = 0;            // Requests per second, of all users together.
+  std::vector<double> lower_peaks{};    // If several are stated.
   double peak_seconds = 3600;           // In each week. They are taken to come in one stretch.
   double shortest_peak = 3600;          // In seconds, of one that comes by itself.
   std::optional<double> write_share{};  // Empty: as the system's users have it.

@@ -452,16 +452,15 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
   return judge_budget(examination);
 }
 
-// Unlike a worst case, each stage of a release really happens. So its verdict is that of the design.
-Judgment judge_release(Examination& examination, Topic topic, Judgment released) {
-  for (const auto& [stage, occasion] : examination.releases()) {
-    Judgment earlier = judge(*stage, topic);
-    if (earlier.verdict.status == Status::met) continue;
-    earlier.verdict.sentence +=
-        " " + occasion + " To review only the new version, make that version 1.";
-    return earlier;
+// Unlike a worst case, each of these really happens. So its verdict is that of the design.
+Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment met) {
+  for (const auto& [variant, occasion] : examination.other_occasions()) {
+    Judgment other = judge(*variant, topic);
+    if (other.verdict.status == Status::met) continue;
+    other.verdict.sentence += " " + occasion;
+    return other;
   }
-  return released;
+  return met;
 }
 
 std::string title_of(Topic topic, const Requirements& requirements) {
@@ -505,7 +504,8 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
       result = missed_for({{.weakness = dropped->weakness}}, "lost messages", 1);
       if (!dropped->is_certain) result.verdict.status = Status::not_measured;
     }
-  if (result.verdict.status == Status::met) result = judge_release(examination, topic, result);
+  if (result.verdict.status == Status::met)
+    result = judge_other_occasions(examination, topic, result);
   if (result.verdict.status == Status::met)
     add_doubt(result.verdict, gap_in_trials(examination, topic));
   result.verdict.topic = topic;

@@ -361,6 +361,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-renews-one-page", "", "keeps a copy"},
     {"pages-of-one-price", "", "keeps a copy"},
     {"peak-meets-the-hourly-job", "load latency", "in a peak of"},
+    {"lower-peak-is-worse", "latency", "for the peak of"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
