@@ -458,7 +458,7 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::survival)
     gap = gap_in_missed_resets(design, examination.usual());
   if (gap.empty() && topic == Topic::load)
-    gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare);
+    gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare, includes_peak(topic));
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
     if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
@@ -466,9 +466,11 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::availability)
     gap = gap_in_quota_chances(
         design, examination.usual(),
-        examination.availability().figures.estimate - *design.requirements.availability);
+        examination.availability().figures.estimate - *design.requirements.availability,
+        includes_peak(topic));
   if (gap.empty() && topic == Topic::latency)
-    gap = gap_in_quota_chances(design, examination.usual(), 1 - design.requirements.latency->share);
+    gap = gap_in_quota_chances(design, examination.usual(), 1 - design.requirements.latency->share,
+                               includes_peak(topic));
   return gap;
 }
 

@@ -78,6 +78,11 @@ std::string gap_in_slots(const DataUses& uses) {
   return "";
 }
 
+Inflows counters_of(const Design& design, const DataUses& uses, bool includes_peak) {
+  return includes_peak ? inflows_with_peak(uses, /*key_share=*/0, design.requirements)
+                       : inflows_of(uses);
+}
+
 // For how many seconds a counter is at its limit if its timer fails once. Nothing makes up for that run.
 double outage_after_missed_reset(const Inflow& counters, double key_share) {
   const Inflow hot = hottest_key_of(counters, key_share);
@@ -120,10 +125,11 @@ std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew)
   return cause;
 }
 
-std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare) {
+std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare,
+                                 bool includes_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
-  for (const Inflow& counters : inflows_of(uses)) {
+  for (const Inflow& counters : counters_of(design, uses, includes_peak)) {
     if (const double share = share_over_quotas(counters, usual.key_skew); share > spare)
       return "But in " + describe_overflow(counters, share) + " Raise that limit.";
     const double hottest = usual.key_skew.hottest_share,
@@ -138,10 +144,8 @@ std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, 
 std::string gap_in_missed_resets(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
-  const Inflows inflows = design.requirements.must_survive_at_peak()
-                              ? inflows_with_peak(uses, /*key_share=*/0, design.requirements)
-                              : inflows_of(uses);
-  for (const Inflow& counters : inflows)
+  for (const Inflow& counters :
+       counters_of(design, uses, design.requirements.must_survive_at_peak()))
     if (const double outage = outage_after_missed_reset(counters, usual.key_skew.hottest_share);
         outage > seconds(design.requirements.survival->within))
       return describe_missed_reset(counters, outage);

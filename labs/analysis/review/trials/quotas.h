@@ -8,7 +8,8 @@ namespace review {
 // Nullopt unless so many requests find it used up within a week that the load does not hold.
 std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew);
 // For a requirement that leaves room for only that share of failures. Empty if it is enough.
-std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare);
+std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare,
+                                 bool includes_peak);
 // For survival: a fault may strike at the moment when a timer is to reset one.
 std::string gap_in_missed_resets(const Design& design, const LoadResult& usual);
 // What the computation would have to guess.
