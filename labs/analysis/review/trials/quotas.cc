@@ -92,7 +92,7 @@ double outage_after_missed_reset(const Inflow& counters, double key_share) {
   return std::max(0.0, 2 * hot.lifetime - hot.quota / hot.rate);
 }
 
-// At most, and without any fault.
+// At most, by the error rates that the design declares.
 double chance_of_failed_job(const world::System& system, const DataUses& uses) {
   double chance = 0;
   for (const OwnSetting& own : own_settings(system, core::LateEffect::chance))
@@ -101,6 +101,39 @@ double chance_of_failed_job(const world::System& system, const DataUses& uses) {
                  !use.action.fallback;
         }))
       chance += number_of(*own.group, own.name);
+  return chance;
+}
+
+// A job may also fail because a step is sometimes slow. One that only skips its turn has no failed call.
+double share_of_failed_runs(Experiment experiment, const Period& job) {
+  constexpr int kRuns = 200;
+  const core::Duration pause = std::chrono::seconds(2) + 5 * longest_work(experiment.system());
+  experiment.give("load off");
+  const core::Time from = experiment.now();
+  std::uint64_t unfinished = 0, failed_calls = 0;
+  for (int run = 0; run < kRuns; ++run) {
+    const core::Time began = experiment.now();
+    experiment.start_job(job);
+    experiment.run_for(pause);
+    unfinished += !experiment.has_run_job(job, began);
+  }
+  for (const outcome::Connection& calls :
+       experiment.account().between(from, experiment.now()).connections)
+    if (calls.caller == job.group) failed_calls += calls.failed;
+  return static_cast<double>(std::min(unfinished, failed_calls)) / kRuns;
+}
+
+double chance_of_missed_reset(const world::System& system, const DataUses& uses,
+                              const Inflow& counters, const LoadResult& usual) {
+  double chance = chance_of_failed_job(system, uses);
+  for (const Period& job : usual.jobs) {
+    const auto resets = [&](const DataUse& use) {
+      return use.origin->name == job.group && use.period == job.length && use.writes() &&
+             use.meets(counters.write);
+    };
+    if (usual.settled != nullptr && std::ranges::any_of(uses, resets))
+      chance = std::max(chance, share_of_failed_runs(*usual.settled, job));
+  }
   return chance;
 }
 
@@ -135,7 +168,8 @@ std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, 
     const double hottest = usual.key_skew.hottest_share,
                  outage = outage_after_missed_reset(counters, hottest);
     const double downtime = std::max(outage_after_missed_reset(counters, 0), hottest * outage);
-    if (outage > 0 && chance_of_failed_job(system, uses) * downtime > spare * counters.lifetime)
+    if (outage > 0 && chance_of_missed_reset(system, uses, counters, usual) * downtime >
+                          spare * counters.lifetime)
       return describe_missed_reset(counters, outage);
   }
   return "";

@@ -212,6 +212,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"price-list-beside-a-timer", "budget", "for traffic"},
     {"reset-is-skipped-at-the-peak", "", "fails just once"},
     {"page-before-its-row", "", "keeps a copy"},
+    {"reset-job-times-out", "", "fails just once"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
