@@ -139,12 +139,18 @@ bool has_too_much_stock(const DataUses& uses, const DataUse& use, const world::R
   return total > static_cast<double>(rule.amount);
 }
 
-// Only its own check keeps a key above its bound, once another step may have drained it.
-bool draws_on_shared_balance(const DataUses& uses, const DataUse& use) {
-  return use.amount() < 0 && std::ranges::count(use.guards, use.key) == 0 &&
+// Once another step may have taken a key to its bound, it is no help that this one runs only once.
+bool shares_room_unchecked(const DataUses& uses, const DataUse& use) {
+  const auto has_quota = [&](const DataUse& other) {
+    return other.request == use.request && other.action.limit;
+  };
+  const bool has_own_room =
+      use.amount() > 0 && (draws_on_stock(uses, use) || std::ranges::any_of(uses, has_quota));
+  return !has_own_room && std::ranges::count(use.guards, use.key) == 0 &&
          std::ranges::any_of(uses, [&](const DataUse& other) {
-           return other.amount() < 0 && other.step != use.step && other.step.position > 0 &&
-                  other.meets(use) && other.guards != use.guards;
+           return other.function == Function::add && other.amount() * use.amount() > 0 &&
+                  other.step != use.step && other.step.position > 0 && other.meets(use) &&
+                  other.guards != use.guards;
          });
 }
 
@@ -159,12 +165,17 @@ bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule
   // An earlier step has checked that key, but only for its own change.
   if (!use.is_in_transaction()) return !use.action.is_conditional();
   const std::optional<double> least = least_required(use);
+  if (!least)
+    return std::any_of(uses.data(), &use, [&](const DataUse& earlier) {
+      return earlier.request == use.request && earlier.step != use.step && earlier.key == use.key &&
+             least_required(earlier);
+    });
   double change = 0;
   for (const DataUse& other : uses)
     if (other.request == use.request && other.step == use.step && other.key == use.key &&
         other.function == Function::add)
       change += other.amount();
-  return least && (use.amount() > 0 || *least + change < bound);
+  return use.amount() > 0 || *least + change < bound;
 }
 
 }  // namespace
@@ -216,7 +227,7 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
                              !use.has_new_keys() &&
                              (use.amount() > 0) == (rule.type == world::Rule::Type::at_most);
     if (!rule.needs_final_values() && nears_bound &&
-        (!has_own_guard(use) || draws_on_shared_balance(uses, use)))
+        (!has_own_guard(use) || shares_room_unchecked(uses, use)))
       return spot_at(use,
                      "changes " + wording::group(use.key) + " without any check in the same step",
                      "Use a transaction with `require`.");

@@ -213,6 +213,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"reset-is-skipped-at-the-peak", "", "fails just once"},
     {"page-before-its-row", "", "keeps a copy"},
     {"reset-job-times-out", "", "fails just once"},
+    {"one-free-ticket", "", "without any check"},
+    {"fee-in-a-second-transaction", "", "pass the bound"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
