@@ -178,6 +178,15 @@ bool has_loose_guard(const DataUses& uses, const DataUse& use, const world::Rule
   return use.amount() > 0 || *least + change < bound;
 }
 
+// A run checks each cell by itself. Together they keep the bound only if each keeps to its share.
+bool cells_exceed_bound(const DataUses& uses, const DataUse& use, world::Rule rule) {
+  if (rule.type != world::Rule::Type::at_most || use.is_volatile() || use.store->cells < 2 ||
+      use.amount() < 0 || mentions(use.key, "{key}") || use.has_new_keys())
+    return false;
+  rule.amount /= static_cast<std::int64_t>(use.store->cells);
+  return has_too_much_stock(uses, use, rule) || has_loose_guard(uses, use, rule);
+}
+
 }  // namespace
 
 std::optional<BlindSpot> rule_blind_spot(const world::System& system, const world::Rule& rule,
@@ -196,6 +205,9 @@ std::optional<BlindSpot> rule_blind_spot(const world::System& system, const worl
       return spot_at(use,
                      "counts in " + wording::group(use.action.group) + ", where no rule is checked",
                      "Count in a store.");
+    if (cells_exceed_bound(uses, use, rule))
+      return spot_at(use, "counts " + wording::group(use.key) + " separately in each cell",
+                     "Count it in a store that all cells share.");
     if (rule.needs_final_values() && use.action.fallback && !use.is_volatile())
       return spot_at(
           use,

@@ -215,6 +215,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"reset-job-times-out", "", "fails just once"},
     {"one-free-ticket", "", "without any check"},
     {"fee-in-a-second-transaction", "", "pass the bound"},
+    {"seats-in-each-cell", "", "in each cell"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
