@@ -1,5 +1,6 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 
+#include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
@@ -265,32 +266,6 @@ std::optional<BlindSpot> doubt_about_writers(const world::System& system, const 
                  "Check its spelling, or add the step that writes it.");
 }
 
-// A subscriber marks a message as seen, and only then does its work. After a crash, the mark turns the
-// second delivery away.
-bool is_early_mark(const DataUses& uses, const DataUse& mark) {
-  return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
-         std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
-           return later.request == mark.request && later.writes() && later.step != mark.step &&
-                  (later.service == mark.service ||
-                   std::ranges::count(mark.service->to, later.service->name) > 0) &&
-                  (mark.function == Function::create || later.action.is_conditional() ||
-                   std::ranges::count(mark.guards, mark.key) > 0);
-         });
-}
-
-// Until a later step has stored what it has read, that value is only in the memory of one node.
-bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
-  return removal.function == Function::del && !removal.is_volatile() &&
-         std::any_of(&removal + 1, uses.data() + uses.size(), [&](const DataUse& copy) {
-           return copy.request == removal.request && copy.step != removal.step &&
-                  !copy.is_volatile() && copy.writes() && mentions(copy.value, "{result}") &&
-                  std::any_of(uses.data(), &removal, [&](const DataUse& read) {
-                    return read.request == removal.request && read.reads() && read.meets(removal) &&
-                           std::none_of(&read + 1, &copy, std::mem_fn(&DataUse::reads));
-                  });
-         });
-}
-
 // Messages, and calls of endpoints that write.
 std::vector<BlindSpot> optional_effects(const world::System& system) {
   std::vector<BlindSpot> spots;
@@ -510,23 +485,13 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::durable, spots);
+  std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);
     if (use.store == nullptr && is_read_again(uses, use) && is_mere_copy(uses, use))
       spots.push_back(spot_at(use, "reads a copy in its memory, which a crash empties",
                               "Read from the store, `via` a cache."));
-    if (deletes_before_copying(uses, use))
-      spots.push_back(
-          spot_at(use,
-                  "deletes " + wording::group(use.key) +
-                      " before it has stored the copy, so a crash between the two loses it",
-                  "Delete it last."));
-    if (is_early_mark(uses, use))
-      spots.push_back(spot_at(use,
-                              "writes " + wording::group(use.key) +
-                                  " before its work, so a crash between the two loses that work",
-                              "Make both in one transaction, or write the mark last."));
     if (is_seldom_under_way(uses, use) && !use.is_volatile() &&
         !guarantees(*use.store, core::Property::durable))
       spots.push_back(spot_at(use,

@@ -363,6 +363,7 @@ const KnownDesign kKnownDesigns[] = {
     {"peak-meets-the-hourly-job", "load latency", "in a peak of"},
     {"lower-peak-is-worse", "latency", "for the peak of"},
     {"quota-by-chance-at-the-peak", "", "more than their share"},
+    {"mark-before-the-mail", "", "before its work"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());

@@ -1,0 +1,70 @@
+#include "labs/analysis/review/blind_spots/step_order.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+using Timing = DataUse::Timing;
+
+// A message that goes through an outbox is part of the write before it.
+bool has_effect(const DataUse& use) {
+  return use.step.position > 0 &&
+         (use.writes() || (use.function == Function::send && use.action.via.empty()));
+}
+
+// A subscriber marks a message as seen, and only then does its work. After a crash, the mark turns the
+// second delivery away.
+bool is_early_mark(const DataUses& uses, const DataUse& mark) {
+  return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
+         std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
+           return later.request == mark.request && has_effect(later) && later.step != mark.step &&
+                  (later.service == mark.service ||
+                   std::ranges::count(mark.service->to, later.service->name) > 0) &&
+                  (mark.function == Function::create || later.action.is_conditional() ||
+                   std::ranges::count(mark.guards, mark.key) > 0);
+         });
+}
+
+// Until a later step has stored what it has read, that value is only in the memory of one node.
+bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
+  return removal.function == Function::del && !removal.is_volatile() &&
+         std::any_of(&removal + 1, uses.data() + uses.size(), [&](const DataUse& copy) {
+           return copy.request == removal.request && copy.step != removal.step &&
+                  !copy.is_volatile() && has_effect(copy) && mentions(copy.value, "{result}") &&
+                  std::any_of(uses.data(), &removal, [&](const DataUse& read) {
+                    return read.request == removal.request && read.reads() && read.meets(removal) &&
+                           std::none_of(&read + 1, &copy, std::mem_fn(&DataUse::reads));
+                  });
+         });
+}
+
+}  // namespace
+
+std::vector<BlindSpot> losses_between_steps(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  std::vector<BlindSpot> spots;
+  for (const DataUse& use : uses) {
+    // A rate limiter counts in keys of its own, and marks no message.
+    if (!use.writes() || use.step.position == 0 || (use.action.limit && !mentions(use.key, "{id}")))
+      continue;
+    if (deletes_before_copying(uses, use))
+      spots.push_back(
+          spot_at(use,
+                  "deletes " + wording::group(use.key) +
+                      " before it has stored the copy, so a crash between the two loses it",
+                  "Delete it last."));
+    if (is_early_mark(uses, use))
+      spots.push_back(spot_at(use,
+                              "writes " + wording::group(use.key) +
+                                  " before its work, so a crash between the two loses that work",
+                              "Make both in one transaction, or write the mark last."));
+  }
+  return spots;
+}
+
+}  // namespace review
