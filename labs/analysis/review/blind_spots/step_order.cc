@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <functional>
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 
 namespace review {
 namespace {
@@ -43,6 +45,23 @@ bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
          });
 }
 
+// A job moves a value elsewhere, while users go on writing to its key.
+bool deletes_more_than_copied(const DataUses& uses, const DataUse& removal) {
+  if (removal.function != Function::del || removal.timing != Timing::timer ||
+      removal.is_volatile() || removal.is_in_transaction())
+    return false;
+  const auto copies_it = [&](const DataUse& copy) {
+    return copy.request == removal.request && has_effect(copy) && copy.source &&
+           mentions(copy.value, "{result}") && uses[*copy.source].function == Function::get &&
+           uses[*copy.source].key == removal.key;
+  };
+  const auto changes_it = [&](const DataUse& write) {
+    return is_users(*write.origin) && write.writes() && !write.action.limit &&
+           !write.has_new_keys() && write.meets(removal);
+  };
+  return std::ranges::any_of(uses, copies_it) && std::ranges::any_of(uses, changes_it);
+}
+
 }  // namespace
 
 std::vector<BlindSpot> losses_between_steps(const world::System& system) {
@@ -50,7 +69,8 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
   std::vector<BlindSpot> spots;
   for (const DataUse& use : uses) {
     // A rate limiter counts in keys of its own, and marks no message.
-    if (!use.writes() || use.step.position == 0 || (use.action.limit && !mentions(use.key, "{id}")))
+    if (!use.writes() || use.step.position == 0 ||
+        (use.action.limit && variants_of(use.key, *use.origin) < kCountless))
       continue;
     if (deletes_before_copying(uses, use))
       spots.push_back(
@@ -58,6 +78,11 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                   "deletes " + wording::group(use.key) +
                       " before it has stored the copy, so a crash between the two loses it",
                   "Delete it last."));
+    if (deletes_more_than_copied(uses, use))
+      spots.push_back(spot_at(use,
+                              "deletes " + wording::group(use.key) +
+                                  " with whatever was written since it made the copy",
+                              "Give each write a key of its own."));
     if (is_early_mark(uses, use))
       spots.push_back(spot_at(use,
                               "writes " + wording::group(use.key) +

@@ -364,6 +364,7 @@ const KnownDesign kKnownDesigns[] = {
     {"lower-peak-is-worse", "latency", "for the peak of"},
     {"quota-by-chance-at-the-peak", "", "more than their share"},
     {"mark-before-the-mail", "", "before its work"},
+    {"archiver-drops-new-rows", "", "since it made the copy"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
