@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace guide {
 namespace {
@@ -26,19 +27,51 @@ int take_weekdays(Phrase& phrase) {
   return last ? (*last - *first + 7) % 7 + 1 : 1;
 }
 
+constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
+    {"week|season|holidays|days|every day|daily|to|through|until", 7, 0},
+    {"weekday|weekdays|workdays", 5, 0},
+    {"weekend|weekends", 2, 0},
+    {"day|payday", 1, 0},
+    {"business|office|working|trading|market", 5, 8},
+    {"the day", 7, 12},
+    {"night|nights|daytime", 0, 12},
+    {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
+    {"breakfast|noon|lunch|lunchtime|dinner|rush", 0, 2}};
+
+// Adds up the words of an occasion. Days and hours narrow each other, as in `Friday evenings`. An `and`
+// goes on with a list of weekdays or of hours, and otherwise begins another occasion: `evenings and weekends`.
+class WeeklyHours {
+ public:
+  enum class Word : std::uint8_t { weekday, hours, other };
+
+  void add_and() { follows_and_ = true; }
+  void add(Word word, double days, double hours) {
+    if (std::exchange(follows_and_, false) && (word != last_ || word == Word::other)) {
+      earlier_ = total();
+      days_ = hours_ = 0;
+    }
+    days_ += days;
+    hours_ += hours;
+    last_ = word;
+  }
+  std::optional<Occasion> total() const {
+    if (days_ + hours_ == 0) return earlier_;
+    const Occasion own{days_ > 0 ? std::min(days_, 7.0) : 7, hours_ > 0 ? hours_ : 24};
+    if (!earlier_) return own;
+    const double times = own.times + earlier_->times;
+    return Occasion{times, (own.times * own.hours + earlier_->times * earlier_->hours) / times};
+  }
+
+ private:
+  std::optional<Occasion> earlier_;
+  double days_ = 0, hours_ = 0;
+  Word last_ = Word::other;
+  bool follows_and_ = false;
+};
+
 }  // namespace
 
 Occasion parse_occasion(Phrase& phrase) {
-  constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
-      {"week|season|holidays|days|every day|daily|to|through|until", 7, 0},
-      {"weekday|weekdays|workdays", 5, 0},
-      {"weekend|weekends", 2, 0},
-      {"day|payday", 1, 0},
-      {"business|office|working|trading|market", 5, 8},
-      {"the day", 7, 12},
-      {"night|nights|daytime", 0, 12},
-      {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
-      {"noon|lunch|lunchtime|dinner|rush", 0, 2}};
   constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
       {"every hour|the hour for|the hour during|the hour on|full hour|hourly", 1},
       {"every half hour|every half-hour", 2},
@@ -46,19 +79,20 @@ Occasion parse_occasion(Phrase& phrase) {
       {"every minute", 60}};
   double hourly = 0;
   const bool recurs = phrase.has_next("every");
-  double days = 0, hours = 0;
+  using Word = WeeklyHours::Word;
+  WeeklyHours week;
   do {
-    while (const int named = take_weekdays(phrase)) days += named;
+    while (const int named = take_weekdays(phrase)) week.add(Word::weekday, named, 0);
+    // In `weekday and weekend evenings`, both words describe the evenings.
+    if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
+    if (phrase.has_next("and|plus|&")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
-    for (const auto& [words, more_days, more_hours] : kDaysAndHours) {
-      if (!phrase.has_next(words)) continue;
-      days += more_days;
-      hours += more_hours;
-    }
+    for (const auto& [words, days, hours] : kDaysAndHours)
+      if (phrase.has_next(words)) week.add(days == 0 ? Word::hours : Word::other, days, hours);
   } while (phrase.skip_word_of_remark());
-  if (days + hours + hourly == 0 && !recurs) return {};
-  const Occasion whole{days > 0 ? std::min(days, 7.0) : 7, hours > 0 ? hours : 24};
+  if (!week.total() && hourly == 0 && !recurs) return {};
+  const Occasion whole = week.total().value_or(Occasion{7, 24});
   if (hourly == 0) return whole;
   if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
   return {.times = whole.times * whole.hours * hourly};
