@@ -528,4 +528,12 @@ std::string premises_of_load(const Design& design) {
   return premise_of_keys(design) + premise_of_peak(design);
 }
 
+std::string premises_of_budget(Examination& examination) {
+  const double peaks = price_of_peaks(examination);
+  if (peaks < 1) return "";
+  return " The peak adds at most " + wording::dollars(peaks) + " a month, if it lasts " +
+         wording::time(from_seconds(examination.design().requirements.peak_seconds)) +
+         " in each week.";
+}
+
 }  // namespace review

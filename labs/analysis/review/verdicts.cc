@@ -508,6 +508,8 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
     result = judge_other_occasions(examination, topic, result);
   if (result.verdict.status == Status::met)
     add_doubt(result.verdict, gap_in_trials(examination, topic));
+  if (result.verdict.status == Status::met && topic == Topic::budget)
+    result.verdict.sentence += premises_of_budget(examination);
   result.verdict.topic = topic;
   result.verdict.title = title_of(topic, examination.design().requirements);
   return result;

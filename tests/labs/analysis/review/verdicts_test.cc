@@ -444,5 +444,15 @@ TEST(ReviewedFix, NamesTheSameSettingsForSeveralGroupsOnce) {
             std::vector<std::string>{"Give calls to `api` and `bank` more time and room"});
 }
 
+TEST(Budget, SaysWhatThePeakAdds) {
+  EXPECT_TRUE(ends_as(
+      Status::met, "if it lasts 48 h",
+      small_design(
+          "",
+          api("on.view = 'db.get'") +
+              "{ name = 'db', kind = 'database', preload = 100, preload_value = 'x<100000B>' }",
+          {{"load", "10/s, 2x on weekends"}, {"budget", "$5,000"}})));
+}
+
 }  // namespace
 }  // namespace review
