@@ -216,6 +216,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"one-free-ticket", "", "without any check"},
     {"fee-in-a-second-transaction", "", "pass the bound"},
     {"seats-in-each-cell", "", "in each cell"},
+    {"lower-peak-is-worse", "latency", "for the peak of"},
+    {"quota-by-chance-at-the-peak", "", "more than their share"},
     {"view-only-creates", "", "keeps its first value"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -360,9 +360,8 @@ const KnownDesign kKnownDesigns[] = {
 
     {"timer-renews-one-page", "", "keeps a copy"},
     {"pages-of-one-price", "", "keeps a copy"},
-    {"peak-meets-the-hourly-job", "load latency", "in a peak of"},
-    {"lower-peak-is-worse", "latency", "for the peak of"},
-    {"quota-by-chance-at-the-peak", "", "more than their share"},
+    {"peak-meets-the-hourly-job", "load", "in a peak of"},
+
     {"mark-before-the-mail", "", "before its work"},
     {"archiver-drops-new-rows", "", "since it made the copy"},
     {"optional-read", "consistency", "an old"}};
