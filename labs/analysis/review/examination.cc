@@ -180,7 +180,7 @@ const std::vector<Examination::Variant>& Examination::other_occasions() {
     milder.requirements.peak = peak;
     milder.requirements.lower_peaks.clear();
     stages.push_back({std::make_unique<Examination>(runner_, milder),
-                      "That is for the peak of " + wording::rate(peak) + "."});
+                      "This verdict is for the peak of " + wording::rate(peak) + "."});
   }
   if (written_.text == design_.text) return stages;
   const std::string advice = " To review only the new version, make that version 1.";
@@ -188,13 +188,13 @@ const std::vector<Examination::Variant>& Examination::other_occasions() {
   for (world::Group& group : old.groups) change_settings(group, {{versions::kWantedSetting, "1"}});
   stages.push_back(
       {std::make_unique<Examination>(runner_, with_system(written_, old)),
-       "That is for version 1, which serves until the release has succeeded." + advice});
+       "This verdict is for version 1, which serves until the release has succeeded." + advice});
   auto rollout = std::make_unique<Examination>(runner_, written_);
   rollout->design_ = written_;
   rollout->worst_cases_.emplace();  // Those of both versions are tried anyway.
   stages.push_back(
       {std::move(rollout),
-       "That is during the release, while nodes restart and both versions serve." + advice});
+       "This happens during the release, while nodes restart and both versions serve." + advice});
   return stages;
 }
 

@@ -453,14 +453,14 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
 }
 
 // Unlike a worst case, each of these really happens. So its verdict is that of the design.
-Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment met) {
+Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment worst) {
   for (const auto& [variant, occasion] : examination.other_occasions()) {
     Judgment other = judge(*variant, topic);
-    if (other.verdict.status == Status::met) continue;
     other.verdict.sentence += " " + occasion;
-    return other;
+    if (other.verdict.status == Status::missed) return other;
+    if (other.verdict.status != Status::met && worst.verdict.status == Status::met) worst = other;
   }
-  return met;
+  return worst;
 }
 
 std::string title_of(Topic topic, const Requirements& requirements) {
@@ -504,10 +504,10 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
       result = missed_for({{.weakness = dropped->weakness}}, "lost messages", 1);
       if (!dropped->is_certain) result.verdict.status = Status::not_measured;
     }
-  if (result.verdict.status == Status::met)
-    result = judge_other_occasions(examination, topic, result);
-  if (result.verdict.status == Status::met)
+  if (result.verdict.status == Status::met) {
     add_doubt(result.verdict, gap_in_trials(examination, topic));
+    result = judge_other_occasions(examination, topic, result);
+  }
   if (result.verdict.status == Status::met && topic == Topic::budget)
     result.verdict.sentence += premises_of_budget(examination);
   result.verdict.topic = topic;
