@@ -34,14 +34,17 @@ bool renews(const DataUse& write, const DataUse& copy) {
 }
 
 // A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
-bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& copy) {
+bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
+                const DataUse& copy) {
   if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy))
     return false;
-  const bool sweeps =
-      write.source && uses[*write.source].searches() && mentions(write.key, "{item}");
-  if (sweeps && write.key == "{item}" && uses[*write.source].leaves_out(copy)) return false;
-  return (sweeps && write.function == core::Function::del && uses[*write.source].meets(copy)) ||
-         variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
+  if (write.source && mentions(write.key, "{item}")) {
+    const DataUse& list = uses[*write.source];
+    const DataUse& listed = list.meets(copy) ? copy : original;
+    if (!list.meets(listed) || list.leaves_out(listed)) return false;
+    if (write.function == core::Function::del && &listed == &copy) return true;
+  }
+  return variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
 }
 
 // Some answer comes from it, other than one that has just made it.
@@ -75,7 +78,9 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
   for (const DataUse& copy : uses) {
     const DataUse* const original = original_of(uses, copy);
     if (original == nullptr || !is_served_later(uses, copy)) continue;
-    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, copy); };
+    const auto repairs = [&](const DataUse& write) {
+      return renews_all(uses, write, *original, copy);
+    };
     if (required == Consistency::eventual && std::ranges::any_of(uses, repairs)) continue;
     for (const DataUse& change : uses)
       if (change.writes() && change.meets(*original) && can_leave_behind(uses, change, copy))
