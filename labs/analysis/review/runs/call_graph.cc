@@ -73,7 +73,8 @@ routes::Route route_for(const world::Group& group, const std::string& name, Sett
 
 class CallTracer {
  public:
-  explicit CallTracer(const world::System& system) : groups_(system.groups) {
+  CallTracer(const world::System& system, Traffic traffic)
+      : groups_(system.groups), traffic_(traffic) {
     for (std::size_t group = 0; group < groups_.size(); ++group) start_at(group);
   }
   void start_timer(const Period& timer) {
@@ -100,6 +101,7 @@ class CallTracer {
   std::optional<std::size_t> group_index(const std::string& name) const;
 
   const std::vector<world::Group>& groups_;
+  Traffic traffic_;
   CallGraph graph_;
   // Empty while its calls are being traced.
   std::map<std::tuple<std::size_t, std::size_t, std::string>, std::optional<std::size_t>> traced_;
@@ -154,6 +156,7 @@ void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Acti
   Call call{.is_awaited = action.via != handlers::kOutbox, .step = step, .action = action};
   call.is_cached = group_index(action.via) && is_cacheable(groups_[*callee], request);
   add_call(visit, *callee, request, std::move(call));
+  if (action.undo && traffic_ == Traffic::with_undos) run_action(visit, step, {*action.undo});
 }
 
 void CallTracer::deliver(Visit& visit) {
@@ -242,9 +245,9 @@ std::set<std::string> CallGraph::requests_with(bool (*test)(const Call&)) const 
   return requests;
 }
 
-CallGraph trace_calls(const world::System& system, bool with_timers) {
-  CallTracer tracer(system);
-  if (with_timers)
+CallGraph trace_calls(const world::System& system, Traffic traffic) {
+  CallTracer tracer(system, traffic);
+  if (traffic >= Traffic::with_timers)
     for (const Period& timer : timers_of(system)) tracer.start_timer(timer);
   return tracer.take();
 }

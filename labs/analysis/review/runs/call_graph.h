@@ -36,6 +36,8 @@ struct CallGraph {
   std::set<std::string> requests_with(bool (*test)(const Call&)) const;
 };
 
-CallGraph trace_calls(const world::System& system, bool with_timers = false);
+// Each includes the one before it.
+enum class Traffic : std::uint8_t { of_users, with_timers, with_undos };
+CallGraph trace_calls(const world::System& system, Traffic traffic = Traffic::of_users);
 
 }  // namespace review

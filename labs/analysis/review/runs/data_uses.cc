@@ -27,18 +27,32 @@ std::string key_outline(const std::string& pattern) {
 struct KeyOperation {
   Function function{};
   std::string key = "{key}", value = "{value}";
+  std::optional<std::string> expected{}, required{};
 };
+
+// `require` is about the sum of all gets before it, so it bounds a key only if there is just one.
+void note_requirement(std::vector<KeyOperation>& earlier, const std::string& least) {
+  const auto is_get = [](const KeyOperation& operation) {
+    return operation.function == Function::get && !operation.expected;
+  };
+  if (std::ranges::count_if(earlier, is_get) == 1)
+    std::ranges::find_if(earlier, is_get)->required = least;
+}
 
 std::vector<KeyOperation> statements_in(const std::vector<std::string>& words) {
   using transactions::Op;
   std::vector<KeyOperation> operations;
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     transactions::Access access;
-    if (!core::parse(words[i], access.does) || access.is_application_step()) continue;
+    if (!core::parse(words[i], access.does)) continue;
+    if (access.does == Op::require) note_requirement(operations, words[i + 1]);
+    if (access.is_application_step()) continue;
     KeyOperation& operation = operations.emplace_back(KeyOperation{Function::get, words[++i]});
     if (access.scans()) operation.function = Function::scan;
     if (access.does == Op::between) operation.key.clear();
-    if (!access.writes() || i + 1 == words.size()) continue;
+    if (i + 1 == words.size()) continue;
+    if (access.does == Op::expect) operation.expected = words[++i];
+    if (!access.writes()) continue;
     operation.value = words[++i];
     if (!core::parse(words[i - 2], operation.function)) operation.function = Function::add;
   }
@@ -85,8 +99,12 @@ std::vector<std::string> checked_keys(const handlers::Action& action) {
 
 class DataTracer {
  public:
-  DataTracer(const world::System& system, const ActionCounts& measured)
-      : system_(system), measured_(measured), graph_(trace_calls(system, /*with_timers=*/true)) {}
+  DataTracer(const world::System& system, const ActionCounts& measured,
+             Traffic traffic = Traffic::with_timers)
+      : system_(system),
+        measured_(measured),
+        traffic_(traffic),
+        graph_(trace_calls(system, traffic)) {}
 
   DataUses run() {
     for (std::size_t i = 0; i < graph_.visits.size(); ++i) {
@@ -184,6 +202,12 @@ class DataTracer {
       Flow own = flow;
       own.store = &system_.groups[graph_.visits[call.visit].group];
       own.rate *= call.share;
+      own.path.push_back({.id = ++hops_,
+                          .caller = flow.service,
+                          .callee = own.store,
+                          .request = visit.request,
+                          .is_awaited = call.is_awaited,
+                          .is_optional = call.share < 1 || call.action.fallback});
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
         own.function = Function::send;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
@@ -193,10 +217,20 @@ class DataTracer {
   }
 
   void take_action(const CallGraph::Visit& visit, std::size_t step, const handlers::Action& action,
-                   Flow& flow) {
+                   Flow& flow, bool is_undo = false) {
     for (const std::string& key : checked_keys(action)) flow.guards.push_back(flow.resolve(key));
-    const Flow before = flow;
+    Flow before = flow;
     const world::Group* const callee = system_.find(action.group);
+    before.path.push_back(
+        {.id = ++hops_,
+         .caller = flow.service,
+         .callee = callee,
+         .request = visit.request,
+         .step = step,
+         .is_of_handler = true,
+         .is_awaited = !is_undo && action.via != handlers::kOutbox,
+         .is_optional = is_undo || action.each || action.is_conditional() || action.fallback,
+         .is_manifold = is_undo || action.fans_out()});
     const Function received = flow.function == Function::send ? Function::put : flow.function;
     for (const KeyOperation& operation : operations_of(action, callee, received)) {
       Flow own = before;
@@ -212,6 +246,9 @@ class DataTracer {
       own.function = operation.function;
       own.key = before.resolve(operation.key);
       own.value = before.resolve(operation.value);
+      own.expected =
+          operation.expected ? std::optional(before.resolve(*operation.expected)) : std::nullopt;
+      own.required = operation.required;
       if (mentions(own.value, "{result}") && !action.uses_result() && !action.each)
         own.source = before.value_source;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
@@ -237,9 +274,10 @@ class DataTracer {
     ++next.position;
     for (const handlers::ParallelActions& actions : visit.handler) end.position += actions.size();
     flow.rate *= measured_.reach_of(next) - measured_.reach_of(end);
-    if (flow.rate > 0 && undo.operation != name_of(Function::del) &&
-        undo.operation != name_of(Function::add))
-      take_action(visit, step, {undo}, flow);
+    if (traffic_ == Traffic::with_undos ||
+        (flow.rate > 0 && undo.operation != name_of(Function::del) &&
+         undo.operation != name_of(Function::add)))
+      take_action(visit, step, {undo}, flow, /*is_undo=*/true);
   }
 
   void make_call(const CallGraph::Call& call, Flow sent, Flow& caller) {
@@ -262,7 +300,9 @@ class DataTracer {
 
   const world::System& system_;
   const ActionCounts& measured_;
+  const Traffic traffic_;
   const CallGraph graph_;
+  std::size_t hops_ = 0;
   int visits_left_ = 2000;  // The paths through a graph can be very many.
   DataUses uses_;
 };
@@ -331,9 +371,13 @@ DataUses trace_data(const world::System& system, const ActionCounts& measured) {
   return DataTracer(system, measured).run();
 }
 
+DataUses trace_possible_data(const world::System& system) {
+  return DataTracer(system, {}, Traffic::with_undos).run();
+}
+
 bool can_trace_all_data(const world::System& system) {
   const ActionCounts none;
-  DataTracer tracer(system, none);
+  DataTracer tracer(system, none, Traffic::with_undos);
   tracer.run();
   return tracer.is_complete();
 }

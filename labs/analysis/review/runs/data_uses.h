@@ -9,6 +9,18 @@ namespace review {
 // Stands for a result that is new each time, such as that of a counter. `{result}` is one that was read.
 inline constexpr std::string_view kNewNumber = "{number}";
 
+// One call or message on the way from the origin of a request to a use of data.
+struct Hop {
+  std::size_t id = 0;  // Two uses that have the same hop share all of the way up to it.
+  const world::Group *caller = nullptr, *callee = nullptr;
+  std::string request{};       // That the caller is serving.
+  std::size_t step = 0;        // Of its handler.
+  bool is_of_handler = false;  // Otherwise the caller only passes the request on.
+  bool is_awaited = true;      // The next step waits for it.
+  bool is_optional = false;    // The next step may run without it.
+  bool is_manifold = false;    // It is a fan-out or an undo, and so it may run any number of times.
+};
+
 // One read or write of a key, one message or one call, as the result of one kind of request.
 struct DataUse {
   enum class Timing : std::uint8_t { awaited, message, timer };
@@ -33,6 +45,7 @@ struct DataUse {
   std::string key{}, value{};  // Their placeholders are those of the origin.
   std::string
       shard_key{};  // That has chosen the shard of the service. Empty if every shard is called.
+  std::vector<Hop> path{};              // Its own is the last.
   std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
   std::optional<std::size_t>
       returns{};  // For a call: the index of the read that its answer comes from.
@@ -40,6 +53,8 @@ struct DataUse {
   // The index of an append that a change feed has passed on, with the whole value of its key.
   std::optional<std::size_t> extension{};
   bool is_answer = false;  // The user gets what it reads.
+  // For a read in a transaction, which goes on only if it finds that value, or at least that number.
+  std::optional<std::string> expected{}, required{};
 
   bool searches() const { return core::is_search(function); }
   bool extends() const {
@@ -70,6 +85,8 @@ using DataUses = std::vector<DataUse>;
 // Only a run shows how often a condition holds and how wide a fan-out is. Without one, a step with a
 // condition has the rate 0.
 DataUses trace_data(const world::System& system, const ActionCounts& measured = {});
+// With every undo, however rare it is.
+DataUses trace_possible_data(const world::System& system);
 // False if there are too many paths through the system, so that some of its uses are missing.
 bool can_trace_all_data(const world::System& system);
 

@@ -21,7 +21,7 @@ constexpr int kSections = 10;
 
 // Such as the counter of a rate limit or of page views. To its user, that request is still a read.
 bool writes_only_scratch_data(const world::System& system, const std::string& endpoint) {
-  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
+  const CallGraph graph = trace_calls(system, Traffic::with_timers);
   const DataUses uses = trace_data(system);
   const bool shows_data = std::ranges::any_of(uses, [&](const DataUse& use) {
     return use.timing == DataUse::Timing::awaited && use.reads() && !use.is_in_transaction() &&

@@ -206,7 +206,7 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   constexpr double kBytesPerMs = 50e3;  // Through a slow disk and a few hops.
   const CallGraph graph =
-      trace_calls(system_under_load(design, design.requirements.load), /*with_timers=*/true);
+      trace_calls(system_under_load(design, design.requirements.load), Traffic::with_timers);
   const auto& latency = design.requirements.latency;
   const double spare_ms = latency ? core::to_ms(latency->limit) - usual.tail.ms : 0;
   const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);

@@ -167,7 +167,7 @@ core::Duration length_as_met(const core::Distribution& time) {
 // Those that only timers run, directly or through calls and messages.
 std::set<std::pair<std::string, std::string>> handlers_of_jobs(const world::System& system) {
   std::set<std::pair<std::string, std::string>> found;
-  const CallGraph graph = trace_calls(system, /*with_timers=*/true);
+  const CallGraph graph = trace_calls(system, Traffic::with_timers);
   for (const CallGraph::Visit& visit : graph.visits)
     found.emplace(system.groups[visit.group].name, visit.request);
   for (const CallGraph::Visit& visit : graph.visits)
