@@ -5,11 +5,11 @@
 
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/blind_spots/blind_spots.h"
-#include "labs/analysis/review/blind_spots/rule_blind_spots.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
+#include "labs/analysis/review/proofs/rule_proof.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/survival.h"
@@ -332,7 +332,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const std::string keys = wording::group(rule.prefix + "*");
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
-  if (!spot) spot = rule_blind_spot(design.system, rule, found.actions);
+  if (!spot) spot = gap_in_proof({&design.system, &examination.written_design().system}, rule);
   if (!spot) spot = untried_timeout(design.system);
   if (is_exercised && spot)
     return {.verdict = verdict_of(Status::not_measured, "",

@@ -54,13 +54,6 @@ const world::Group* other_home(const DataUses& uses, const DataUse& use) {
   return nullptr;
 }
 
-bool guarantees(const world::Group& store, core::Property property) {
-  return std::ranges::any_of(store.contract.offer.guarantees,
-                             [&](const core::Guarantee& guarantee) {
-                               return guarantee.property == property && guarantee.holds;
-                             });
-}
-
 // A subscriber without handlers that writes there, such as a stream job. Null if there is none.
 const world::Group* unaudited_writer(const world::System& system, const DataUses& uses,
                                      const world::Group& store) {
@@ -474,6 +467,13 @@ std::vector<BlindSpot> certain_first(std::vector<BlindSpot> spots) {
 }
 
 }  // namespace
+
+bool guarantees(const world::Group& store, core::Property property) {
+  return std::ranges::any_of(store.contract.offer.guarantees,
+                             [&](const core::Guarantee& guarantee) {
+                               return guarantee.property == property && guarantee.holds;
+                             });
+}
 
 BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
                   bool is_certain) {

@@ -21,6 +21,8 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 
+bool guarantees(const world::Group& store, core::Property property);
+
 // Its clause begins with the service that takes the step.
 BlindSpot spot_at(const DataUse& use, const std::string& does, std::string advice,
                   bool is_certain = false);

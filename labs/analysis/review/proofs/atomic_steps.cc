@@ -1,0 +1,225 @@
+#include "labs/analysis/review/proofs/atomic_steps.h"
+
+#include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/text/strings.h"
+#include "mechanisms/interfaces/store/access.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+
+constexpr char kAnyValue[] = "{item}";
+
+bool keeps_values(const world::Group* group) {
+  return group != nullptr && (group->kind->has_local_store ||
+                              group->kind->descriptor.operations.contains(Function::statements));
+}
+
+// A store's client library has retries of its own, which the store recognizes. Those of a connection are
+// new calls.
+bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
+  return std::ranges::any_of(settings, [&](const OwnSetting& own) {
+    const bool is_on_the_way =
+        own.group->kind->descriptor.is_auxiliary() ||
+        (own.group == hop.caller && (own.callee == nullptr || own.callee == hop.callee));
+    return is_on_the_way && own.declared->name == "retry.attempts" && own.value != "1";
+  });
+}
+
+std::vector<std::size_t> repeats_of(const std::vector<Hop>& path,
+                                    const std::vector<OwnSetting>& settings) {
+  std::vector<std::size_t> lengths;
+  for (std::size_t i = 0; i < path.size(); ++i)
+    if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings))
+      lengths.push_back(i + 1);
+  return lengths;
+}
+
+std::size_t count_checks(const DataUse& use) {
+  using transactions::Op;
+  std::size_t checks = use.action.limit.has_value();
+  if (!use.is_in_transaction())
+    return checks + (use.function == Function::create || use.function == Function::cas ||
+                     use.expected || use.required || use.action.fenced);
+  for (const Op check : {Op::expect, Op::require, Op::rollback})
+    checks += std::ranges::count(use.action.arguments, core::name_of(check));
+  return checks;
+}
+
+// A key that a scan has returned begins with the prefix of that scan.
+std::string pattern_of(const DataUses& uses, const DataUse& use) {
+  if (use.key == "{item}" && use.action.each && use.source && uses[*use.source].searches())
+    return uses[*use.source].key + use.key;
+  return use.key;
+}
+
+void add_statement(const DataUse& use, const StoredKey& key, std::vector<Change>& changes) {
+  const auto known = std::ranges::find(changes, key, &Change::key);
+  Change& change = known != changes.end() ? *known : changes.emplace_back(Change{key});
+  if (use.reads()) {
+    // What a transaction reads after its own write says nothing about the value before it.
+    const auto hides_it = [&](const Change& other) {
+      return other.writes() && other.key.overlaps(key);
+    };
+    if (std::ranges::any_of(changes, hides_it)) return;
+    if (use.expected) change.expected = use.expected;
+    if (use.required) change.required = number_in(*use.required);
+  } else if (use.function == Function::add) {
+    change.added += Amount(use.value);
+  } else {
+    if (use.function == Function::create) change.expected = "";
+    const bool is_plain = use.function == Function::put || use.function == Function::create;
+    change.replacement = use.function == Function::del ? "" : is_plain ? use.value : kAnyValue;
+    change.added = {};
+  }
+}
+
+// If two patterns of a transaction turn out to be the same key, then the order of their statements matters.
+void blur_overlapping_writes(std::vector<Change>& changes) {
+  for (Change& change : changes)
+    for (const Change& other : changes)
+      if (&other != &change && change.replacement && other.key.overlaps(change.key))
+        change.replacement = kAnyValue;
+}
+
+void add_steps(const world::System& system, AtomicSteps& steps) {
+  const std::size_t first_request = steps.empty() ? 0 : steps.back().request + 1;
+  const std::vector<OwnSetting> settings = own_settings(system);
+  const DataUses uses = trace_possible_data(system);
+  std::map<std::size_t, std::size_t> indexes;  // By the step's own hop.
+  for (const DataUse& use : uses) {
+    const auto [index, is_new] = indexes.emplace(use.path.back().id, steps.size());
+    if (is_new)
+      steps.push_back({.use = use,
+                       .request = first_request + use.request,
+                       .checks = count_checks(use),
+                       .repeats = repeats_of(use.path, settings)});
+    if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
+    add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);
+  }
+  for (AtomicStep& step : steps) blur_overlapping_writes(step.changes);
+}
+
+}  // namespace
+
+Amount::Amount(std::string_view text) {
+  const bool is_negative = text.starts_with('-');
+  const std::string rest(text.substr(is_negative));
+  const std::optional<double> known = number_in(rest);
+  if (known != 0) factors_[known ? "" : rest] = (is_negative ? -1 : 1) * known.value_or(1);
+}
+
+Amount& Amount::operator+=(const Amount& other) {
+  for (const auto& [placeholder, factor] : other.factors_) factors_[placeholder] += factor;
+  std::erase_if(factors_, [](const auto& entry) { return entry.second == 0; });
+  return *this;
+}
+
+Amount Amount::operator-() const {
+  Amount opposite = *this;
+  for (auto& [placeholder, factor] : opposite.factors_) factor = -factor;
+  return opposite;
+}
+
+std::optional<double> Amount::number() const {
+  if (factors_.size() > factors_.count("")) return std::nullopt;
+  return factors_.empty() ? 0 : factors_.at("");
+}
+
+std::optional<Amount> Change::difference() const {
+  if (!replacement) return added;
+  if (!expected) return std::nullopt;
+  Amount total = added;
+  total += Amount(*replacement);
+  total += -Amount(*expected);
+  return total;
+}
+
+bool AtomicStep::is_of_handler() const {
+  return std::ranges::any_of(use.path, [](const Hop& hop) { return hop.is_of_handler; });
+}
+
+bool AtomicStep::is_final() const {
+  return use.store != nullptr && guarantees(*use.store, core::Property::linearizable) &&
+         guarantees(*use.store, core::Property::durable);
+}
+
+std::size_t AtomicStep::shared_hops(const AtomicStep& other) const {
+  const auto [end, other_end] =
+      std::ranges::mismatch(use.path, other.use.path, {}, &Hop::id, &Hop::id);
+  return request == other.request ? end - use.path.begin() : 0;
+}
+
+bool AtomicStep::precedes(const AtomicStep& later) const {
+  const std::size_t fork = shared_hops(later);
+  return request == later.request && fork < std::min(use.path.size(), later.use.path.size()) &&
+         use.path[fork].step < later.use.path[fork].step &&
+         std::ranges::all_of(std::span(use.path).subspan(fork), &Hop::is_awaited);
+}
+
+bool AtomicStep::always_precedes(const AtomicStep& later) const {
+  return precedes(later) &&
+         std::ranges::none_of(std::span(use.path).subspan(shared_hops(later)), &Hop::is_optional);
+}
+
+AtomicSteps atomic_steps(const std::vector<const world::System*>& versions) {
+  AtomicSteps steps;
+  for (const world::System* const system : versions) add_steps(*system, steps);
+  return steps;
+}
+
+bool may_cover(const world::Rule& rule, const std::string& pattern) {
+  return can_be_same_key(strings::to_lower(pattern), rule.prefix + "{item}");
+}
+
+std::vector<const Change*> changes_under(const world::Rule& rule, const AtomicStep& step) {
+  std::vector<const Change*> covered;
+  for (const Change& change : step.changes)
+    if (change.writes() && may_cover(rule, change.key.pattern)) covered.push_back(&change);
+  return covered;
+}
+
+std::optional<double> number_in(const std::string& value) {
+  std::int64_t number = 0;
+  if (!value.empty() && !core::parse(value, number)) return std::nullopt;
+  return static_cast<double>(number);
+}
+
+bool can_become(const Change& change, const std::string& value) {
+  if (!change.added.is_zero()) return !value.empty() && number_in(value);
+  if (!change.replacement) return false;
+  const std::string& written = *change.replacement;
+  if (!value.empty()) return written == value || mentions(written, "{");
+  constexpr std::array<std::string_view, 3> kMayBeEmpty{"{result}", "{item}", "{token}"};
+  return without_placeholders(written, kMayBeEmpty).empty();
+}
+
+std::string without_placeholders(std::string pattern, std::span<const std::string_view> names) {
+  for (const std::string_view name : names) pattern = strings::replace_all(pattern, name, "");
+  return pattern;
+}
+
+const Change* mark_of(const AtomicStep& step) {
+  for (const Change& change : step.changes)
+    if (change.expected == "" && change.writes() && !can_become(change, "") &&
+        mentions(change.key.pattern, "{id}") &&
+        !mentions(without_placeholders(change.key.pattern, kOfRequest), "{"))
+      return &change;
+  return nullptr;
+}
+
+bool is_permanent(const AtomicSteps& steps, const Change& mark) {
+  for (const AtomicStep& step : steps)
+    for (const Change& change : step.changes)
+      if (change.key.overlaps(mark.key) && can_become(change, "")) return false;
+  return true;
+}
+
+bool happens_at_most_once(const AtomicSteps& steps, const AtomicStep& step) {
+  const Change* const mark = mark_of(step);
+  return step.repeats.empty() || (mark != nullptr && is_permanent(steps, *mark));
+}
+
+}  // namespace review
