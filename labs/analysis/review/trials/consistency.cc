@@ -3,6 +3,7 @@
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/registers.h"
 #include "labs/analysis/review/runs/transactions.h"
 #include "labs/analysis/review/runs/user_view.h"
 #include "labs/analysis/review/trials/growing_values.h"
@@ -207,7 +208,7 @@ Accesses with_session_per_key(Accesses accesses) {
   return accesses;
 }
 
-Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) {
+Finding judge_stored_keys(Experiment& experiment, Ledger& ledger, Promise promise) {
   std::optional<std::uint64_t> quiet;
   if (promise == Promise::convergent) quiet = read_when_quiet(experiment, ledger);
   Accesses accesses = quiet ? ledger.accesses() : ledger.accesses_as_promised();
@@ -232,6 +233,30 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
   if (promise != Promise::causal) accesses = with_session_per_key(std::move(accesses));
   return both(judge_accesses(experiment, accesses, promise, quiet),
               judge_growing_values(experiment, growing, promise, quiet.value_or(0)));
+}
+
+// No user reads once all is quiet, so these say nothing about convergence.
+Finding judge_answers(Experiment& experiment, const Ledger& ledger, Promise promise) {
+  if (promise == Promise::convergent || !has_named_endpoints(experiment.system())) return {};
+  for (const Accesses& history : register_histories(ledger, experiment.system())) {
+    Finding found =
+        judge_accesses(experiment, with_session_per_key(history),
+                       promise == Promise::causal ? Promise::read_your_writes : promise);
+    if (!found.is_broken) continue;
+    found.sentence += " That was the answer of " + wording::group(found.store) +
+                      ", although each key of the stores was consistent. Check which keys its "
+                      "steps read, and in which order they are written.";
+    found.store.clear();
+    return found;
+  }
+  return {};
+}
+
+Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) {
+  const Finding stored = judge_stored_keys(experiment, ledger, promise);
+  if (stored.is_broken) return stored;
+  const Finding answered = judge_answers(experiment, ledger, promise);
+  return answered.is_broken ? answered : stored;
 }
 
 // Searches are in no history. A scan of a linearizable store is trusted.

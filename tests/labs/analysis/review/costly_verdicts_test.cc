@@ -124,6 +124,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"export-outlasts-its-timeouts", "load latency survive", "a longer `timeout`"},
     {"deletes-empty-the-cache", "latency", "after the writes of"},
     {"snapshots-grow", "", "has grown with the data"},
+    {"migration-reads-the-new-store-first", "", ""},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},

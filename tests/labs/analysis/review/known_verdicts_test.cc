@@ -364,6 +364,9 @@ const KnownDesign kKnownDesigns[] = {
 
     {"mark-before-the-mail", "", "before its work"},
     {"archiver-drops-new-rows", "", "since it made the copy"},
+    {"pointer-before-its-blob", "consistency", "the answer of `view`"},
+    {"blob-before-its-pointer", "", ""},
+    {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
