@@ -62,11 +62,48 @@ bool deletes_more_than_copied(const DataUses& uses, const DataUse& removal) {
   return std::ranges::any_of(uses, copies_it) && std::ranges::any_of(uses, changes_it);
 }
 
+bool is_undo(const DataUse& use) {
+  return std::ranges::any_of(use.path,
+                             [](const Hop& hop) { return hop.is_manifold && !hop.is_awaited; });
+}
+
+// No store loses anything here. A handler itself wipes out what another request has saved, when it takes back
+// its own write or when it takes the key for empty.
+bool wipes_out_others(const DataUses& uses, const DataUse& write) {
+  if ((write.function != Function::put && write.function != Function::del) || write.is_volatile() ||
+      write.has_new_keys() || write.is_guarded() || write.action.fenced)
+    return false;
+  const bool follows_own_read = std::any_of(uses.data(), &write, [&](const DataUse& read) {
+    return read.request == write.request && read.reads() && read.meets(write);
+  });
+  const bool writes_default = write.function == Function::put && follows_own_read &&
+                              write.action.is_conditional() && write.action.uses_result() &&
+                              !mentions(write.value, "{");
+  return (writes_default || (is_undo(write) && !write.is_in_transaction())) &&
+         std::ranges::any_of(uses, [&](const DataUse& saved) {
+           return &saved != &write && saved.writes() && saved.meets(write) &&
+                  is_users(*saved.origin) &&
+                  (mentions(saved.value, "{value}") || saved.function == Function::add);
+         });
+}
+
+std::vector<BlindSpot> losses_to_other_requests(const world::System& system) {
+  const DataUses uses = trace_possible_data(system);
+  std::vector<BlindSpot> spots;
+  for (const DataUse& use : uses)
+    if (wipes_out_others(uses, use))
+      spots.push_back(
+          spot_at(use, "can wipe out what another request has saved in " + wording::group(use.key),
+                  is_undo(use) ? "Write it last, so that it needs no `undo`."
+                               : "Write a default with `create`."));
+  return spots;
+}
+
 }  // namespace
 
 std::vector<BlindSpot> losses_between_steps(const world::System& system) {
   const DataUses uses = trace_data(system);
-  std::vector<BlindSpot> spots;
+  std::vector<BlindSpot> spots = losses_to_other_requests(system);
   for (const DataUse& use : uses) {
     // A rate limiter counts in keys of its own, and marks no message.
     if (!use.writes() || use.step.position == 0 ||

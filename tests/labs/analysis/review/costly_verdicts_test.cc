@@ -125,6 +125,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"deletes-empty-the-cache", "latency", "after the writes of"},
     {"snapshots-grow", "", "has grown with the data"},
     {"migration-reads-the-new-store-first", "", ""},
+    {"default-after-a-timeout", "", "with `create`"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},

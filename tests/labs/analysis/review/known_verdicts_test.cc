@@ -367,6 +367,7 @@ const KnownDesign kKnownDesigns[] = {
     {"pointer-before-its-blob", "consistency", "the answer of `view`"},
     {"blob-before-its-pointer", "", ""},
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
+    {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
