@@ -134,7 +134,8 @@ void Service::on_message(Step& step, core::NodeId from, const interfaces::Delive
 }
 
 // A handler that is still running skips its turn.
-void Service::start_periodic_handlers(Step& step, core::Duration period) {
+void Service::start_periodic_handlers(Step& step, core::Duration period,
+                                      std::optional<core::Time> as_of) {
   for (const auto& [name, plan] : plans_) {
     if (plan->trigger.period != period || !is_serving() || timer_runs_.contains(name)) continue;
     Request request;
@@ -143,18 +144,26 @@ void Service::start_periodic_handlers(Step& step, core::Duration period) {
     request.endpoint = request.key = name;
     request.value = std::to_string(id_);
     request.session = own_session_;
-    timer_runs_[name] = request.id;
+    timer_runs_[name] = {.id = request.id, .as_of = as_of};
     queue_.on_request(step, core::kNobody, request);
   }
 }
 
 std::string Service::on_admin_command(Step& step, std::string_view line) {
   const std::vector<std::string> words = core::split_words(line);
-  if (words.size() != 2 || words[0] != "run") return upstreams_.on_admin_command(step, line);
+  if (words.size() < 2 || words.size() > 3 || words[0] != "run")
+    return upstreams_.on_admin_command(step, line);
   const auto plan = plans_.find(words[1]);
   if (plan == plans_.end() || plan->second->trigger.type != handlers::Trigger::Type::timer)
     return "this service has no timer `" + words[1] + "`";
-  start_periodic_handlers(step, plan->second->trigger.period);
+  const core::Duration period = plan->second->trigger.period;
+  std::optional<core::Time> as_of;
+  if (std::int64_t tick = 0; words.size() == 3) {
+    if (!core::parse(words[2], tick) || tick < 0 || tick > core::Duration::max() / period)
+      return "`" + words[2] + "` is no tick; give the number of a period, such as 7";
+    as_of = core::Time(tick * period);
+  }
+  start_periodic_handlers(step, period, as_of);
   drain_results(step);
   return "";
 }
@@ -194,7 +203,10 @@ void Service::begin_handler(Step& step, Ticket ticket) {
   if (request.function == Function::get) invalidations_.add_reader(step, request.key, open.from);
   const std::string holder = std::to_string(id_) + "." + std::to_string(step.numbers->next()) +
                              "." + std::to_string(ticket);
-  runs_.emplace(ticket, OpenRun{HandlerRun(plan->second, request, step.now, holder, shard_)});
+  const auto timer = timer_runs_.find(plan->first);
+  const core::Time now =
+      timer != timer_runs_.end() ? timer->second.as_of.value_or(step.now) : step.now;
+  runs_.emplace(ticket, OpenRun{HandlerRun(plan->second, request, now, holder, shard_)});
   advance(step, ticket);
 }
 
@@ -203,7 +215,7 @@ void Service::on_own_reply(Step& step, const Reply& reply) {
   const auto delivery = deliveries_.extract(reply.id);
   if (!delivery) {
     const auto run = std::ranges::find_if(
-        timer_runs_, [&](const auto& entry) { return entry.second == reply.id; });
+        timer_runs_, [&](const auto& entry) { return entry.second.id == reply.id; });
     if (run == timer_runs_.end()) return;
     if (reply.status == Status::ok) step.as(run->first, [&] { step.count(kTimerRuns); });
     timer_runs_.erase(run);

@@ -117,7 +117,9 @@ class Service {
   static constexpr auto kAdminCommands = [] {
     std::array<core::AdminCommand, UpstreamClient::kAdminCommands.size() + 1> all{};
     std::ranges::copy(UpstreamClient::kAdminCommands, all.begin());
-    all.back() = {"run TIMER", "Start the handler of a timer now, such as `run every-24h`."};
+    all.back() = {"run TIMER [TICK]",
+                  "Start the handler of a timer now, such as `run every-24h`, optionally with "
+                  "another `{tick}`."};
     return all;
   }();
   static constexpr auto kMetrics = core::concat_metrics(
@@ -194,6 +196,12 @@ class Service {
     std::string awaited_lock{};
     friend bool operator==(const OpenRun&, const OpenRun&) = default;
   };
+  struct OpenTimerRun {
+    std::uint64_t id = 0;  // Of its request.
+    std::optional<core::Time>
+        as_of{};  // The time that its handler sees, if a command has chosen one.
+    friend bool operator==(const OpenTimerRun&, const OpenTimerRun&) = default;
+  };
   // A message that is being processed.
   struct OpenDelivery {
     core::NodeId library;
@@ -204,7 +212,8 @@ class Service {
 
   // Starting handlers (service.cc).
   void update_subscriptions(Step& step);
-  void start_periodic_handlers(Step& step, core::Duration period);
+  void start_periodic_handlers(Step& step, core::Duration period,
+                               std::optional<core::Time> as_of = {});
   void begin_if_admitted(Step& step, Ticket ticket, const auto& ask_guard);
   void begin_handler(Step& step, Ticket ticket);
   void on_own_reply(Step& step, const Reply& reply);
@@ -258,7 +267,7 @@ class Service {
       own_session_;  // Messages and timers have no user, so theirs is the node.
   bool is_subscribed_ = false;
   std::size_t lock_waiters_ = 0, lock_holders_ = 0;  // Among its runs.
-  std::map<std::string, std::uint64_t> timer_runs_;  // By handler: the ID of its open request.
+  std::map<std::string, OpenTimerRun> timer_runs_;   // By handler.
   Insides shown_;
 };
 

@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A job that runs once for each `{tick}` finishes only the first time, so its failed calls are counted instead.
+// A job may end early for a good reason, so its failed calls are counted.
 bool fails_when_started(Experiment& experiment, const Period& job) {
   const core::Duration pause = 3s + longest_work(experiment.system());
   slow_down_for(experiment, 10 * pause);

@@ -98,6 +98,7 @@ Experiment::Experiment(const Experiment& other)
       lock_waits_(other.lock_waits_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
+      job_starts_(other.job_starts_),
       has_users_(other.has_users_) {
   add_own_listeners();
 }
@@ -124,10 +125,14 @@ void Experiment::start_rare_jobs() {
   for (const Period& timer : timers) start_job(timer);
 }
 
+// Each start has a `{tick}` of its own, from a year that no run reaches. A job that runs once for each tick
+// would otherwise skip all starts but the first.
 void Experiment::start_job(const Period& timer) {
+  const std::int64_t tick =
+      std::chrono::years(1) / timer.length + ++job_starts_[{timer.group, timer.setting}];
   for (const core::NodeId node : nodes_of(system(), timer.group))
     give("send " + selector_of(world_, {node}) + " run " +
-         timer.setting.substr(handlers::kSettingPrefix.size()));
+         timer.setting.substr(handlers::kSettingPrefix.size()) + " " + std::to_string(tick));
 }
 
 void Experiment::set_pace(const Pace& pace) {

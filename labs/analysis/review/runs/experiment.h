@@ -112,6 +112,7 @@ class Experiment final : public check::TrialRun {
   outcome::Account account_;
   MetricEvents detections_, jobs_, unpublished_, lock_waits_;
   KeptEvents reports_, early_calls_;
+  std::map<std::pair<std::string, std::string>, std::int64_t> job_starts_;  // By group and timer.
   bool has_users_ = false;
   bool is_counted_ = false;  // Among the runs: once it is evidence for anything.
 };

@@ -368,6 +368,7 @@ const KnownDesign kKnownDesigns[] = {
     {"blob-before-its-pointer", "", ""},
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
+    {"mailing-once-per-tick", "rules", "behind"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
