@@ -92,7 +92,7 @@ std::size_t nights_until_all_jobs_work(const world::System& system) {
   return std::min(1 + dependent.size(), kNightsInWeek);
 }
 
-// They start together, as at midnight. But each is billed by itself, since each has its own period.
+// They start together, as at midnight. If their periods differ, each also runs alone, and is billed by itself.
 void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all) {
   std::vector<Period> timers = timers_of(experiment.system());
   std::erase_if(timers, std::not_fn(is_started_early));
@@ -100,8 +100,7 @@ void add_rare_jobs(Experiment& experiment, const Design& design, LoadResult& all
   const Usage steady = all.usage;
   std::optional<Experiment> apart;
   for (std::size_t round = nights_until_all_jobs_work(experiment.system()); round > 0; --round) {
-    if (design.requirements.budget && timers.front().length != timers.back().length)
-      apart.emplace(experiment);
+    if (timers.front().length != timers.back().length) apart.emplace(experiment);
     const Usage first = std::exchange(all.usage, steady);
     const core::Time midnight = experiment.now();
     experiment.start_rare_jobs();

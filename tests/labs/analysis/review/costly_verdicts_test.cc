@@ -126,6 +126,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"snapshots-grow", "", "has grown with the data"},
     {"migration-reads-the-new-store-first", "", ""},
     {"default-after-a-timeout", "", "with `create`"},
+    {"promotion-between-two-jobs", "load", "every-2h"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},
