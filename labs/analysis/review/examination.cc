@@ -54,20 +54,6 @@ std::vector<Fault> hardest_faults(const world::System& system, const std::vector
   return faults;
 }
 
-// Whether some group has other roles at the peak, as when an autoscaler has put more nodes in service.
-bool has_adapted(const Baseline& usual, const Baseline& peak) {
-  const auto roles_in = [](const Baseline& baseline, const world::Group& group) {
-    std::multiset<std::string_view> roles;
-    for (const core::NodeId id : nodes_of(baseline.warm->system(), group.name))
-      if (const world::AnyNode* const node = baseline.warm->world().node(id))
-        roles.insert(node->role_info().role);
-    return roles;
-  };
-  return std::ranges::any_of(usual.design.system.groups, [&](const world::Group& group) {
-    return !is_users(group) && roles_in(usual, group) != roles_in(peak, group);
-  });
-}
-
 std::vector<Trial> try_each(Runner& runner, const Baseline& start, const std::vector<Fault>& faults,
                             const std::string& occasion) {
   return runner.map(faults, [&](const Fault& fault) {
@@ -134,7 +120,7 @@ const std::vector<Trial>& Examination::trials_at_peak(FaultType type) {
                                         ? hardest_faults(design_.system, trials(type))
                                         : faults_to_try(peak_baseline(), type);
   std::vector<Trial> tried = try_each(runner_, peak_baseline(), faults, " at the peak");
-  if (has_adapted(baseline(), peak_baseline())) {
+  if (has_adapted(*baseline().warm, *peak_baseline().warm)) {
     Baseline rising = baseline();
     rising.surge = design_.requirements.peak / design_.requirements.load;
     std::ranges::move(try_each(runner_, rising, faults_to_try(rising, type), " before the peak"),

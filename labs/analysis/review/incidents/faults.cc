@@ -248,6 +248,19 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
 
 }  // namespace
 
+bool has_adapted(const Experiment& one, const Experiment& other) {
+  const auto roles_in = [](const Experiment& run, const world::Group& group) {
+    std::multiset<std::string_view> roles;
+    for (const core::NodeId id : nodes_of(run.system(), group.name))
+      if (const world::AnyNode* const node = run.world().node(id))
+        roles.insert(node->role_info().role);
+    return roles;
+  };
+  return std::ranges::any_of(one.system().groups, [&](const world::Group& group) {
+    return !is_users(group) && roles_in(one, group) != roles_in(other, group);
+  });
+}
+
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm) {
   if (outcome.all.failed == 0) return false;
   RequestClasses usual = request_classes(calm);
@@ -304,8 +317,11 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     users_began = warm->now();
     warm_up(*warm, design);
     calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
+    // The roles of a group with locks change with each request.
+    const bool has_scaled_out = surge == 1 && load.settled && has_adapted(*warm, *load.settled) &&
+                                std::ranges::none_of(warm->system().groups, takes_locks);
     const bool is_faithful =
-        calm.point.holds && !is_worse(calm.outcome, load.outcome) &&
+        calm.point.holds && !has_scaled_out && !is_worse(calm.outcome, load.outcome) &&
         calm.point.utilization <= std::max(0.2, load.point.utilization / surge + 0.05);
     if (is_real_mix || is_faithful) break;
   }

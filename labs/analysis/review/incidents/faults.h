@@ -72,6 +72,9 @@ struct Impact {
   }
 };
 
+// Whether some group has other roles in one run, as when an autoscaler has put more nodes in service.
+bool has_adapted(const Experiment& one, const Experiment& other);
+
 // More failures than the calm system has, beyond what chance explains.
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);
 // By class of requests: the share that fails beyond that of the calm system.

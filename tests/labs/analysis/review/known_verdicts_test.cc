@@ -369,6 +369,7 @@ const KnownDesign kKnownDesigns[] = {
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
     {"mailing-once-per-tick", "rules", "behind"},
+    {"rare-service-scales-to-one", "survive", "`export`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
