@@ -125,10 +125,16 @@ std::optional<outcome::Subscription> starved_subscription(const LoadResult& load
   };
   if (std::ranges::none_of(load.system.groups, is_relay) || calm.all.served == 0)
     return std::nullopt;
+  // The endpoint that fails most may be the one that publishes.
+  double served_share = 1;
+  for (const auto& [name, requests] : load.outcome.endpoints)
+    if (requests.ended() >= 20) served_share = std::min(served_share, 1 - requests.failed_share());
+  const double served = std::min(static_cast<double>(load.outcome.all.served),
+                                 served_share * static_cast<double>(load.outcome.all.ended()));
   for (const outcome::Subscription& before : calm.subscriptions)
     for (const outcome::Subscription& now : load.outcome.subscriptions) {
-      const double expected = static_cast<double>(before.published * load.outcome.all.served) /
-                              static_cast<double>(calm.all.served);
+      const double expected =
+          static_cast<double>(before.published) * served / static_cast<double>(calm.all.served);
       if (std::tie(now.broker, now.topic, now.subscriber) ==
               std::tie(before.broker, before.topic, before.subscriber) &&
           static_cast<double>(now.published) <

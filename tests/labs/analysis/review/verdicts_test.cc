@@ -1,4 +1,5 @@
 // Verdicts on small designs that differ in one thing.
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/stretch.h"
 #include "labs/analysis/review/trials/load.h"
 #include "tests/labs/analysis/review/designs.h"
@@ -442,6 +443,32 @@ TEST(ReviewedFix, NamesTheSameSettingsForSeveralGroupsOnce) {
       true);
   EXPECT_EQ(report.verdicts[0].fix.value().changes,
             std::vector<std::string>{"Give calls to `api` and `bank` more time and room"});
+}
+
+TEST(Relay, IsNotBlamedForTheMessagesOfRequestsThatHaveFailed) {
+  const auto outcome_with = [](std::uint64_t failed, std::uint64_t published) {
+    outcome::Outcome outcome;
+    outcome.all.served = 2000 - failed;
+    outcome.all.failed = failed;
+    outcome::Requests& orders = outcome.endpoints.emplace_back().requests;
+    orders.served = 200 - failed;
+    orders.failed = failed;
+    outcome.subscriptions.emplace_back().published = published;
+    return outcome;
+  };
+  const Design design =
+      small_design("",
+                   api("on.buy = 'db.put; q.publish sold via outbox'") +
+                       "{ name = 'db', kind = 'database' }, { name = 'q', kind = 'queue' }, "
+                       "{ name = 'mail', kind = 'service', on.'q.sold' = 'work 1ms' }",
+                   {});
+  const auto starves = [&](std::uint64_t failed) {
+    return starved_subscription({.outcome = outcome_with(failed, 60), .system = design.system},
+                                outcome_with(0, 200))
+        .has_value();
+  };
+  EXPECT_TRUE(starves(0));
+  EXPECT_FALSE(starves(140));
 }
 
 TEST(Budget, SaysWhatThePeakAdds) {
