@@ -297,9 +297,9 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
     return "";
   std::vector<std::string> doubts;
   if (soak.further_dollars > 0)
-    doubts.push_back("the traffic between the servers keeps growing, and may cost " +
+    doubts.push_back("the traffic keeps growing, and may cost " +
                      wording::dollars(soak.further_dollars) +
-                     " more after a week. Look for messages that grow with the data.");
+                     " more after a week. Look for messages or answers that grow with the data.");
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");

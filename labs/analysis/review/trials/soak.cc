@@ -151,7 +151,8 @@ double price_of_growing_traffic(const Assumptions& prices, const std::vector<Loa
   std::vector<double> dollars;
   for (const LoadResult& window : windows)
     dollars.push_back((window.usage.zone_bytes * prices.zone_traffic_price +
-                       window.usage.region_bytes * prices.region_traffic_price) /
+                       window.usage.region_bytes * prices.region_traffic_price +
+                       window.usage.user_bytes * prices.user_traffic_price) /
                       1e9 * kMonth / seconds(window.usage.length));
   const double last_step = dollars.back() - dollars.end()[-2];
   if (!std::ranges::is_sorted(dollars) || dollars.back() < 1.25 * dollars[0] ||

@@ -127,6 +127,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"migration-reads-the-new-store-first", "", ""},
     {"default-after-a-timeout", "", "with `create`"},
     {"promotion-between-two-jobs", "load", "every-2h"},
+    {"dashboard-scans-stream-results", "", "traffic keeps growing"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
     {"relay-shares-its-topic", "", "takes all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},
