@@ -24,7 +24,7 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
     const bool is_on_the_way =
         own.group->kind->descriptor.is_auxiliary() ||
         (own.group == hop.caller && (own.callee == nullptr || own.callee == hop.callee));
-    return is_on_the_way && own.declared->name == "retry.attempts" && own.value != "1";
+    return is_on_the_way && own.turns_on_retries();
   });
 }
 

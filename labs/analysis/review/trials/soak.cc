@@ -464,7 +464,11 @@ Doubt gap_in_cold_start(Runner& runner, const Design& design, const world::Syste
 Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
                        core::Duration horizon) {
   constexpr double kBusy = 0.3;
-  if (!run.point.holds || run.point.utilization < kBusy) return {};
+  // A limit such as a bulkhead has no utilization. Its queue shows only in the waits.
+  const bool seems_idle = run.point.utilization < kBusy;
+  if (!run.point.holds ||
+      (seems_idle && std::ranges::none_of(own_settings(run.system), &OwnSetting::turns_on_retries)))
+    return {};
   const core::Duration block = run.usage.length / kBlocks;
   std::vector<double> maxima;
   for (core::Time from = run.outcome.from; maxima.size() < kBlocks; from += block)
@@ -476,7 +480,7 @@ Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadRe
   if (wait < 50ms) return {};
   // At twice its capacity, a queue gains a second of work in each second.
   const Pace pace = experiment.pace();
-  experiment.set_pace({.factor = pace.factor * 2 / run.point.utilization});
+  experiment.set_pace({.factor = pace.factor * 2 / (seems_idle ? 0.8 : run.point.utilization)});
   experiment.run_for(std::min<core::Duration>(wait * 3 / 2, affordable_time(experiment)));
   experiment.set_pace(pace);
   LoadResult after;
@@ -484,10 +488,13 @@ Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadRe
     after = measure_window(experiment, design, window);
     if (!after.failures.are_too_many() && !after.queue.rises()) return {};
   }
-  if (after.outcome.all.failed_share() < 0.1 || after.point.utilization < kNearlyFull) return {};
-  return {"But chance alone may build a queue of " + wording::time(wait) + " at " +
-              wording::group(run.point.busiest) + ". Long after such a burst, " +
-              after.failures.clause() + ". Give retries a budget, or shed load.",
+  if (after.outcome.all.failed_share() < 0.1 ||
+      (!seems_idle && after.point.utilization < kNearlyFull))
+    return {};
+  return {"But chance alone may build a queue of " + wording::time(wait) +
+              (seems_idle ? "" : " at " + wording::group(run.point.busiest)) +
+              ". Long after such a burst, " + after.failures.clause() +
+              ". Give retries a budget, or shed load.",
           after.point.run};
 }
 

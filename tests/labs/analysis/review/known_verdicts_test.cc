@@ -368,6 +368,7 @@ const KnownDesign kKnownDesigns[] = {
     {"blob-before-its-pointer", "", ""},
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
+    {"pool-starts-a-storm", "", "Long after such a burst"},
     {"mailing-once-per-tick", "rules", "behind"},
     {"rare-service-scales-to-one", "survive", "`export`"},
     {"optional-read", "consistency", "an old"}};
