@@ -12,6 +12,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/route.h"
 
 namespace review {
 namespace {
@@ -72,6 +73,22 @@ world::System with_named_key(world::System system, const Design& design, std::ui
   return system;
 }
 
+// A value that stays cached for the whole run hides what its store would have answered. Returns the story of that.
+std::string shorten_ttls(world::System& system) {
+  constexpr core::Duration kShort = 100ms;
+  std::vector<std::string> names;
+  for (const Period& ttl : cache_lifetimes(system))
+    for (world::Group& group : system.groups)
+      if (group.name == ttl.group && group.contract.has_cache &&
+          ttl.length > search_length(system) / 5 &&
+          !ttl.setting.starts_with(routes::kSettingPrefix) &&
+          change_settings(group, {{ttl.setting, core::text(kShort)}}))
+        names.push_back(wording::group(ttl.group + "." + ttl.setting));
+  return names.empty() ? ""
+                       : " That run has " + wording::time(kShort) + " for " +
+                             strings::join_list(names) + ", in place of longer faults.";
+}
+
 constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
 
 // The faults that are in force at that moment last that much longer. The users sit out that time, which
@@ -119,10 +136,9 @@ std::string describe_faults(const Episodes& episodes, core::Duration skew, bool 
 }
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
-  Experiment start =
-      search.past != nullptr
-          ? *search.past
-          : Experiment(runner, with_named_key(search.system(seed), search.design, seed), seed);
+  world::System system = with_named_key(search.system(seed), search.design, seed);
+  const std::string shortened = seed % 3 == 0 && search.past == nullptr ? shorten_ttls(system) : "";
+  Experiment start = search.past != nullptr ? *search.past : Experiment(runner, system, seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
   const core::Duration skew =
       seed % kRunsPerSkewedRun == 0 ? search.design.assumptions.clock_error : 0s;
@@ -157,7 +173,7 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
       if (smaller.is_broken) result = smaller;
       return smaller.is_broken;
     });
-  result.sentence += " " + describe_faults(episodes, skew, shrinks);
+  result.sentence += " " + describe_faults(episodes, skew, shrinks) + shortened;
   return result;
 }
 

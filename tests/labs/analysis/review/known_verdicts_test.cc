@@ -367,6 +367,7 @@ const KnownDesign kKnownDesigns[] = {
     {"pointer-before-its-blob", "consistency", "the answer of `view`"},
     {"blob-before-its-pointer", "", ""},
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
+    {"browser-cache-hides-replicas", "consistency", "in place of longer faults"},
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
     {"pool-starts-a-storm", "", "Long after such a burst"},
     {"mailing-once-per-tick", "rules", "behind"},
