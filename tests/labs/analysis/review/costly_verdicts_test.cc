@@ -126,6 +126,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"snapshots-grow", "", "has grown with the data"},
     {"migration-reads-the-new-store-first", "", ""},
     {"default-after-a-timeout", "", "with `create`"},
+    {"reward-calls-a-shared-endpoint", "", "without any `order`"},
     {"promotion-between-two-jobs", "load", "every-2h"},
     {"dashboard-scans-stream-results", "", "traffic keeps growing"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
