@@ -48,8 +48,8 @@ std::optional<Register> register_behind(const DataUses& uses, const DataUse& ans
   std::set<std::string> savers;  // They write what is answered, and not only the way to it.
   for (const DataUse& read : uses) {
     if (read.request != answer.request || !read.reads() || read.timing != answer.timing) continue;
-    if (read.searches() || read.is_in_transaction() || !follows_users_key(read) ||
-        std::ranges::any_of(read.path, &Hop::is_manifold))
+    if (read.store == nullptr || read.searches() || read.is_in_transaction() ||
+        !follows_users_key(read) || std::ranges::any_of(read.path, &Hop::is_manifold))
       return std::nullopt;
     for (const DataUse& write : uses) {
       if (!write.writes() || !write.meets(read)) continue;

@@ -61,7 +61,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-dies-between-steps", "", "opposite change"},
     {"rate-limit-is-no-guard", "rules", "reaches -1"},
     {"sold-out-before-the-fault", "", "in the same step"},
-    {"read-of-an-undone-write", "", "undone"},
+    {"read-of-an-undone-write", "consistency", "the answer of `view`"},
     {"store-beside-endpoints", "", "own calls"},
     {"update-over-two-services", "load", "writes it back"},
     {"rare-poison-payment", "rules", "counted only"},
