@@ -59,8 +59,10 @@ std::string excess_of_messages(const Design& design, const ActionCounts& actions
   return "";
 }
 
+// `is_quiet`: the users stop a second after the fault.
 std::optional<DroppedMessages> drops_during(Experiment experiment, const Design& design,
-                                            const Fault& fault, const GroupNames& subscribers) {
+                                            const Fault& fault, const GroupNames& subscribers,
+                                            bool is_quiet) {
   constexpr double kEvents = 500'000;
   const core::Time began = experiment.now(),
                    repaired =
@@ -68,6 +70,10 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                        (fault.type == FaultType::cut_off ? 1min : design.assumptions.repair_time);
   const ActionCounts actions = experiment.action_counts();
   experiment.give(fault.command);
+  if (is_quiet) {
+    experiment.run_for(1s);
+    experiment.give("load off");
+  }
   const auto is_held_up = [&](const outcome::Subscription& messages) {
     return subscribers.contains(messages.subscriber) &&
            (messages.lost > 0 || messages.oldest_age > outcome::kLongWait);
@@ -138,9 +144,17 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
   if (rate_for_outages(design.requirements) > design.requirements.load)
     for (Fault& fault : faults) fault.title += " at the peak";
+  const bool has_queue =
+      std::ranges::any_of(calm.subscriptions, [&](const outcome::Subscription& messages) {
+        return design.system.find(messages.broker)->contract.offer.has_one_topic;
+      });
   std::optional<DroppedMessages> worst;
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
-         return drops_during(warm, design, fault, subscribers);
+         const auto busy = drops_during(warm, design, fault, subscribers, /*is_quiet=*/false);
+         // In a long queue, each message gets few attempts. A short one uses them up far sooner.
+         return busy || !has_queue
+                    ? busy
+                    : drops_during(warm, design, fault, subscribers, /*is_quiet=*/true);
        }))
     if (found && (!worst || found->is_certain > worst->is_certain)) worst = found;
   return worst;

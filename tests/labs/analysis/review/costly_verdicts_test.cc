@@ -125,6 +125,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"deletes-empty-the-cache", "latency", "after the writes of"},
     {"snapshots-grow", "", "has grown with the data"},
     {"migration-reads-the-new-store-first", "", ""},
+    {"short-queue-uses-up-attempts", "rules", "has given up on"},
     {"default-after-a-timeout", "", "with `create`"},
     {"reward-calls-a-shared-endpoint", "", "without any `order`"},
     {"promotion-between-two-jobs", "load", "every-2h"},
