@@ -9,6 +9,7 @@ namespace review {
 namespace {
 
 using core::Function;
+using transactions::Op;
 
 constexpr char kAnyValue[] = "{item}";
 
@@ -38,7 +39,6 @@ std::vector<std::size_t> repeats_of(const std::vector<Hop>& path,
 }
 
 std::size_t count_checks(const DataUse& use) {
-  using transactions::Op;
   std::size_t checks = use.action.limit.has_value();
   if (!use.is_in_transaction())
     return checks + (use.function == Function::create || use.function == Function::cas ||
@@ -48,26 +48,45 @@ std::size_t count_checks(const DataUse& use) {
   return checks;
 }
 
-// A key that a scan has returned begins with the prefix of that scan.
+// A key that a scan has returned begins with the prefix of that scan, or with what both ends of its range share.
 std::string pattern_of(const DataUses& uses, const DataUse& use) {
-  if (use.key == "{item}" && use.action.each && use.source && uses[*use.source].searches())
-    return uses[*use.source].key + use.key;
-  return use.key;
+  if (use.key != "{item}" || !use.action.each || !use.source) return use.key;
+  const DataUse& scan = uses[*use.source];
+  if (!scan.searches() || scan.path.back().is_optional) return use.key;
+  std::string prefix = scan.key;
+  if (!scan.is_in_transaction() && scan.action.arguments.size() > 1)
+    prefix.erase(std::ranges::mismatch(prefix, scan.action.arguments[1]).in1, prefix.end());
+  return prefix + use.key;
+}
+
+bool has_statement(const DataUse& use, transactions::Op statement) {
+  return use.is_in_transaction() &&
+         std::ranges::count(use.action.arguments, core::name_of(statement)) > 0;
+}
+
+// Two steps that both add `{result}` may have read different values. So such an amount is named after its step.
+Amount amount_of(const DataUse& use) {
+  if (!mentions(without_placeholders(use.value, kOfRequest), "{")) return Amount(use.value);
+  const std::string own = "@" + std::to_string(use.path.back().id);
+  return Amount(use.value + own + (has_one_result(use.action) ? "" : use.key));
 }
 
 void add_statement(const DataUse& use, const StoredKey& key, std::vector<Change>& changes) {
   const auto known = std::ranges::find(changes, key, &Change::key);
   Change& change = known != changes.end() ? *known : changes.emplace_back(Change{key});
+  const bool is_written = std::ranges::any_of(
+      changes, [&](const Change& other) { return other.writes() && other.key.overlaps(key); });
   if (use.reads()) {
     // What a transaction reads after its own write says nothing about the value before it.
-    const auto hides_it = [&](const Change& other) {
-      return other.writes() && other.key.overlaps(key);
-    };
-    if (std::ranges::any_of(changes, hides_it)) return;
+    if (is_written) return;
     if (use.expected) change.expected = use.expected;
     if (use.required) change.required = number_in(*use.required);
   } else if (use.function == Function::add) {
-    change.added += Amount(use.value);
+    // `change` adds to the value that was read, and so it overwrites an earlier `add` or `put`.
+    const bool overwrites = has_statement(use, Op::change) &&
+                            (has_statement(use, Op::add) || has_statement(use, Op::put));
+    if (overwrites && is_written) change.replacement = kAnyValue;
+    change.added += amount_of(use);
   } else {
     if (use.function == Function::create) change.expected = "";
     const bool is_plain = use.function == Function::put || use.function == Function::create;
@@ -185,6 +204,14 @@ std::optional<double> number_in(const std::string& value) {
   std::int64_t number = 0;
   if (!value.empty() && !core::parse(value, number)) return std::nullopt;
   return static_cast<double>(number);
+}
+
+bool has_one_result(const handlers::Action& action) {
+  return action.arguments.size() > 1 &&
+         std::ranges::none_of(action.arguments,
+                              [](const std::string& word) { return mentions(word, "{value}"); }) &&
+         std::ranges::any_of(action.arguments,
+                             [](const std::string& word) { return mentions(word, "{result}"); });
 }
 
 bool can_become(const Change& change, const std::string& value) {

@@ -74,6 +74,8 @@ bool may_cover(const world::Rule& rule, const std::string& pattern);
 std::vector<const Change*> changes_under(const world::Rule& rule, const AtomicStep& step);
 std::optional<double> number_in(const std::string& value);  // An empty one is 0.
 bool can_become(const Change& change, const std::string& value);
+// Whether `{result}` is that of its own handler. A caller may have passed another one as the request's value.
+bool has_one_result(const handlers::Action& action);
 
 // The placeholders that have one value in all steps of a request, and in all its attempts.
 inline constexpr std::array<std::string_view, 5> kOfRequest{"{id}", "{key}", "{value}", "{user}",

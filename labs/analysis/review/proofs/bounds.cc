@@ -112,12 +112,14 @@ class BoundProof {
     return most;
   }
 
-  // Whether that step has happened for good by the time of the debt.
+  // Whether that step has passed its checks for good by the time of the debt. A `limit` is checked only after
+  // its counter has changed.
   bool has_paid(std::size_t step, const Debt& debt) const {
     const AtomicStep &payment = steps_[step], &debtor = steps_[debt.step];
     const bool leads_there = payment.shared_hops(debtor) == payment.use.path.size();
-    return step == debt.step || ((leads_there || payment.always_precedes(debtor)) &&
-                                 (payment.changes.empty() || payment.is_final()));
+    if (step == debt.step) return !payment.use.action.limit;
+    return (leads_there || payment.always_precedes(debtor)) &&
+           (payment.changes.empty() || payment.is_final());
   }
 
   // Those of the same request, up to the debt's own, that lie within its scope.
@@ -130,12 +132,14 @@ class BoundProof {
     return indexes;
   }
 
-  // What it does to the potential.
-  double effect_of(std::size_t step) const {
+  // What that step has done to the potential by the time of the debt.
+  double effect_of(std::size_t step, const Debt& debt) const {
+    const bool may_have_taken_nothing = steps_[step].use.action.limit && !has_paid(step, debt);
     double effect = gains_[step];
     for (const Account& account : accounts_)
       if (const auto take = account.stock.takes.find(step);
-          account.price > 0 && take != account.stock.takes.end())
+          account.price > 0 && take != account.stock.takes.end() &&
+          !(may_have_taken_nothing && take->second > 0))
         effect -= account.price * take->second;
     return effect;
   }
@@ -144,7 +148,7 @@ class BoundProof {
   double amount_of(const Debt& debt) const {
     double sum = 0;
     for (const std::size_t step : steps_in_scope(debt)) {
-      const double effect = effect_of(step);
+      const double effect = effect_of(step, debt);
       if (effect > 0 ? debt.scope == 0 || !happens_at_most_once(steps_, steps_[step])
                      : effect < 0 && has_paid(step, debt))
         sum += effect;
@@ -154,7 +158,7 @@ class BoundProof {
 
   std::optional<Debt> find_debt() const {
     for (std::size_t step = 0; step < steps_.size(); ++step) {
-      if (effect_of(step) <= 0) continue;
+      if (effect_of(step, {.step = step}) <= 0) continue;
       std::vector<std::size_t> scopes = steps_[step].repeats;
       scopes.insert(scopes.begin(), 0);
       for (const std::size_t scope : scopes) {

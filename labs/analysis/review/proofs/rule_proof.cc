@@ -3,8 +3,28 @@
 #include "labs/analysis/review/proofs/bounds.h"
 #include "labs/analysis/review/proofs/totals.h"
 #include "labs/analysis/review/wording.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace review {
+namespace {
+
+// Every check of a proof is about a key that the same transaction writes, so snapshots are enough.
+bool isolates_transactions(const world::Group& store) {
+  const std::string level = setting_of(store, "isolation");
+  return store.kind->descriptor.properties.contains(core::Property::linearizable) &&
+         (level.empty() || level == "snapshot" || level == "serializable");
+}
+
+bool can_be_overtaken(const AtomicStep& step) {
+  const DataUse& use = step.use;
+  return use.is_in_transaction() && use.store != nullptr &&
+         use.store->kind->descriptor.operations.contains(core::Function::statements) &&
+         (step.checks > 0 ||
+          std::ranges::count(use.action.arguments, core::name_of(transactions::Op::change)) > 0) &&
+         std::ranges::any_of(step.changes, &Change::writes) && !isolates_transactions(*use.store);
+}
+
+}  // namespace
 
 std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& versions,
                                       const world::Rule& rule) {
@@ -22,6 +42,12 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
            });
   };
   if (std::ranges::none_of(steps, is_up_to_handler)) return std::nullopt;
+  if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
+    return spot_at(step->use,
+                   "relies on what a transaction has read in " +
+                       wording::group(step->use.store->name) +
+                       ", where another one can change that before the commit",
+                   "Use a store with snapshot isolation or better.");
   if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
   if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
   return gap_in_bound(steps, rule);

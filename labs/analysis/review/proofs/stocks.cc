@@ -141,11 +141,13 @@ std::optional<double> extreme_after(const AtomicStep& step, const Change& change
                                     double direction) {
   std::optional<double> before;
   const handlers::Action& action = step.use.action;
-  if (change.replacement == "{result}" || change.replacement == kNewNumber) {
-    if (direction > 0 ? action.up_to : action.above)
+  const std::optional<std::string>& known =
+      change.replacement ? change.replacement : change.expected;
+  if (known == "{result}" || known == kNewNumber) {
+    if (has_one_result(action) && (direction > 0 ? action.up_to : action.above))
       before = static_cast<double>(direction > 0 ? *action.up_to : *action.above + 1);
-  } else if (change.replacement || change.expected) {
-    before = number_in(change.replacement ? *change.replacement : *change.expected);
+  } else if (known) {
+    before = number_in(*known);
   } else if (direction < 0) {
     before = change.required;
   }

@@ -134,6 +134,10 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::key)] = key.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
+      // A message does not say who has caused it.
+      if (timing == Timing::message)
+        for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
+          bindings[static_cast<std::size_t>(sender)] = "0";
       return handlers::substitute(text, bindings);
     }
   };
@@ -207,7 +211,7 @@ class DataTracer {
                           .callee = own.store,
                           .request = visit.request,
                           .is_awaited = call.is_awaited,
-                          .is_optional = call.share < 1 || call.action.fallback});
+                          .is_optional = call.share < 1 || call.is_cached || call.action.fallback});
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
         own.function = Function::send;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());

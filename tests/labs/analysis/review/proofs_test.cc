@@ -121,6 +121,48 @@ TEST(RuleProof, NothingMayComeBetweenACauseAndItsEffect) {
   });
 }
 
+TEST(RuleProof, TakesNoStepForMoreThanItChecks) {
+  const std::string sum = "the sum of k* is constant", read = "db.get price; ";
+  expect_outcomes({
+      {"at most 9 sold", "on.buy = 'db.add sold limit 9'", "without any check"},
+      {"at most 9 sold", "on.buy = 'db.get sold; db.txn expect sold {result} add sold 1 up-to 8'",
+       "proved"},
+      {"at most 9 sold", "on.buy = 'db.add n; q.publish m k {result}'", "no check covers",
+       read + "db.put sold {value} up-to 9"},
+      {"at most 1 gifts:*", "on.buy = 'db.create gift:{user}; q.publish m'", "without any check",
+       kOnce + "add gifts:{user} 1"},
+      {"at most 1 sold:*",
+       "on.buy = 'db.create seat:{key}; db.add sold:{key}', on.every-1h = 'db.scan cart: "
+       "sessions:; db.delete {item} each'",
+       "refill"},
+      {sum, "on.pay = '" + read + "db.txn add k0 -{result} add k1 {result}'", "proved"},
+      {sum, "on.pay = '" + read + "db.add k0 -{result}; q.publish m via outbox'", "opposite change",
+       read + kOnce + "add k1 {result}"},
+      {sum, "on.pay = 'db.txn get k0 add k0 -5 change k0 5'", "overwrites"},
+  });
+}
+
+TEST(RuleProof, NeedsAStoreThatIsolatesItsChecksAndAHandlerThatRuns) {
+  const auto gap_with = [](const std::string& rule, const std::string& groups) {
+    const Design design = small_design("", groups, {{"rules", rule}});
+    return gap_in_proof({&design.system}, design.requirements.rules.at(0)).has_value();
+  };
+  for (const std::string level : {"read-committed", "snapshot"})
+    EXPECT_EQ(
+        gap_with("at most 3 sold", api("on.buy = '" + kSale + "'") +
+                                       "{ name = 'db', kind = 'database', settings.isolation = '" +
+                                       level + "' }"),
+        level != "snapshot");
+  for (const std::string cache : {"", " cache 4ms"})
+    EXPECT_EQ(gap_with("each pay adds 1 to paid",
+                       "{ name = 'api', kind = 'proxy', to = ['shop'], settings.route.pay = 'shop" +
+                           cache +
+                           "' }, "
+                           "{ name = 'shop', kind = 'service', on.pay = 'db.add paid' }, { name = "
+                           "'db', kind = 'database' }"),
+              !cache.empty());
+}
+
 // --- The oracle. It knows each step twice: as text, and as a function that returns whether it has passed.
 
 using Values = std::map<std::string, int>;
