@@ -168,6 +168,8 @@ Cause diagnose_backlog(const LoadResult& load) {
           " Only some nodes of " + wording::group(group) +
           " get messages, so more nodes will not help. Look for too few partitions, or a hot key.";
     else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
+    if (full.resource == core::Resource::inbox && &hop != &subscriber)
+      sentence += " Each waits for " + awaited(hop) + ".";
   } else if (behind.always_fails()) {
     sentence += " Every attempt fails.";
   } else if (&hop != &subscriber && (own.utilization < 0.05 || is_held_up)) {
