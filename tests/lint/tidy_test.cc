@@ -158,6 +158,13 @@ TEST(Tidy, NoCodeUsesViewsOrSubranges) {
         << "clang 14 cannot compile these with libstdc++ 12: use the algorithm on iterators";
 }
 
+// These overloads wrap the list in a subrange.
+TEST(Tidy, NoRangeAlgorithmTakesAnInitializerList) {
+  for (const char* folder : {"mechanisms", "labs", "app", "tests"})
+    EXPECT_EQ(matches(folder, R"re(\branges::(min|max|minmax)\(\{)re"), "")
+        << "clang 14 cannot compile this with libstdc++ 12: pass a std::array";
+}
+
 TEST(Tidy, WorldsUseNoOrderThatDiffersBetweenMachines) {
   EXPECT_EQ(matches("labs/engine/world", R"re(std::unordered_|std::\w+_distribution)re"), "");
 }

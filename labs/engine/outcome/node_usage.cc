@@ -1,6 +1,7 @@
 #include "labs/engine/outcome/node_usage.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 namespace outcome {
@@ -16,7 +17,7 @@ void set_fullest(NodeLoad& load, const std::array<double, core::kResourceCount>&
   const auto share = [&](core::Resource resource) {
     return shares[static_cast<std::size_t>(resource)];
   };
-  const core::Resource machine = std::ranges::max({cpu, disk, network}, {}, share);
+  const core::Resource machine = std::ranges::max(std::array{cpu, disk, network}, {}, share);
   const double most = std::ranges::max(shares);
   load.cpu_share = share(cpu);
   if (!has_workers && most < kWorthShowing) return;
