@@ -30,6 +30,12 @@ constexpr bool log_needs_compaction(std::uint64_t log_bytes, std::uint64_t snaps
   return log_bytes >= kLogBytes && log_bytes >= snapshot_bytes;
 }
 
+// However many entries the log has, a large state is not written again for the sake of a few bytes.
+// Otherwise each write would cost more as the data grows, until the disk did nothing but snapshots.
+constexpr bool is_snapshot_affordable(std::uint64_t log_bytes, std::uint64_t snapshot_bytes) {
+  return snapshot_bytes <= kLogBytes || snapshot_bytes <= 4 * log_bytes;
+}
+
 // Notifications to the owner, which must handle them in order.
 struct DecidedCommand {  // Apply this command.
   Index index = 0;

@@ -169,6 +169,14 @@ struct Step : Effects {
   void persist(const W& write) {
     writes.push_back(encode_message(write));
   }
+  // For a write that only repeats what is durable already, such as a snapshot of the node's own log.
+  // It keeps the disk busy, but the node goes on meanwhile (Ongaro, Consensus: Bridging Theory and
+  // Practice, 2014, section 5.1.1).
+  template <Described W>
+  void persist_in_background(const W& write) {
+    persist(write);
+    effort.background_bytes += writes.back().end - writes.back().begin;
+  }
   void log(std::string text);
   void refuse(std::string why);
   void alert(std::string text);

@@ -128,7 +128,9 @@ bool Server::wants_snapshot(const Step& step) const {
   const bool helps = helped_ && step.now < *helped_ + settings_.election_timeout.high;
   const bool is_long = chosen_ - log_.base() >= settings_.snapshot_after ||
                        consensus::log_needs_compaction(chosen_bytes_, snapshot_.state.size());
-  return snapshot_requested_ || (is_long && !helps);
+  const bool is_affordable =
+      consensus::is_snapshot_affordable(chosen_bytes_, snapshot_.state.size());
+  return snapshot_requested_ || (is_long && is_affordable && !helps);
 }
 
 void Server::compact(Step& step, core::Bytes state) {
@@ -143,7 +145,7 @@ void Server::compact(Step& step, core::Bytes state) {
   snapshot_ = {index, std::move(state), configurations_.begin()->first,
                configurations_.begin()->second};
   log_.compact(index);
-  step.persist(snapshot_);
+  step.persist_in_background(snapshot_);
   step.count(kSnapshots);
   step.gauge(kLogEntries, static_cast<double>(log_.last() - log_.base()));
   step.log("snapshot up to " + std::to_string(index) + ", " +

@@ -62,7 +62,8 @@ struct Settings {
       core::Setting{"max_in_flight", "1", "1000", "messages",
                     "Maximum number of messages with commands awaiting acceptance.", "256"},
       core::Setting{"snapshot_after", "1", "100000000", "entries",
-                    "Compact the log after it has grown by this many entries."},
+                    "Compact the log after it has grown by this many entries. Large entries make "
+                    "that sooner, and a large state later."},
       core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",
                     "Size of the snapshot chunk sent in each message."}};
 };

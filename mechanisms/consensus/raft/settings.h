@@ -87,9 +87,9 @@ struct Settings {
                     "Approximate maximum size of a message."},
       core::Setting{"max_in_flight", "1", "1000", "messages",
                     "Maximum number of unacknowledged messages with entries.", "256"},
-      core::Setting{
-          "snapshot_after", "1", "100000000", "entries",
-          "Compact the log after it has grown by this many entries, or sooner if they are large."},
+      core::Setting{"snapshot_after", "1", "100000000", "entries",
+                    "Compact the log after it has grown by this many entries. Large entries make "
+                    "that sooner, and a large state later."},
       core::Setting{"snapshot_chunk", "1", "1MiB", "bytes",
                     "Size of the snapshot chunk sent in each message."},
       core::Setting{"catch_up_rounds", "1", "1000", "rounds",

@@ -6,7 +6,9 @@ namespace raft {
 bool Server::wants_snapshot(const Step& step) const {
   const bool is_long = applied_ - log_.base() >= settings_.snapshot_after ||
                        consensus::log_needs_compaction(applied_bytes_, snapshot_.state.size());
-  return snapshot_requested_ || (is_long && !is_sending_snapshot(step));
+  const bool is_affordable =
+      consensus::is_snapshot_affordable(applied_bytes_, snapshot_.state.size());
+  return snapshot_requested_ || (is_long && is_affordable && !is_sending_snapshot(step));
 }
 
 void Server::compact(Step& step, core::Bytes state) {
@@ -15,7 +17,7 @@ void Server::compact(Step& step, core::Bytes state) {
   snapshot_ = {applied_, log_.term(applied_), log_.config_as_of(applied_), std::move(state)};
   log_.compact(snapshot_.index, snapshot_.term, snapshot_.config);
   applied_bytes_ = 0;
-  step.persist(snapshot_);
+  step.persist_in_background(snapshot_);
   step.count(kSnapshots);
   report_log_size(step);
   step.log("snapshot up to " + std::to_string(snapshot_.index) + ", " +

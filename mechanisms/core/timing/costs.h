@@ -39,6 +39,7 @@ inline constexpr Costs kBrokerCosts{.request = std::chrono::microseconds(20)};
 struct Effort {
   std::uint32_t requests = 0, changes = 0;
   std::uint64_t pages = 0, read_bytes = 0;  // From the disk: scattered, and in a row.
+  std::uint64_t background_bytes = 0;       // Of its writes. The node does not wait for these.
   Duration cpu{};                           // The mechanism's own.
   friend bool operator==(const Effort&, const Effort&) = default;
 };

@@ -269,7 +269,8 @@ std::string Replica::on_admin_command(Step& step, std::string_view line) {
     storage::reload(step);
     step.report_stored(tokens[1], tokens[2]);
     by_hand_ = true;
-    save_snapshot(step, log_.base());
+    take_snapshot(log_.base());
+    step.persist(snapshot_);
     step.log("its copy of " + tokens[1] + " was changed by hand, bypassing the log");
     return "";
   }

@@ -2,6 +2,7 @@
 // from a snapshot when that is not possible.
 #include <algorithm>
 
+#include "mechanisms/consensus/agreement.h"
 #include "mechanisms/core/text.h"
 #include "mechanisms/replication/single_leader/replica.h"
 
@@ -234,6 +235,7 @@ void Replica::measure_lag(Step& step) {
 constexpr std::uint64_t kKeepBytes = 8u << 20;
 
 // The log retains between `keep_entries` and twice that many entries, or fewer if they are large.
+// Beside a large store it retains more, since each trim takes a snapshot.
 void Replica::trim_log(Step& step) {
   const std::uint64_t keep_bytes = std::max<std::uint64_t>(kKeepBytes, snapshot_.store.size());
   const bool is_long = log_.last() - log_.base() >= 2 * std::uint64_t{settings_.keep_entries};
@@ -241,18 +243,19 @@ void Replica::trim_log(Step& step) {
   Index base = std::min(applied_, is_long ? log_.last() - settings_.keep_entries : log_.base());
   while (base < applied_ && log_.bytes() - log_.bytes(base) > keep_bytes) ++base;
   if (base <= log_.base()) return;
-  if (base >= log_.base() + settings_.keep_entries ||
-      log_.bytes(base) - log_.bytes(log_.base()) >= keep_bytes)
-    save_snapshot(step, base);
+  const std::uint64_t trimmed_bytes = log_.bytes(base) - log_.bytes(log_.base());
+  if (base < log_.base() + settings_.keep_entries && trimmed_bytes < keep_bytes) return;
+  if (!consensus::is_snapshot_affordable(trimmed_bytes, snapshot_.store.size())) return;
+  take_snapshot(base);
+  step.persist_in_background(snapshot_);
 }
 
-void Replica::save_snapshot(Step& step, Index base) {
+void Replica::take_snapshot(Index base) {
   std::vector<EpochStart> history = log_.epoch_starts();
   std::erase_if(history, [&](const auto& start) { return start.first > base; });
   snapshot_ = {applied_, base, log_.bytes(base), std::move(history), core::encode(store_),
                by_hand_, false};
   log_.discard_through(base);
-  step.persist(snapshot_);
 }
 
 }  // namespace single_leader

@@ -208,7 +208,7 @@ class Replica {
   bool covers_snapshot(const Snapshot& whole) const;
   void measure_lag(Step& step);
   void trim_log(Step& step);
-  void save_snapshot(Step& step, Index base);
+  void take_snapshot(Index base);
 
   void on_store_replaced(Step& step, const Store& before, Position version) const;
 

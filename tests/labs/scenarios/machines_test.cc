@@ -74,6 +74,25 @@ TEST(Machine, ADiskOrANetworkCardCanBeTheLimit) {
   }
 }
 
+// The data grows to 12 MB, which this disk takes more than half a second to write.
+TEST(Machine, SnapshotsOfAGrowingStoreNeitherPauseItNorFillItsDisk) {
+  for (const std::string store :
+       {"raft 1 snapshot_after=20", "paxos 1 snapshot_after=20", "replica 1 keep_entries=20"}) {
+    Scenario system({"s " + store + " machine.disk_bandwidth=20MB",
+                     users_of_s("rate=40 mix.reads=0 keys.count=1000000 value_bytes=10000")});
+    system.run("wait 2s").run("wait 28s");
+    EXPECT_TRUE(system.shows("gained(user_answers_total) > 1000; p99(user_latency_ms) < 10"))
+        << store;
+  }
+}
+
+TEST(Machine, WaitsForSnapshotsThatItsDiskCannotKeepUpWith) {
+  Scenario system({"s raft 1 snapshot_after=1 machine.disk_bandwidth=1MB",
+                   users_of_s("rate=0 sessions=1 think=0s mix.reads=0 keys.count=10 "
+                              "value_bytes=10000")});
+  EXPECT_NEAR(system.run("wait 10s").run("wait 5s").value("gained(user_answers_total)"), 50, 10);
+}
+
 TEST(Machine, ASyncTakesAnyDistribution) {
   Scenario system({"s replica 1 machine.sync=90%*1ms+10%*50ms",
                    "users users 1 >s rate=0 sessions=1 think=0s mix.reads=0"});

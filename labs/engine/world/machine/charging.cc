@@ -36,6 +36,7 @@ Machine::DiskWork World::pending_disk_work(core::NodeId node) const {
   for (const PendingEffects& item : slot(node).pending) {
     work.pages += item.effects.effort.pages;
     work.read_bytes += item.effects.effort.read_bytes;
+    work.background_bytes += item.effects.effort.background_bytes;
     for (const auto& write : item.effects.writes) {
       const std::uint64_t unheld = core::unheld_size(item.effects.view(write));
       work.unheld_bytes += unheld;
@@ -56,7 +57,7 @@ bool World::make_room(core::NodeId node, const Machine::DiskWork& work) {
 // Returns how long the disk takes.
 core::Duration World::charge_disk(core::NodeId node, const Machine::DiskWork& work) {
   NodeSlot& s = slot(node);
-  core::Duration takes = s.machine.use_disk(work, s.rng);
+  core::Duration takes = s.machine.use_disk(now_, work, s.rng);
   if (work.written_bytes > 0) takes += s.disk.faults.slow;
   if (takes > core::Duration{} || (work.written_bytes > 0 && !has_instant_sync()))
     emit_busy(node, core::Resource::disk, takes, s.pending.back().cause);

@@ -45,7 +45,7 @@ Machine::Machine(const MachineSpec& spec, const core::Descriptor& kind, std::uin
 }
 
 void Machine::restart(core::Time now) {
-  step_done_ = now;
+  step_done_ = background_done_ = now;
   out_ = in_ = {};
   was_idle_ = true;
   arrange_cores(now);
@@ -102,16 +102,28 @@ std::uint64_t Machine::count_misses(std::uint32_t requests) {
   return static_cast<std::uint64_t>(pages);
 }
 
-core::Duration Machine::use_disk(const DiskWork& work, core::Rng& rng) {
+// Returns how long the node waits for the previous write of this sort. So a disk that cannot keep up
+// with them still slows its node down.
+core::Duration Machine::write_in_background(core::Time now, std::uint64_t bytes) {
+  if (bytes == 0) return {};
+  const core::Time begins = std::max(now, background_done_);
+  const core::Duration length = from_ns(1e9 * share_of(bytes, spec_.disk_bandwidth));
+  background_done_ = begins + length;
+  used_.disk += length;
+  return begins - now;
+}
+
+core::Duration Machine::use_disk(core::Time now, const DiskWork& work, core::Rng& rng) {
   const bool syncs = work.written_bytes > 0 && waits_for_sync_;
   const double syncing = syncs ? ns_of(spec_.sync.draw(rng)) : 0;
   const std::uint64_t written = syncs ? new_bytes(work) : 0;
   unwritten_ -= std::min(work.unheld_bytes, unwritten_);
-  double moving = 1e9 * share_of(work.read_bytes + written, spec_.disk_bandwidth);
+  const std::uint64_t background = std::min(written, work.background_bytes);
+  double moving = 1e9 * share_of(work.read_bytes + written - background, spec_.disk_bandwidth);
   if (work.pages > 0) moving += ns_of(spec_.page_read.draw(rng)) * static_cast<double>(work.pages);
   // A disk that syncs all the time is not full yet, as long as more steps can share each sync.
   used_.disk += from_ns(moving + syncing * static_cast<double>(work.steps) / kMaxBatch);
-  return from_ns(moving + syncing);
+  return from_ns(moving + syncing) + write_in_background(now, background);
 }
 
 std::optional<core::Time> Machine::stream(core::Time now, std::uint64_t bytes, Machine* receiver) {

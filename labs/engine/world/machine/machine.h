@@ -81,15 +81,16 @@ class Machine {
   std::uint64_t count_misses(std::uint32_t requests);
   struct DiskWork {
     std::uint64_t pages = 0, read_bytes = 0;
-    std::uint64_t written_bytes = 0;  // With one sync, unless there are none.
-    std::uint64_t unheld_bytes = 0;   // Of those.
+    std::uint64_t written_bytes = 0;                       // With one sync, unless there are none.
+    std::uint64_t unheld_bytes = 0, background_bytes = 0;  // Of those.
     std::size_t steps = 0;
   };
   // A large value is written once. Log, table and snapshots then refer to it (Lu and others, WiscKey, 2016).
   std::uint64_t new_bytes(const DiskWork& work) const {
     return work.written_bytes - work.unheld_bytes + std::min(work.unheld_bytes, unwritten_);
   }
-  core::Duration use_disk(const DiskWork& work, core::Rng& rng);
+  // Returns how long the node has to wait.
+  core::Duration use_disk(core::Time now, const DiskWork& work, core::Rng& rng);
 
   // --- Network card.
 
@@ -147,10 +148,11 @@ class Machine {
     return time;
   }
   void arrange_cores(core::Time now);
+  core::Duration write_in_background(core::Time now, std::uint64_t bytes);
 
   Cores steps_, work_;  // The same cores, as steps and work each find them.
   Port out_, in_;
-  core::Time step_done_{};
+  core::Time step_done_{}, background_done_{};
   core::Time next_measurement_{}, measured_{};
   Usage used_;
   double slowdown_ = 1;  // Of each core that is left, with the fault.

@@ -123,7 +123,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"three-kinds-of-documents", "", "found nothing yet"},
     {"export-outlasts-its-timeouts", "load latency survive", "a longer `timeout`"},
     {"deletes-empty-the-cache", "latency", "after the writes of"},
-    {"snapshots-grow", "", "has grown with the data"},
+    {"snapshots-grow", "", ""},
     {"migration-reads-the-new-store-first", "", ""},
     {"short-queue-uses-up-attempts", "rules", "has given up on"},
     {"default-after-a-timeout", "", "with `create`"},
