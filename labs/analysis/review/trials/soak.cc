@@ -201,18 +201,24 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
   std::string& doubt = soak.doubt.sentence;
   Gauges gauges(experiment.system());
   experiment.add_listener(gauges);
+  DiskPauses pauses(experiment.now(), window_length);
+  experiment.add_listener(pauses);
   const StretchStart start(experiment);
   std::vector<LoadResult> windows;
   // A trend may be chance, so it must last as long again.
   while (windows.size() < kSoakWindows || (windows.size() < 2 * kSoakWindows && !doubt.empty())) {
     windows.push_back(measure_window(experiment, design, window_length));
-    if (windows.size() >= kSoakWindows) doubt = gap_in_trends(gauges, windows);
+    if (windows.size() >= kSoakWindows) {
+      doubt = gap_in_trends(gauges, windows);
+      if (doubt.empty()) doubt = pauses.gap(windows.back().system, windows.size());
+    }
     const auto fails = [](const LoadResult& window) {
       return window.failures.are_too_many() && window.failures.is_certain;
     };
     if (windows.size() > 1 && std::all_of(windows.end() - 2, windows.end(), fails)) break;
   }
   experiment.remove_listener(gauges);
+  experiment.remove_listener(pauses);
   if (std::optional<LoadResult> broken = first_breakdown(windows)) {
     broken->occasion += ", within " + wording::time(broken->outcome.until - start.at);
     return *broken;
@@ -367,7 +373,6 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak);
-  if (soak.doubt.empty()) soak.doubt.sentence = gap_in_pauses(experiment, design);
   const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,

@@ -104,29 +104,34 @@ std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& des
   return worn;
 }
 
-std::string gap_in_pauses(const Experiment& experiment, const Design& design) {
-  constexpr double kNoticeableMs = 250;
-  if (std::ranges::none_of(trace_data(design.system),
-                           [](const DataUse& use) { return use.writes() && use.has_new_keys(); }))
-    return "";
-  const core::Time start =
-      experiment.requests(core::kStart, experiment.now()).first_answer.value_or(core::kStart);
-  const core::Duration age = experiment.now() - start;
-  std::vector<double> longest_ms;  // In stretches that each double the data.
-  for (const int part : {16, 8, 4, 2})
-    longest_ms.push_back(experiment.requests(start + age / part, start + 2 * age / part)
-                             .percentile_ms(1)
-                             .value_or(0));
-  const double allowed = tolerated_share(design);
-  if (longest_ms[0] == 0 || !std::ranges::is_sorted(longest_ms) ||
-      longest_ms[2] < 2 * longest_ms[0] ||
-      longest_ms.back() <
-          std::max({kNoticeableMs, 4 * longest_ms[0], allowed * core::to_ms(age) / 2}))
-    return "";
-  return "But the longest wait has grown with the data, from " +
-         wording::milliseconds(longest_ms.front()) + " to " +
-         wording::milliseconds(longest_ms.back()) +
-         ". Look for a store that pauses for its snapshots.";
+void DiskPauses::on_name(record::NameId id, std::string_view name) {
+  if (name == core::name_of(core::Resource::disk)) disk_ = id;
+}
+
+void DiskPauses::on_event(const record::Event& event, core::BytesView) {
+  if (event.kind != record::EventKind::busy || event.type != disk_) return;
+  std::vector<double>& longest = longest_ms_[event.node];
+  longest.resize(1 + (event.at - from_) / window_);
+  longest.back() = std::max(longest.back(), event.value);
+}
+
+std::string DiskPauses::gap(const world::System& system, std::size_t windows) const {
+  constexpr double kNoticeableMs = 50;  // After a week.
+  const auto adds_rows = [](const DataUse& use) { return use.writes() && use.has_new_keys(); };
+  if (std::ranges::none_of(trace_data(system), adds_rows)) return "";
+  for (auto [node, pauses] : longest_ms_) {
+    pauses.resize(windows);
+    const double step = (pauses.back() - pauses.front()) / static_cast<double>(windows - 1);
+    const auto levels_off = [&](double before, double after) { return after - before < step / 2; };
+    if (step * kWeek / seconds(window_) < kNoticeableMs || pauses.back() < 1.1 * pauses.front() ||
+        std::ranges::adjacent_find(pauses, levels_off) != pauses.end())
+      continue;
+    return "But the longest pause of " + wording::group(group_of(system, node).name) +
+           " for its disk has grown with the data, from " + wording::milliseconds(pauses.front()) +
+           " to " + wording::milliseconds(pauses.back()) +
+           ". Delete old keys, or use a store that writes its snapshots in the background.";
+  }
+  return "";
 }
 
 void run_week_of_jobs(Experiment& experiment, const Design& design) {

@@ -15,9 +15,24 @@ core::Duration time_for_new_data(const Design& design, double events);
 std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& design,
                                        const LoadResult& soak);
 
-// A pause that grows with the data, such as that for a snapshot, passes any limit in time. Empty unless
-// such pauses also take a larger share of the time than the requirements leave.
-std::string gap_in_pauses(const Experiment& experiment, const Design& design);
+// A node takes no step while it waits for its disk. A pause that grows with the data, such as that for
+// a checkpoint, passes any limit in time. It shows here long before it shows in the users' latency.
+class DiskPauses final : public record::Listener {
+ public:
+  DiskPauses(core::Time from, core::Duration window) : from_(from), window_(window) {}
+
+  // Empty unless some node's longest pause has grown steadily through that many windows.
+  std::string gap(const world::System& system, std::size_t windows) const;
+
+ private:
+  void on_name(record::NameId id, std::string_view name) override;
+  void on_event(const record::Event& event, core::BytesView) override;
+
+  core::Time from_;
+  core::Duration window_;
+  std::optional<record::NameId> disk_;
+  std::map<core::NodeId, std::vector<double>> longest_ms_;  // In each window.
+};
 
 // Starts each slow timer that writes as often as it runs in a week, as far as that is affordable. The load is
 // light, so this suits only rules about stored values.

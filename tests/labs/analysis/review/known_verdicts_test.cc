@@ -93,6 +93,7 @@ const KnownDesign kKnownDesigns[] = {
     {"delete-before-put", "load", "each disk"},
     {"slow-third-shard", "survive", "cannot take the load"},
     {"many-snapshots", "budget", "for storage"},
+    {"checkpoints-grow", "", "has grown with the data"},
     {"leak-in-version-two", "load", "`memory`"},
     {"failed-requests-skip-cleanup", "load", "`memory`"},
     {"all-are-declined", "", "gets as far as"},
