@@ -237,11 +237,14 @@ Finding judge_stored_keys(Experiment& experiment, Ledger& ledger, Promise promis
 
 // No user reads once all is quiet, so these say nothing about convergence.
 Finding judge_answers(Experiment& experiment, const Ledger& ledger, Promise promise) {
-  if (promise == Promise::convergent || !has_named_endpoints(experiment.system())) return {};
+  if (promise == Promise::convergent || !has_named_endpoints(experiment.system()))
+    return {.runs = 1};
+  Finding all{.runs = 1};
   for (const Accesses& history : register_histories(ledger, experiment.system())) {
     Finding found =
         judge_accesses(experiment, with_session_per_key(history),
                        promise == Promise::causal ? Promise::read_your_writes : promise);
+    if (found.runs == 0) all = found;
     if (!found.is_broken) continue;
     found.sentence += " That was the answer of " + wording::group(found.store) +
                       ", although each key of the stores was consistent. Check which keys its "
@@ -249,14 +252,14 @@ Finding judge_answers(Experiment& experiment, const Ledger& ledger, Promise prom
     found.store.clear();
     return found;
   }
-  return {};
+  return all;
 }
 
 Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) {
   const Finding stored = judge_stored_keys(experiment, ledger, promise);
   if (stored.is_broken) return stored;
   const Finding answered = judge_answers(experiment, ledger, promise);
-  return answered.is_broken ? answered : stored;
+  return answered.is_broken || stored.runs > 0 ? both(stored, answered) : stored;
 }
 
 // Searches are in no history. A scan of a linearizable store is trusted.
