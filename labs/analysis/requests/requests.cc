@@ -63,6 +63,7 @@ const Hop* active_hop_at(const Trace& trace, core::Time at) {
 struct Activity {
   Cause cause;
   std::string text;
+  core::NodeId node = core::kNobody;  // That it waits for.
 };
 
 Activity activity_of(const Stall& stall, const core::NodeNames& names) {
@@ -70,14 +71,14 @@ Activity activity_of(const Stall& stall, const core::NodeNames& names) {
                             : stall.cause == Cause::disk ? "at the disk of "
                             : stall.awaits_core          ? "waiting for the CPU of "
                                                          : "on the CPU of ";
-  return {stall.cause, words + names.of(stall.node)};
+  return {stall.cause, words + names.of(stall.node), stall.node};
 }
 
 // What a request is doing at this time. `there`: see active_hop_at().
 Activity activity_at(const Trace& trace, const Hop* there, core::Time at,
                      const core::NodeNames& names) {
   if (there != nullptr && at < there->arrived + there->waited)
-    return {Cause::queue, "in the queue of " + names.of(there->to)};
+    return {Cause::queue, "in the queue of " + names.of(there->to), there->to};
   for (const Stall& stall : trace.stalls)
     if (stall.delivery == timeline::kNone && stall.from <= at && at < stall.until)
       return activity_of(stall, names);
@@ -86,16 +87,16 @@ Activity activity_at(const Trace& trace, const Hop* there, core::Time at,
   for (const Hop& hop : trace.hops) {
     if (at < hop.asked - hop.held || at >= hop.ended) continue;
     const bool own_call = hop.from == node && hop.message.empty();
-    if (at < hop.asked && own_call) return {Cause::callee, "backing off"};
+    if (at < hop.asked && own_call) return {Cause::callee, "backing off", hop.to};
     const bool in_vain =
         own_call && (hop.end == Hop::HopOutcome::silent || hop.end == Hop::HopOutcome::lost);
     if (at < hop.asked) continue;
     if (in_vain || (hop.awaited && hop.arrived <= at && at < hop.replied))
-      return {Cause::callee, "waiting for " + names.of(hop.to)};
+      return {Cause::callee, "waiting for " + names.of(hop.to), hop.to};
     is_under_way = is_under_way || own_call || hop.awaited;
   }
   if (is_under_way) return {Cause::network, "in the network"};
-  return {Cause::callee, "at " + names.of(node)};
+  return {Cause::callee, "at " + names.of(node), node};
 }
 
 template <class Key>
@@ -110,12 +111,13 @@ std::vector<std::pair<Key, core::Duration>> sort_by_duration(
 // Where the time between two moments has gone.
 struct Breakdown {
   Trace::Division division{};
-  std::map<core::NodeId, core::Duration> places{};
+  std::map<core::NodeId, core::Duration> places{}, waits{};
   std::map<std::string, core::Duration> activities{};
 
   void add(const Activity& activity, core::NodeId place, core::Duration time) {
     division[static_cast<std::size_t>(activity.cause)] += time;
     places[place] += time;
+    waits[activity.node] += time;
     activities[activity.text] += time;
   }
 
@@ -206,6 +208,7 @@ void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
   const Breakdown own =
       break_down(trace, trace.request.at, trace.request.at + trace.request.took, names);
   trace.shares = sort_by_duration(own.places);
+  trace.waits = own.waits;
   trace.division = own.division;
   trace.sentence = strings::format_duration(trace.request.took) + own.text();
   const Hop* last = nullptr;

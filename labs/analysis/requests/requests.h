@@ -110,6 +110,8 @@ struct Trace {
   std::string
       sentence;  // "1.52 s: 61 % in the queue of S2, 18 % on the CPU of S2, 12 % backing off"
   std::string reason{};  // Where and why it failed, if it did.
+  // The same time as in `shares`, by the node that it has waited for. kNobody: any link.
+  std::map<core::NodeId, core::Duration> waits{};
   // Only from trace_request(). Where they overlap, the first counts.
   std::vector<Stall> stalls{};
   // By Cause. Each adds up to its time: the request's, and that from its message's arrival at

@@ -119,31 +119,28 @@ std::vector<std::string> other_saturated_groups(const LoadResult& load) {
   return names;
 }
 
-// Empty unless the request has spent most of its time between regions.
-std::string describe_distance(const LoadResult& load, const SlowRequest& slow) {
-  double in_nodes = 0;
-  for (const auto& [group, share] : slow.shares) in_nodes += share;
-  if (!spans_regions(load.system) || load.outcome.localities.empty() || in_nodes > 0.3) return "";
-  const auto farthest = std::ranges::max_element(
-      load.outcome.localities, {},
-      [](const outcome::Locality& users) { return latency_ms(users.requests, 0.95); });
-  return "The slowest requests come from " + std::string(core::title_of(farthest->region)) +
-         ", and spend their time between regions.";
+// For a request that has spent most of its time in the network.
+std::string describe_distance(const SlowRequest& slow) {
+  const auto end = [&](const record::NodeInfo& node) {
+    const std::string name = wording::group(node.group);
+    if (slow.caller.location.region == slow.callee.location.region) return name;
+    return name + " in " + std::string(core::title_of(node.location.region));
+  };
+  const std::string from = end(slow.caller), to = end(slow.callee);
+  return "The slowest requests spend their time in the network, between " +
+         (from == to ? "the nodes of " : from + " and ") + to + ".";
 }
 
 // A request has spent most of its time in a queue, although the node has room on average.
 Cause diagnose_brief_queues(const LoadResult& load, const SlowRequest& slow) {
-  const std::string group = std::ranges::max_element(slow.shares, {}, [](const auto& share) {
-                              return share.second;
-                            })->first;
-  return {
-      .weakness =
-          {Type::bottleneck, group,
-           "Requests queue at " + wording::group(group) +
-               " whenever slow requests or a burst take all workers of a node. One of them takes " +
-               slow.breakdown + ".",
-           load.point.run},
-      .needs_workers = true};
+  const std::string group = slow.slowest_group();
+  return {.weakness = {Type::bottleneck, group,
+                       "Requests queue at " + wording::group(group) +
+                           " whenever slow requests or a burst take all workers of a node. One "
+                           "slow request takes " +
+                           slow.breakdown + ".",
+                       load.point.run},
+          .needs_workers = true};
 }
 
 Cause diagnose_backlog(const LoadResult& load) {
@@ -386,7 +383,7 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   if (is_overloaded || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
   const LoadPoint& point = load.point;
   std::optional<SlowRequest> slow = trace_slow_request(runner, design, load);
-  const std::string example = slow ? " One of them takes " + slow->breakdown + "." : "";
+  const std::string example = slow ? " One slow request takes " + slow->breakdown + "." : "";
   // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
   if (load.busiest.resource != core::Resource::inbox &&
       point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
@@ -398,15 +395,16 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
             .growth = point.utilization / 0.45};
   if (slow && slow->queued_share > 0.5 && !slow->shares.empty())
     return diagnose_brief_queues(load, *slow);
-  const world::Group& hop = slowest_hop(load, slowest_users(load));
+  // The means of the connections say little about a rare request, so a trace comes first.
+  const world::Group* const traced = slow ? load.system.find(slow->slowest_group()) : nullptr;
+  const world::Group& hop = traced != nullptr ? *traced : slowest_hop(load, slowest_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
-  std::string where = slow ? describe_distance(load, *slow) : "";
-  if (where.empty())
-    where = is_users(hop)
-                ? "The slowest requests spend their time between the users and the servers."
-                : "The slowest requests wait for " + awaited(hop) + ".";
+  std::string where = "The slowest requests wait for " + awaited(hop) + ".";
+  if (slow && traced == nullptr && !slow->callee.group.empty()) where = describe_distance(*slow);
+  else if (is_users(hop))
+    where = "The slowest requests spend their time between the users and the servers.";
   return {.weakness = {Type::slow_path, hop.name, where + example, point.run},
           .suspects = {stores.begin(), stores.end()}};
 }

@@ -3,6 +3,30 @@
 #include "labs/analysis/requests/requests.h"
 
 namespace review {
+namespace {
+
+void add_slowest_connection(const requests::Trace& trace,
+                            const std::vector<record::NodeInfo>& nodes, SlowRequest& slow) {
+  std::map<std::pair<std::string, std::string>, core::Duration> under_way;
+  core::Duration longest{};
+  for (const requests::Hop& hop : trace.hops) {
+    if (hop.arrived == requests::kNever || !(hop.message.empty() || hop.awaited)) continue;
+    const record::NodeInfo &caller = nodes[hop.from - 1], &callee = nodes[hop.to - 1];
+    const core::Duration sum = under_way[{caller.group, callee.group}] += hop.arrived - hop.asked;
+    if (sum < longest) continue;
+    longest = sum;
+    slow.caller = caller;
+    slow.callee = callee;
+  }
+}
+
+}  // namespace
+
+std::string SlowRequest::slowest_group() const {
+  const auto slowest =
+      std::ranges::max_element(shares, {}, [](const auto& share) { return share.second; });
+  return slowest != shares.end() && slowest->second >= network_share ? slowest->first : "";
+}
 
 std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& design,
                                               const LoadResult& load) {
@@ -33,9 +57,12 @@ std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& desi
   while (!line.catch_up(std::chrono::seconds(1))) {}
   const requests::Trace trace = requests::trace_request(line, *closest);
   SlowRequest slow{trace.sentence};
-  for (const auto& [node, time] : trace.shares)
-    if (node != core::kNobody)
-      slow.shares[header.nodes[node - 1].group] += seconds(time) / seconds(closest->took);
+  for (const auto& [node, time] : trace.waits) {
+    const double share = seconds(time) / seconds(closest->took);
+    if (node == core::kNobody) slow.network_share = share;
+    else slow.shares[header.nodes[node - 1].group] += share;
+  }
+  add_slowest_connection(trace, header.nodes, slow);
   slow.queued_share = seconds(trace.division[static_cast<std::size_t>(requests::Cause::queue)]) /
                       seconds(closest->took);
   return slow;

@@ -167,7 +167,7 @@ const KnownDesign kKnownDesigns[] = {
     {"zone-is-cut-off", "survive", "us-east-1c"},
     {"last-write-wins-by-a-fast-clock", "consistency", "old"},
     {"lock-uses-up-the-deadline", "load latency", "a lock at `zk`"},
-    {"users-are-far-away", "latency", "come from Tokyo"},
+    {"users-are-far-away", "latency", "`users` in Tokyo and `lb` in Virginia"},
     {"second-latency-target", "latency", "p99 is"},
     {"retry-after-five-minutes", "rules", "behind"},
     {"slow-upload-to-async-replicas", "survive", "lost"},

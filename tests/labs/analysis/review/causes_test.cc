@@ -1,0 +1,30 @@
+// A missed requirement names the place where the time has gone, and not the caller that waits for it.
+#include "tests/labs/analysis/review/designs.h"
+
+namespace review {
+namespace {
+
+std::string service(const std::string& name, const std::string& more) {
+  return "{ name = '" + name + "', kind = 'service', " + more + " }, ";
+}
+
+TEST(NamedCause, IsTheCalleeOfARareEndpoint) {
+  EXPECT_TRUE(ends_as(Status::missed, "wait for `pdf`",
+                      small_design("request = { view = 1000, export = 1 }",
+                                   api("on.view = 'work 5ms', on.export = 'pdf.make'") +
+                                       service("pdf", "on.make = 'wait 600ms'"),
+                                   {{"latency", "p99 < 200ms"}})));
+}
+
+TEST(NamedCause, IsTheLinkBetweenTwoRegions) {
+  EXPECT_TRUE(
+      ends_as(Status::missed, "between `api` in Ireland and `db` in Virginia",
+              small_design("",
+                           api("place = ['eu-west-1'], settings.workers = 50, on.page = 'db.get a; "
+                               "db.get b; db.get c'") +
+                               "{ name = 'db', kind = 'raft', count = 3, place = ['us-east-1'] }",
+                           {{"load", "20/s"}, {"latency", "p99 < 150ms"}, {"users", "Ireland"}})));
+}
+
+}  // namespace
+}  // namespace review
