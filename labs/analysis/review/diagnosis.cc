@@ -109,6 +109,27 @@ std::string full_resource(const Busiest& busiest, const std::string& where) {
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
 }
 
+// By Little's law, its own work explains only so many busy workers. The others are held during a call.
+std::string describe_held_workers(const LoadResult& load) {
+  world::Group group = *load.system.find(load.busiest.group);
+  std::map<std::string, core::Duration> handlers;
+  core::Duration longest{};
+  change_actions(group, [&](const handlers::Action& action, const std::string& name, std::size_t) {
+    if (action.is_work()) longest = std::max(longest, handlers[name] += action.work_time().mean());
+  });
+  double rate = 0;
+  for (const outcome::Connection& calls : load.outcome.connections)
+    if (calls.callee == group.name) rate += load.outcome.per_second(calls.calls + calls.retries);
+  const double working = rate * seconds(longest + service_time(group));
+  const double workers =
+      static_cast<double>(group.count) * number_of(group, group.kind->descriptor.workers.count);
+  const world::Group& hop = slowest_hop(load, group, /*counts_failures=*/false);
+  if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers ||
+      hop.name == group.name)
+    return "";
+  return " Most of those workers wait for " + awaited(hop) + ".";
+}
+
 // Those that do not wait for any other group, so that they need more room whatever else is done.
 std::vector<std::string> other_saturated_groups(const LoadResult& load) {
   std::vector<std::string> names;
@@ -368,7 +389,8 @@ Cause diagnose_overload(const LoadResult& load) {
                          run}};
   Cause cause{.weakness = {Type::bottleneck, busiest.group,
                            at + full_resource(busiest, name) +
-                               (fails ? ", and " + load.failures.clause() : "") + ".",
+                               (fails ? ", and " + load.failures.clause() : "") + "." +
+                               describe_held_workers(load),
                            run},
               .suspects = other_saturated_groups(load)};
   for (const std::string& other : cause.suspects)

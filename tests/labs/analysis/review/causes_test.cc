@@ -26,5 +26,21 @@ TEST(NamedCause, IsTheLinkBetweenTwoRegions) {
                            {{"load", "20/s"}, {"latency", "p99 < 150ms"}, {"users", "Ireland"}})));
 }
 
+TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
+  const std::string bank = service("bank", "settings.workers = 200, on.charge = 'wait 300ms'");
+  EXPECT_TRUE(ends_as(Status::missed, "workers wait for `bank`",
+                      small_design("", api("on.pay = 'bank.charge; work 1ms'") + bank, {})));
+  EXPECT_TRUE(ends_as(Status::missed, "workers wait for a lock at `locks`",
+                      small_design("",
+                                   api("on.pay = 'locks.acquire all; wait 30ms; db.put'") +
+                                       "{ name = 'db', kind = 'database' }, " +
+                                       "{ name = 'locks', kind = 'coordination' }",
+                                   {{"load", "50/s"}})));
+  const Report busy =
+      quick_review(small_design("", api("on.pay = 'wait 200ms; bank.charge'") + bank, {}));
+  EXPECT_TRUE(program::has(summary_of(busy), "all workers of `api`")) << summary_of(busy);
+  EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
+}
+
 }  // namespace
 }  // namespace review
