@@ -258,6 +258,26 @@ std::optional<Cause> diagnose_slow_survivors(const world::System& system, const 
       .growth = 1.5};
 }
 
+// Nullopt unless every call to the lost group is optional, and requests time out all the same.
+std::optional<Cause> diagnose_late_fallback(const world::System& system, const Trial& trial) {
+  const std::string& lost = trial.fault.target;
+  std::set<bool> has_fallback;
+  for (world::Group caller : system.groups) {
+    if (is_users(caller) && std::ranges::count(caller.to, lost) > 0) return std::nullopt;
+    change_actions(caller, [&](const handlers::Action& action) {
+      if (action.group == lost) has_fallback.insert(action.fallback.has_value());
+    });
+  }
+  const outcome::Requests& requests = trial.impact.outcome.all;
+  if (has_fallback != std::set{true} || 2 * requests.unknown <= requests.failed)
+    return std::nullopt;
+  return Cause{.weakness = {Type::cascade, lost,
+                            trial.fault.title + ", and " + describe_harm(trial.impact) +
+                                " until the repair. Calls to " + wording::group(lost) +
+                                " have a fallback, but their `timeout` is too long for it to help.",
+                            trial.impact.run}};
+}
+
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const Fault& fault = trial.fault;
@@ -503,6 +523,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
             .growth = 1.5};
   if (const auto cause = diagnose_slow_survivors(system, trial)) return *cause;
   if (!is_node) return diagnose_lost_place(baseline, trial);
+  if (const auto cause = diagnose_late_fallback(system, trial)) return *cause;
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,
               fault.title + ", and " + describe_harm(impact) + " until the repair." +

@@ -42,5 +42,17 @@ TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
   EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
 }
 
+TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
+  const Report report = quick_review(
+      small_design(
+          "", api("on.view = 'ads.top or none'") + service("ads", "count = 1, on.top = 'work 2ms'"),
+          {{"survive", "one node"}}),
+      true);
+  const Verdict& survival = report.verdicts.back();
+  EXPECT_TRUE(program::has(survival.sentence, "`timeout`")) << summary_of(report);
+  EXPECT_TRUE(survival.fix.value().is_enough) << summary_of(report);
+  EXPECT_LT(survival.fix->dollars, 1);
+}
+
 }  // namespace
 }  // namespace review
