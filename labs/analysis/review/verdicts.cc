@@ -41,7 +41,7 @@ Judgment judge_load(Examination& examination) {
   const LoadPoint& point = load.point;
   if (!point.holds) {
     const Cause cause = overload_at(examination, load);
-    const std::string figure = point.served < 0.99 * point.rate
+    const std::string figure = point.served < 0.9 * point.rate && !point.waits_grow
                                    ? wording::rate(point.served) + " served"
                                    : core::text(cause.weakness.type);
     return missed_for({cause}, figure, 1 + load.failures.requests.failed_share());
@@ -59,11 +59,6 @@ Judgment judge_load(Examination& examination) {
                                     wording::percent(point.utilization) + " busy." +
                                     premises_of_load(examination.design()),
                                 point.load_run)};
-}
-
-bool waits_grow(const LoadResult& load) {
-  return (load.queue.rises() && !load.queue.subscription && load.queue.relay.empty()) ||
-         !load.over_limit.empty();
 }
 
 // A person may think of a request as a read, although it also publishes or stores something.
@@ -91,11 +86,11 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   const std::string sentence = load.occasion + ", p" +
                                strings::format_general(100 * required.share, 3) +
                                (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) +
-                               " is " + figure + (waits_grow(load) ? " and rising." : ".");
-  if (tail_ms <= limit_ms && load.tail.is_certain && !waits_grow(load))
+                               " is " + figure + (load.point.waits_grow ? " and rising." : ".");
+  if (tail_ms <= limit_ms && load.tail.is_certain && !load.point.waits_grow)
     return {.verdict = verdict_of(Status::met, figure, sentence + scope_of_latency(load, required),
                                   load.point.run)};
-  if (tail_ms <= limit_ms && !waits_grow(load))
+  if (tail_ms <= limit_ms && !load.point.waits_grow)
     return {.verdict = verdict_of(Status::not_measured, figure,
                                   sentence + " But so many are over the limit that a longer run "
                                              "may miss it. Give it more headroom.",

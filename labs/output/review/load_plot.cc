@@ -97,15 +97,17 @@ class LoadPlotPainter {
     bool is_estimate = false;
     for (const review::LoadPoint& point : curve.points) {
       if (point.rate > rates_.axis.greatest) break;
-      const charts::Vertex at{x(point.rate), y(point.tail_ms)};
-      const bool is_off = point.tail_ms > latencies_.axis.greatest;
+      const bool is_unsettled = point.waits_grow && !point.holds;
+      const bool is_off = is_unsettled || point.tail_ms > latencies_.axis.greatest;
+      const charts::Vertex at{x(point.rate), is_off ? box_.top : y(point.tail_ms)};
       if (previous && !(is_off && previous->y == at.y))
         p_.line(*previous, at, color, p_.px(2), dash);
       p_.circle(at, p_.px(3.5f), color, 12, is_off || !point.holds ? p_.px(1.3f) : 0);
-      points_.push_back(
-          {at, figure(wording::rate(point.rate) + ": " + wording::milliseconds(point.tail_ms) +
-                          (point.holds ? "" : ", does not hold"),
-                      point.run)});
+      points_.push_back({at, figure(wording::rate(point.rate) + ": " +
+                                        (is_unsettled ? "the queue grows"
+                                                      : wording::milliseconds(point.tail_ms)) +
+                                        (point.holds ? "" : ", does not hold"),
+                                    point.run)});
       has_rings_ |= is_off || !point.holds;
       previous = at;
       is_estimate |= point.run.is_estimate();

@@ -126,16 +126,20 @@ Table load_table(const Reviewed& reviewed) {
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
     const std::string busiest =
         "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0);
+    const bool is_unsettled = point.waits_grow && !point.holds;
+    const std::string problem = is_unsettled ? "the queue grows" : "does not hold";
+    const auto latency = [&](double ms) {
+      return figure(is_unsettled ? "rising" : wording::milliseconds(ms), point.run);
+    };
     table.rows.push_back(
         {{wording::rate(point.rate)},
-         figure(wording::rate(point.served), point.load_run),
-         figure(wording::milliseconds(point.median_ms), point.run),
-         figure(wording::milliseconds(point.tail_ms), point.run),
+         figure(is_unsettled ? "not all" : wording::rate(point.served), point.load_run),
+         latency(point.median_ms),
+         latency(point.tail_ms),
          point.busiest.empty() ? Cell{} : figure(busiest, point.load_run),
-         point.holds
-             ? Cell{"holds", Tone::good}
-             : Cell{point.behind.empty() ? "does not hold" : "`" + point.behind + "` falls behind",
-                    Tone::bad}});
+         point.holds ? Cell{"holds", Tone::good}
+                     : Cell{point.behind.empty() ? problem : "`" + point.behind + "` falls behind",
+                            Tone::bad}});
   }
   if (table.columns[3] == "p50") {
     table.columns.erase(table.columns.begin() + 3);

@@ -280,16 +280,19 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.actions = experiment.action_counts().since(start.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
-  load.point = {.rate = experiment.rate(),
-                .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
-                .median_ms = load.tail.median_ms,
-                .tail_ms = load.tail.ms,
-                .holds = !load.failures.are_too_many() && load.over_limit.empty() &&
-                         load.refusing_broker.empty() && load.busiest.utilization < kSaturated &&
-                         !load.queue.rises(),
-                .busiest = load.busiest.group,
-                .utilization = load.busiest.utilization,
-                .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
+  load.point = {
+      .rate = experiment.rate(),
+      .served = experiment.rate() * (1 - load.outcome.all.failed_share()),
+      .median_ms = load.tail.median_ms,
+      .tail_ms = load.tail.ms,
+      .holds = !load.failures.are_too_many() && load.over_limit.empty() &&
+               load.refusing_broker.empty() && load.busiest.utilization < kSaturated &&
+               !load.queue.rises(),
+      .waits_grow = !load.over_limit.empty() ||
+                    (load.queue.rises() && !load.queue.subscription && load.queue.relay.empty()),
+      .busiest = load.busiest.group,
+      .utilization = load.busiest.utilization,
+      .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())

@@ -1,4 +1,5 @@
 // A missed requirement names the place where the time has gone, and not the caller that waits for it.
+#include "labs/output/review/tables.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -52,6 +53,15 @@ TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
   EXPECT_TRUE(program::has(survival.sentence, "`timeout`")) << summary_of(report);
   EXPECT_TRUE(survival.fix.value().is_enough) << summary_of(report);
   EXPECT_LT(survival.fix->dollars, 1);
+}
+
+// Every request of the first second is served. A few seconds later, most of them time out.
+TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
+  const Design design = small_design("", api("on.view = 'work 7ms'"), {{"load", "2,400/s"}});
+  const reports::Row row =
+      reports::detail_tables({.design = design, .report = quick_review(design)}).back().rows.at(0);
+  EXPECT_EQ(row.at(1).text, "not all");
+  EXPECT_EQ(row.at(3).text, "rising");
 }
 
 }  // namespace
