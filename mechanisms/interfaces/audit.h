@@ -3,6 +3,7 @@
 //
 //   a call to a store   has the key GROUP/KEY
 //   a transaction       has the key GROUP/, and its own keys in its steps
+//   a scan              has the key GROUP/FROM and the value UNTIL, and returns its keys with spaces
 //   a message           is a `send` with the key GROUP/TOPIC/TRACE
 //   a row's put         has in `expected` the key of the message that must follow it
 #pragma once

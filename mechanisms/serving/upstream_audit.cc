@@ -9,32 +9,41 @@ std::string UpstreamClient::audited_key(const Request& request) const {
   if (request.function == Function::send)
     return interfaces::audited_key(callee_.name,
                                    request.endpoint + "/" + std::to_string(request.trace_id()));
-  return interfaces::audited_key(callee_.name, request.function < Function::txn ? request.key : "");
+  const bool has_key = request.function < Function::txn || request.function == Function::scan;
+  return interfaces::audited_key(callee_.name, has_key ? request.key : "");
 }
 
-// The parts of a scan or of a salted key are left out.
-void UpstreamClient::audit_call(Step& step, Call& call) const {
-  Request& request = call.request;
+std::uint64_t UpstreamClient::audit_call(Step& step, const Request& request) const {
   constexpr core::Operations kAudited =
-      core::kAtomicOperations | core::Operations{Function::send, Function::statements};
-  if (!is_audited() || !kAudited.contains(request.function) || call.gathering != 0 ||
-      call.stamp != 0)
-    return;
-  call.audit_id = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
-  step.report_child_operation(request.trace_id(), call.audit_id);
+      core::kAtomicOperations |
+      core::Operations{Function::send, Function::statements, Function::scan};
+  if (!is_audited() || !kAudited.contains(request.function)) return 0;
+  const std::uint64_t id = static_cast<std::uint64_t>(callee_.caller) << 40 | step.numbers->take();
+  step.report_child_operation(request.trace_id(), id);
   core::Invocation invocation = to_invocation(request, callee_.initial_data);
-  invocation.id = invocation.process = call.audit_id;
+  invocation.id = invocation.process = id;
   invocation.key = audited_key(request);
   for (const auto& [key, value] : std::exchange(invocation.initial, {}))
     invocation.initial[interfaces::audited_key(callee_.name, key)] = value;
   step.invoke(invocation);
+  return id;
+}
+
+void UpstreamClient::end_audit(Step& step, std::uint64_t id, Function function,
+                               const Reply& reply) {
+  if (id == 0) return;
+  core::Completion completion = to_completion(function, reply);
+  completion.id = id;
+  if (function == Function::scan) {
+    std::string& keys = completion.value.emplace();
+    for (const auto& [key, value] : reply.items) keys += (keys.empty() ? "" : " ") + key;
+  }
+  step.complete(completion);
 }
 
 void UpstreamClient::audit_result(Step& step, const Call& call, const Reply& reply) const {
   if (call.audit_id == 0) return;
-  core::Completion completion = to_completion(call.request.function, reply);
-  completion.id = call.audit_id;
-  step.complete(completion);
+  end_audit(step, call.audit_id, call.request.function, reply);
   if (call.is_awaited || !is_answered(reply.status)) return;
   step.report_action({.type = core::ActionFact::Type::read_back,
                       .store = callee_.name,

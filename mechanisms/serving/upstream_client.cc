@@ -186,7 +186,8 @@ void UpstreamClient::call(Step& step, Tag tag, Request request, std::optional<co
 void UpstreamClient::begin(Step& step, Call&& call) {
   sample(step, metrics_->calls);
   budget_.on_request(step.now);
-  audit_call(step, call);
+  // A scan is audited as a whole, and a salted key not at all.
+  if (call.gathering == 0 && call.stamp == 0) call.audit_id = audit_call(step, call.request);
   const std::optional<core::Time> until = call.until;
   Calls::Entry* const it = calls_.insert(next_id(), std::move(call));
   if (!settings_.use_bulkhead) return start_attempt(step, it);

@@ -178,6 +178,7 @@ class UpstreamClient {
     bool salted = false;
     partitioning::ScatterGather scatter;
     std::map<partitioning::ShardId, std::string> names;  // The names of its parts.
+    std::uint64_t audit_id = 0;
     friend bool operator==(const ScatterCall&, const ScatterCall&) = default;
   };
 
@@ -216,7 +217,9 @@ class UpstreamClient {
   void exclude_distant_regions(const Step& step, std::vector<core::NodeId>& but) const;
   void exclude_all_but(const std::vector<core::NodeId>& allowed,
                        std::vector<core::NodeId>& but) const;
-  void audit_call(Step& step, Call& call) const;
+  // Returns its operation in the history; 0: none.
+  std::uint64_t audit_call(Step& step, const Request& request) const;
+  static void end_audit(Step& step, std::uint64_t id, Function function, const Reply& reply);
   void audit_result(Step& step, const Call& call, const Reply& reply) const;
   bool read_back(Step& step, std::string_view key);
   void request_table(Step& step);

@@ -45,7 +45,7 @@ void UpstreamClient::scatter(Step& step, Tag tag, const Request& request,
   settings.deadline = deadline - step.now;
   gatherings_.emplace(id,
                       ScatterCall{tag, false, ScatterGather(step.now, std::move(numbers), settings),
-                                  std::move(names)});
+                                  std::move(names), audit_call(step, request)});
   step.set_timer(UpstreamTimer::gather, id, deadline - step.now);
   for (Call& part : parts) begin(step, std::move(part));
 }
@@ -65,7 +65,10 @@ void UpstreamClient::scan_libraries(Step& step, Tag tag, const Request& request,
   }
   const std::uint64_t id = next_id();
   const ScatterGather all(step.now, numbers, {.deadline = deadline - step.now, .partial = false});
-  gatherings_.emplace(id, ScatterCall{.tag = tag, .scatter = all, .names = std::move(names)});
+  gatherings_.emplace(id, ScatterCall{.tag = tag,
+                                      .scatter = all,
+                                      .names = std::move(names),
+                                      .audit_id = audit_call(step, request)});
   step.set_timer(UpstreamTimer::gather, id, deadline - step.now);
   for (const partitioning::ShardId number : numbers) {
     Call part{tag,     request, deadline, core::kNobody, resilience::Backoff(settings_.retry),
@@ -188,6 +191,7 @@ void UpstreamClient::finish_scatter(Step& step, std::uint64_t id) {
     if (scatter.state() == ScatterGather::State::partial) step.count(partitioning::kScatterPartial);
   }
   step.cancel_timer(UpstreamTimer::gather, id);
+  end_audit(step, it->second.audit_id, Function::scan, reply);
   ended_.push_back({it->second.tag, std::move(reply), core::kNobody, 0});
   gatherings_.erase(it);
 }

@@ -305,9 +305,8 @@ Judgment judge_consistency(Examination& examination) {
                                   search.run)};
   else
     search.sentence =
-        "No `get` has found what another request has written, and scans are not checked. Let both "
-        "use the same keys, such as "
-        "`{key}`.";
+        "No `get` or `scan` has found what another request has written. Let both use the same "
+        "keys, such as `{key}`.";
   Judgment result = missed_for({diagnose_staleness(design.system, search)}, "", 1);
   result.verdict.status = Status::not_measured;
   return result;

@@ -399,7 +399,7 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   if (use.function == Function::find ||
       (use.searches() && ((required == Consistency::serializable && !use.is_in_transaction()) ||
                           !guarantees(*use.store, core::Property::linearizable))))
-    return spot_at(use, "searches " + store + ", and the results of searches are not checked",
+    return spot_at(use, "searches " + store + ", and such results are not checked in full",
                    "Use a `get`, or a `scan` within a transaction.");
   return std::nullopt;
 }

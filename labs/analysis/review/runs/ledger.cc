@@ -121,12 +121,12 @@ void Ledger::attribute_to_user(Access& access) const {
     return;
   }
   access.call.process = request.call.process;
-  if (access.is_read()) return;
+  if (access.is_read() || core::is_search(access.call.function)) return;
   access.ended = request.ended;
   access.last_event = request.last_event;
 }
 
-Accesses Ledger::whole_calls() const {
+Accesses Ledger::whole_calls(bool (*is_wanted)(core::Function)) const {
   const world::System& system = experiment_.system();
   std::map<std::string, std::string> stores;  // By the group that is called.
   for (const world::Group& group : system.groups) {
@@ -136,8 +136,7 @@ Accesses Ledger::whole_calls() const {
   Accesses result;
   for (Access access : calls_) {
     const world::Group& caller = group_of(system, access.node);
-    if (!core::is_store_function(access.call.function) || (!is_audited_ && !is_users(caller)))
-      continue;
+    if (!is_wanted(access.call.function) || (!is_audited_ && !is_users(caller))) continue;
     const std::size_t slash = is_audited_ ? access.call.key.find('/') : std::string::npos;
     const world::Group* const callee =
         is_audited_ ? system.find(access.call.key.substr(0, slash)) : &caller;

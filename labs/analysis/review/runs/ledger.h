@@ -51,7 +51,8 @@ class Ledger final : public record::Listener {
   // In the order in which they began. A transaction is one access for each of its steps.
   Accesses accesses() const;
   Accesses endpoint_requests() const;  // Of the users.
-  Accesses whole_calls() const;        // With transactions as they were made.
+  // With transactions as they were made.
+  Accesses whole_calls(bool (*is_wanted)(core::Function) = core::is_store_function) const;
   // A user who has an answer takes the write as done, even if a subscriber makes it later. If users read
   // that key, such a write counts from the request's beginning to its answer.
   Accesses accesses_as_promised() const;

@@ -4,6 +4,7 @@
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/registers.h"
+#include "labs/analysis/review/runs/scans.h"
 #include "labs/analysis/review/runs/transactions.h"
 #include "labs/analysis/review/runs/user_view.h"
 #include "labs/analysis/review/trials/growing_values.h"
@@ -60,6 +61,7 @@ std::uint64_t read_when_quiet(Experiment& experiment, Ledger& ledger) {
                      (timers.empty() ? 0s : std::min<core::Duration>(timers.back().length, 10min)));
   std::map<std::pair<std::string, core::NodeId>, Access> writes;
   Accesses shared = ledger.accesses();
+  add_scanned_keys(ledger, shared);
   keep_shared_keys(shared);
   std::set<std::string>
       values;  // A copy that is read must agree with its original, even if that is not.
@@ -221,6 +223,7 @@ Finding judge_stored_keys(Experiment& experiment, Ledger& ledger, Promise promis
     add_unaudited_answers(ledger, experiment.system(), accesses);
     unwrap_values(experiment.system(), accesses);
     merge_copies(ledger, accesses);
+    add_scanned_keys(ledger, accesses);
   }
   keep_shared_keys(accesses);
   if (promise == Promise::linearizable) return judge_accesses(experiment, accesses, promise);
@@ -262,7 +265,7 @@ Finding judge_each_key(Experiment& experiment, Ledger& ledger, Promise promise) 
   return answered.is_broken || stored.runs > 0 ? both(stored, answered) : stored;
 }
 
-// Searches are in no history. A scan of a linearizable store is trusted.
+// The users' own searches are in no history. A scan of a linearizable store is trusted.
 bool has_unchecked_search(const Experiment& experiment) {
   const world::System& system = experiment.system();
   const auto may_lag = [](const world::Group& store) {

@@ -99,7 +99,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"oversells-five-hundred-seats", "rules", "reaches 501"},
     {"bank-with-large-balances", "", ""},
     {"feed-of-post-ids", "", ""},
-    {"comments-by-scan", "", "scans are not checked"},
+    {"comments-by-scan", "", ""},
     {"more-consumers-than-partitions", "load rules", "too few partitions"},
     {"one-partition-is-stuck", "rules", "behind"},
     {"slow-upload-to-one-broker", "survive", "lost"},

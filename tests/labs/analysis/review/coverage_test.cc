@@ -270,5 +270,18 @@ TEST(NamedCause, IsTheResourceWhereTheTimeWent) {
   EXPECT_TRUE(ends_as(Status::missed, "a link", narrow));
 }
 
+TEST(ReviewedScan, MustListWhatItsUserHasJustAdded) {
+  const auto comments_in = [](const std::string& store) {
+    return small_design("",
+                        api("on.comment = 'db.put c:{key}:{id}', on.list = 'db.scan c:{key}:'") +
+                            "{ name = 'db', " + store + " }",
+                        {{"load", "2/s"}, {"consistency", "read your own writes"}});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "No anomaly", comments_in("kind = 'database', count = 1")));
+  EXPECT_TRUE(
+      ends_as(Status::met, "No anomaly", comments_in("kind = 'raft', count = 1, shards = 2")));
+  EXPECT_TRUE(ends_as(Status::missed, "an old c:", comments_in("kind = 'replica', count = 3")));
+}
+
 }  // namespace
 }  // namespace review
