@@ -286,6 +286,13 @@ Judgment judge_consistency(Examination& examination) {
   if (const auto spot = one_sided_branch(design.system, search.actions)) doubts.push_back(*spot);
   if (!doubts.empty() && doubts[0].is_certain)
     return missed_for(doubts[0], Weakness::Type::stale_reads, search.run);
+  for (const BlindSpot& doubt : doubts)
+    if (doubt.hazard && !examination.wrong_effects(*doubt.hazard).empty()) {
+      Judgment missed =
+          missed_for(examination.wrong_effects(*doubt.hazard), core::text(*doubt.hazard), 1);
+      missed.verdict.sentence = doubt.clause + ". " + missed.verdict.sentence;
+      return missed;
+    }
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
                             ", in " + strings::format_integer(search.runs, "run") +
                             " with random faults";

@@ -228,8 +228,17 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (write.function == Function::put && misses_deletes(uses, write))
     return spot("stays when its original is deleted",
                 "Publish deletes too, and let the subscriber apply them.");
-  if (std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0)
-    return spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
+  if (std::ranges::count(hazards_of(system), core::Weakness::dual_write) > 0) {
+    BlindSpot unsent =
+        spot("depends on a message that may not follow its row", "Publish that `via outbox`.");
+    const auto publishes = [](const DataUse& use) {
+      return use.function == Function::send && use.step.position > 0;
+    };
+    // A search does not tell which topic has missed its message.
+    if (std::ranges::count_if(trace_data(system), publishes) == 1)
+      unsent.hazard = core::Weakness::dual_write;
+    return unsent;
+  }
   if ((write.function == Function::add || write.function == Function::append) &&
       !write.is_guarded())
     return spot("counts twice if a message comes again",

@@ -8,9 +8,10 @@ namespace review {
 
 struct BlindSpot {
   std::string group;
-  std::string clause;       // "`api` keeps data only in its memory"
-  std::string advice;       // A sentence.
-  bool is_certain = false;  // The requirement is missed, and not only in doubt.
+  std::string clause;                      // "`api` keeps data only in its memory"
+  std::string advice;                      // A sentence.
+  bool is_certain = false;                 // The requirement is missed, and not only in doubt.
+  std::optional<core::Weakness> hazard{};  // So it is if a search finds this in the design.
 };
 
 // Those that are certain come first.
