@@ -164,6 +164,14 @@ std::optional<double> take_percentile(Phrase& phrase) {
   return std::nullopt;
 }
 
+// `requests complete within` or `99 % served in`. Without a subject before it, `finish` is an endpoint.
+bool take_verb_of_latency(Phrase& phrase, bool has_subject) {
+  return phrase.take("served|answered|completed|finished|handled|processed|returned|faster than") ||
+         (has_subject &&
+          phrase.take("completes|complete|finishes|finish|returns|return|responds|respond|takes|"
+                      "take|loads|load|succeed|get an answer|get a response"));
+}
+
 // Its percentile, its requests and its limit may come in any order. Without a percentile, a target for
 // other requests has that of the target before it.
 Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share, bool& has_share) {
@@ -171,13 +179,18 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share,
   Requirements::Latency latency;
   std::optional<double> share;
   std::optional<core::Duration> limit;
+  bool has_noun = false;
   while (!limit || !phrase.begins_clause()) {
     phrase.skip_fillers();
     if (!phrase.has_next("sub-second") && phrase.take_limit()) continue;
-    if (phrase.take("latency|response time|responses|of the time|end to end|end-to-end|or "
+    has_noun |= phrase.has_next("requests|calls|responses|users");
+    if (phrase.take("api |latency|response time|responses|of the time|end to end|end-to-end|or "
                     "less|in|of|for|at|all|the|requests|calls|users|=|@"))
       continue;
     if (phrase.take("and|/")) break;
+    if (take_verb_of_latency(phrase,
+                             has_noun || latency.of != Of::requests || !latency.endpoint.empty()))
+      continue;
     const bool has_subject = latency.of != Of::requests || !latency.endpoint.empty();
     if (!limit && phrase.has_duration_next()) limit = phrase.duration();
     else if (const auto taken = share ? std::nullopt : take_percentile(phrase)) share = taken;
@@ -234,6 +247,8 @@ void parse_availability(Phrase& phrase, Requirements& into) {
   if (phrase.has_next("24/7|24x7")) phrase.refuse("no system of parts that fail reaches 100 %");
   if (phrase.has_duration_next()) {
     into.availability = 1 - parse_downtime(phrase);
+  } else if (phrase.take("three and a half nines|3.5 nines")) {
+    into.availability = 99.95 / 100;
   } else if (const double number = phrase.number(); phrase.take("nines|9s|9's")) {
     constexpr std::array kPercents{99.0, 99.9, 99.99, 99.999};
     if (number < 2 || number > 5 || number != std::floor(number))
@@ -255,6 +270,8 @@ void parse_consistency(Phrase& phrase, Requirements& into) {
   do phrase.skip_fillers();
   while (
       phrase.take("strictly|strict|fully|full|at least|users|a user|clients|everyone|everybody"));
+  if (phrase.has_next("snapshot|read committed|repeatable read|sequential|bounded staleness"))
+    phrase.refuse("that model is not checked, so name a stricter one or write a business rule");
   into.consistency = phrase.choice<Consistency>(
       {"eventual|eventually", "monotonic reads|monotonic",
        "read your own writes|read your writes|read-your-writes|read-your-own-writes|read after "
@@ -312,6 +329,9 @@ Requirements::Survival parse_disaster(Phrase& phrase) {
       "crashing|crashed|dying|dies|dead|going|goes|down|offline|simultaneous|simultaneously|"
       "concurrent|at once|at the same time|at a time";
   Requirements::Survival survival;
+  if (phrase.take("n+1 redundancy|n+1|n + 1")) return {.disaster = Disaster::node};
+  if (phrase.take("n+2 redundancy|n+2|n + 2"))
+    return {.disaster = Disaster::node, .is_of_two_nodes = true};
   phrase.skip_words(std::string(kFailure) +
                     "|the|of|any|every|a|an|one|1|single|whole|entire|full|complete|-|must|survive|"
                     "tolerate|up to|aws|cloud");

@@ -40,6 +40,19 @@ std::optional<core::Duration> take_lag(Phrase& phrase) {
   return lag;
 }
 
+bool take_constancy(Phrase& phrase) {
+  phrase.skip_fillers();
+  return phrase.take("constant|the same|conserved|unchanged") ||
+         phrase.take_denial("changes|change");
+}
+
+// In `total balance is constant`, but not in `total is at most 10`.
+bool take_total(Phrase& phrase) {
+  Phrase ahead = phrase;
+  return ahead.take("total ") && !ahead.has_next("is|stays|remains|must|should") &&
+         !ahead.name().empty() && take_constancy(ahead) && phrase.take("total");
+}
+
 void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
   using Form = world::Rule::Type;
   const auto add = [&](const std::string& keys, const world::Rule& rule) {
@@ -51,12 +64,9 @@ void parse_rule(Phrase& phrase, std::vector<world::Rule>& into) {
     return std::nullopt;
   };
   phrase.skip_words("and|the|each|every");
-  if (phrase.take("sum of all|sum of|total of all|total of")) {
+  if (phrase.take("sum of all|sum of|total of all|total of") || take_total(phrase)) {
     add(phrase.name(), {.type = Form::constant_sum});
-    phrase.skip_fillers();
-    if (!phrase.take("constant|the same|conserved|unchanged") &&
-        !phrase.take_denial("changes|change"))
-      phrase.expected("the keys in one word, and then \"is constant\"");
+    if (!take_constancy(phrase)) phrase.expected("the keys in one word, and then \"is constant\"");
     return;
   }
   if (const auto type = take_bound()) {
