@@ -43,7 +43,13 @@ std::optional<world::System> whole_system(const std::string& drawn) try {
 std::vector<Candidate> first_drafts(const Needs& needs, const std::string& drawn) {
   const std::optional<world::System> own = whole_system(drawn);
   std::vector<Candidate> drafts;
-  if (fits_in_a_system(needs) && !(own && review::has_named_endpoints(*own)))
+  const bool has_rules = !needs.requirements.rules.empty();
+  if (has_rules && !own)
+    throw review::BadRequirement(
+        "rules",
+        "Business rules: they are about your own handlers and keys. Draw those first, and the "
+        "advice starts from your system. Or leave the rules out.");
+  if (fits_in_a_system(needs) && !has_rules && !(own && review::has_named_endpoints(*own)))
     drafts = select_candidates(needs);
   if (!own) return drafts;
   drafts.resize(std::min<std::size_t>(drafts.size(), 2));

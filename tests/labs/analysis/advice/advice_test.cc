@@ -299,4 +299,9 @@ TEST(Advise, RefusesIncompleteRequirements) {
   EXPECT_THROW(unreviewed_advice({{"latency", "99 % under 1 s"}}), review::BadRequirement);
 }
 
+TEST(Advise, AsksForHandlersBeforeItTakesBusinessRules) {
+  EXPECT_THROW(unreviewed_advice({{"load", "20/s"}, {"rules", "at most 100 sold"}}),
+               review::BadRequirement);
+}
+
 }  // namespace
