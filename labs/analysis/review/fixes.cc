@@ -176,26 +176,19 @@ std::string describe_new_settings(const world::System& before, const world::Syst
   return sentences;
 }
 
-struct ReviewedFix {
-  Fix fix;
-  bool breaks_another = false;  // Of the requirements that were met.
-};
-
-ReviewedFix review_fix(Examination& original, const Attempt& best, const std::vector<Topic>& kept) {
+Fix review_fix(Examination& original, const Attempt& best, const std::vector<Topic>& kept) {
   Examination& fixed = *best.examination;
   const Verdict& verdict = best.judgment.verdict;
   const double latency_ms = fixed.usual().point.tail_ms - original.usual().point.tail_ms;
-  ReviewedFix result{.fix = {.changes = best.titles,
-                             .effect = verdict.status == Status::not_measured
-                                           ? core::text(verdict.status)
-                                           : verdict.figure,
-                             .sentence = verdict.sentence,
-                             .is_enough = best.is_enough(),
-                             .dollars = fixed.cost().total() - original.cost().total(),
-                             .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
-                             .system = block_text(fixed.written_design().text, kSystemBlock),
-                             .run = verdict.run}};
-  Fix& fix = result.fix;
+  Fix fix{.changes = best.titles,
+          .effect =
+              verdict.status == Status::not_measured ? core::text(verdict.status) : verdict.figure,
+          .sentence = verdict.sentence,
+          .is_enough = best.is_enough(),
+          .dollars = fixed.cost().total() - original.cost().total(),
+          .latency_ms = std::isfinite(latency_ms) ? latency_ms : 0,
+          .system = block_text(fixed.written_design().text, kSystemBlock),
+          .run = verdict.run};
   for (const Verdict& other : other_unmet(best)) {
     const std::string title = "\"" + other.title + "\"";
     if (std::ranges::count(kept, other.topic) == 0) {
@@ -204,13 +197,13 @@ ReviewedFix review_fix(Examination& original, const Attempt& best, const std::ve
                                                       : " is then not measured.");
       continue;
     }
-    fix.effect += (std::exchange(result.breaks_another, true) ? " and " : ", but misses ") + title;
+    fix.effect += (std::exchange(fix.breaks_another, true) ? " and " : ", but misses ") + title;
     fix.sentence += " But then " + title + " is not met. " + other.sentence;
     fix.is_enough = false;
   }
   fix.sentence +=
       describe_new_settings(original.written_design().system, fixed.written_design().system);
-  return result;
+  return fix;
 }
 
 // One step smaller, with the factor by which that makes the rest busier. 0: it cannot be.
@@ -283,9 +276,9 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
       Attempt next = attempt(original, current.judgment, followed_by(current.changes, step));
       if (next.is_enough()) {
         next = without_needless(original, std::move(next), current.judgment, doubtful);
-        const ReviewedFix reviewed = review_fix(original, next, kept);
-        if (!reviewed.breaks_another) return reviewed.fix;
-        if (!trade) trade = reviewed.fix;
+        const Fix reviewed = review_fix(original, next, kept);
+        if (!reviewed.breaks_another) return reviewed;
+        if (!trade) trade = reviewed;
         continue;
       }
       // More capacity may only move the bottleneck, or be too little to show.
@@ -300,9 +293,9 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
     if (is_closer(current, closest)) closest = current;
   }
   if (trade || !closest.examination) return trade;
-  const ReviewedFix reviewed =
+  const Fix reviewed =
       review_fix(original, without_needless(original, closest, missed, doubtful), kept);
-  return reviewed.breaks_another ? std::nullopt : std::optional(reviewed.fix);
+  return reviewed.breaks_another ? std::nullopt : std::optional(reviewed);
 }
 
 std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& kept) {
@@ -318,9 +311,9 @@ std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& 
                            .titles = titles,
                            .examination = smaller,
                            .judgment = judge(*smaller, Topic::budget)};
-      const ReviewedFix reviewed = review_fix(original, saving, kept);
+      const Fix reviewed = review_fix(original, saving, kept);
       if (reviewed.breaks_another) break;
-      fix = reviewed.fix;
+      fix = reviewed;
     } catch (const guide::BadLab&) {
       break;  // A group is too small for its settings.
     }

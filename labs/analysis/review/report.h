@@ -108,7 +108,8 @@ struct Fix {
   std::vector<std::string> changes;  // "Add 2 nodes to `payment`"
   std::string effect;                // A few words: "190 ms"
   std::string sentence;              // The verdict with the fix.
-  bool is_enough = false;            // Otherwise it only comes closer.
+  bool is_enough = false;            // Otherwise it only comes closer, or breaks another.
+  bool breaks_another = false;       // Of the requirements that were met.
   double dollars = 0;                // More each month; may be negative.
   double latency_ms = 0;             // More at the tail, under the usual load; likewise.
   std::string system;                // The new `system` block.

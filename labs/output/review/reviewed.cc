@@ -44,7 +44,7 @@ std::string fix_label(const review::Fix& fix) {
   label += change == 0 ? "same cost" : (fix.dollars < 0 ? "-" : "+") + wording::dollars(change);
   if (fix.latency_ms >= 1 && std::isfinite(fix.latency_ms))
     label += ", +" + wording::milliseconds(fix.latency_ms);
-  return fix.is_enough ? label : label + " (not enough)";
+  return fix.is_enough || fix.breaks_another ? label : label + " (not enough)";
 }
 
 std::string exercise_result(const Reviewed& reviewed) {
