@@ -102,6 +102,7 @@ void print_review(const Reviewed& reviewed, bool with_details, ReviewPrinter& pr
     for (const reports::Table& table : reports::detail_tables(reviewed)) printer.print(table);
   printer.print(reports::verdicts_table(report));
   printer.print(reports::fixes_table(report));
+  if (!report.is_thorough) printer.print_line(std::string("\n") + reports::kQuickNote);
   printer.print_line((report.is_complete ? "\nMeasured in " : "\nStopped after ") +
                      strings::format_integer(report.runs, "simulated run") + ".");
   if (reviewed.exercise != nullptr) printer.print_line(reports::exercise_result(reviewed));

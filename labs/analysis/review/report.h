@@ -158,6 +158,7 @@ struct Report {
   double progress = 0;     // From 0 to 1.
   std::string activity{};  // "Crashing each group"
   bool is_complete = false;
+  bool is_thorough = true;  // As in its options.
 
   std::size_t count(Status status) const {
     return static_cast<std::size_t>(std::ranges::count(verdicts, status, &Verdict::status));

@@ -72,7 +72,9 @@ class Reviewer {
       : options_(options),
         runner_{.threads = thread_count(options.threads), .go_on = options.go_on},
         examination_(runner_, design, options.is_thorough),
-        report_{.title = design.title, .verdicts = pending_verdicts(design)} {
+        report_{.title = design.title,
+                .verdicts = pending_verdicts(design),
+                .is_thorough = options.is_thorough} {
     runner_.on_tick = [this] {
       if (report_.runs != runner_.runs) publish();
     };

@@ -87,6 +87,7 @@ class ReviewPage {
     put_element("h1", reviewed.design.title);
     put_element("p", "Measured in " + strings::format_integer(report.runs, "simulated run") +
                          ". Every figure links to the run that shows it.");
+    if (!report.is_thorough) put_element("p", kQuickNote);
     if (!report.is_complete) put_element("p", "This review did not run to its end.");
     if (has_estimates(summary) || has_estimates(details)) put_element("p", kEstimateNote);
     put_element("p", exercise_result(reviewed));

@@ -32,4 +32,8 @@ std::string exercise_result(const Reviewed& reviewed);   // Empty if it answers 
 std::string mark_estimate(std::string figure, const review::Evidence& run);
 std::string scale_note(const review::Evidence& run);  // Empty if it has the full load.
 
+inline constexpr char kQuickNote[] =
+    "A quick review tries only what the requirements ask for. A full one also looks for doubled "
+    "effects, lost updates and single points of failure.";
+
 }  // namespace reports
