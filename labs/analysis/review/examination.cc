@@ -60,6 +60,7 @@ std::vector<Trial> try_each(Runner& runner, const Baseline& start, const std::ve
     Trial trial{.fault = fault, .impact = {}};
     trial.fault.title += occasion;
     trial.impact = try_fault(start, trial.fault);
+    try_other_moments(start, trial.fault, trial.impact);
     if (!trial.impact.is_lasting() && !start.design.requirements.survival->may_lose_writes &&
         start.write_rate > 0 && endangers_data(start.warm->system(), fault))
       trial.loss = count_lost_writes(runner, start.design, start, fault, trial.impact);

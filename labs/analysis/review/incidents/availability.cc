@@ -303,8 +303,6 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
     fault = overlap(world, fault, second);
     fault.command = second.command;
   } else {
-    // It is known to hold the full load afterwards. How long a failover takes shows under less.
-    experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 300});
     if (!meets_expiry) await_any_phase(experiment, baseline.design, rng);
     if (!fault.alike.empty() && number % 2 == 1) {
       fault.command = check::cut_off_command(world, fault.victims);
@@ -319,7 +317,6 @@ Incident draw_incident(const Baseline& baseline, const Stratum& stratum, std::si
   // On average, half of the first fault's repair is left when a second one strikes.
   const double repair = seconds(baseline.design.assumptions.repair_time) / (hazard.second ? 2 : 1);
   incident.add(incident.impact, repair);
-  if (number == 0) experiment.set_pace(baseline.warm->pace());
   experiment.give(fault.repair);
   incident.add_aftermath(wait_out(experiment, baseline, experiment.now(), {}), repair);
   incident.impact.run = experiment.evidence(fault.title, began + incident.impact.onset + 1500ms);

@@ -8,25 +8,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-Impact impact_at(Experiment experiment, const Baseline& baseline, const Fault& fault,
-                 const Pace& pace) {
-  experiment.set_pace(pace);
+// Under the full load, since a light one fills no bulkhead and no pool of workers.
+std::optional<Impact> long_outage_at(Experiment experiment, const Baseline& baseline,
+                                     const Fault& fault) {
+  experiment.set_pace(baseline.warm->pace());
   const core::Time began = experiment.now();
   inject(experiment, fault);
   Impact impact = wait_out(experiment, baseline, began, {});
   impact.run = experiment.evidence(fault.title, began + 1500ms);
+  if (!impact.exceeds(baseline.design.requirements.survival->within)) return std::nullopt;
   return impact;
-}
-
-// A light load is cheap, but callers may learn of a fault more slowly under it. So it can only acquit.
-std::optional<Impact> long_outage_at(const Experiment& moment, const Baseline& baseline,
-                                     const Fault& fault) {
-  const core::Duration within = baseline.design.requirements.survival->within;
-  const Pace full = baseline.warm->pace();
-  if (!impact_at(moment, baseline, fault, {.floor = full.floor, .ceiling = 100}).exceeds(within))
-    return std::nullopt;
-  const Impact impact = impact_at(moment, baseline, fault, full);
-  return impact.exceeds(within) ? std::optional(impact) : std::nullopt;
 }
 
 // Requests keep this pace for as long as the outage may last. After that they are frequent enough to

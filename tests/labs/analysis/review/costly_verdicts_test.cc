@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"light-load-acquits", "survive", "`recs`"},
+    {"bulkhead-fills-at-full-load", "availability", "`api`"},
     {"two-topics", "survive", "lost"},
     {"unread-memory", "", ""},
     {"derived-value", "", ""},

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"probes-are-late-at-the-peak", "survive", "at the peak"},
     {"hedge-ignored", "", ""},
     {"insufficient-funds", "", ""},
     {"short-timeout-raft", "", ""},
