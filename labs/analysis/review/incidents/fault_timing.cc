@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/reaction.h"
+#include "labs/analysis/review/wording.h"
 
 namespace review {
 namespace {
@@ -18,6 +19,29 @@ std::optional<Impact> long_outage_at(Experiment experiment, const Baseline& base
   impact.run = experiment.evidence(fault.title, began + 1500ms);
   if (!impact.exceeds(baseline.design.requirements.survival->within)) return std::nullopt;
   return impact;
+}
+
+// An election sometimes takes a second round. The outage should then be longer by only that time, but it may
+// pass a threshold, such as that of a breaker. The survivors pause to bring that about.
+Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::Duration outage) {
+  Experiment experiment = *baseline.warm;
+  const world::Group& group = group_of(experiment.system(), fault.victims[0]);
+  const Nodes all = nodes_of(experiment.system(), group.name);
+  Nodes peers = core::equal_share(all, (fault.victims[0] - all[0]) / group.shard_size(),
+                                  group.cluster_count());
+  std::erase(peers, fault.victims[0]);
+  if (peers.empty()) return {};
+  const core::Time began = experiment.now();
+  inject(experiment, fault);
+  experiment.give("pause " + selector_of(experiment.world(), peers));
+  experiment.run_for(2 * outage);
+  experiment.give("resume " + selector_of(experiment.world(), peers));
+  const Impact impact = wait_out(experiment, baseline, began, {});
+  if (!impact.exceeds(time_to_resume(baseline.design))) return {};
+  return {"But the election may take twice as long. In that case, requests fail for " +
+              (impact.recovery ? wording::time(*impact.recovery) : "as long as the run lasts") +
+              wording::because(impact.outcome.all.reason) + " Let calls wait out an election.",
+          experiment.evidence(fault.title + ", and the election is slow", began + 1500ms)};
 }
 
 // Requests keep this pace for as long as the outage may last. After that they are frequent enough to
@@ -75,9 +99,13 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
     if (!worse) worse = long_outage_at(moment, baseline, fault);
   const core::Duration cycle = longest_cycle(baseline.design.system),
                        spare = within - *impact.outage();
+  const bool is_election = fault.type == FaultType::node_dies &&
+                           !leaders_among(baseline.warm->world(), fault.victims).empty();
+  if (is_election && impact.outage() > 0s && 8 * *impact.outage() < within &&
+      impact.later_risk.empty())
+    impact.later_risk = gap_in_slow_election(baseline, fault, *impact.outage());
   // A split vote takes another round, and then perhaps a third.
-  if (spare < cycle || (spare < 2 * *impact.outage() && fault.type == FaultType::node_dies &&
-                        !leaders_among(baseline.warm->world(), fault.victims).empty())) {
+  if (spare < cycle || (is_election && spare < 2 * *impact.outage())) {
     const core::Duration step = within == 0s
                                     ? cycle / kMomentsWithoutErrors
                                     : std::max(spare < cycle ? spare / 8 : 0s, cycle / kMaxMoments);
