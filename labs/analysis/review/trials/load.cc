@@ -357,6 +357,19 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
   experiment.set_pace(pace);
 }
 
+void await_messages(Experiment& experiment) {
+  const std::uint64_t last_event = experiment.world().event_count() + 2 * kBriefEffort.events;
+  // One message may lead to others, which are not yet old when it is done.
+  for (int calm = 0, waited = 0;
+       calm < 2 && waited < 3600 && experiment.world().event_count() < last_event; ++waited) {
+    if (experiment.account().subscriptions().empty()) return;
+    experiment.run_for(1s);
+    const auto all = experiment.account().subscriptions(experiment.now() - 1s, experiment.now());
+    const auto oldest = std::ranges::max_element(all, {}, &outcome::Subscription::oldest_age);
+    calm = oldest->oldest_age < 500ms ? calm + 1 : 0;
+  }
+}
+
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
   Experiment experiment(runner, design, rate);
   const core::Time began = experiment.now();

@@ -138,8 +138,13 @@ void add_under_full_load(const Experiment& warm, const Design& design, double ne
       add_during_jobs(warm, design, floor, std::move(rare), all);
     return;
   }
-  const Pace light = pace_for_rare_requests(warm);
+  Pace light = pace_for_rare_requests(warm);
   rare = measure_at_pace(warm, design, light, std::clamp(600 * light.floor, 20.0, needed));
+  // Even one a minute is too many for an export that is meant to come once an hour.
+  if (!rare.point.holds && light.floor > 2 * warm.rarest_rate()) {
+    light.floor = std::max(warm.rarest_rate(), light.floor / 20);
+    rare = measure_at_pace(warm, design, light, 20);
+  }
   rare.depends_on_rate = false;
   add_rare_stretch(std::move(rare), design, all);
   for (const RareEndpoint& endpoint : endpoints_below(warm, floor))
@@ -203,6 +208,7 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
     const StretchStart start(experiment);
     measure_window(experiment, design, 250ms);
     experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
+    await_messages(experiment);
     const LoadResult during = measure_since(experiment, design, start);
     if (hurts_too_often(design, experiment, load, during,
                         endpoint.rate * seconds(during.usage.length)))

@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/trials/load.h"
 
 namespace review {
 namespace {
@@ -48,9 +49,10 @@ void add_traffic_of(Experiment experiment, const std::string& endpoint, double r
           experiment.requests(began, experiment.now()).ended() == 0));
   experiment.give("load off");
   experiment.run_for(3s);
+  await_messages(experiment);
   const Usage busy = experiment.usage().since(before);
   const double sent =
-      std::max(1.0, static_cast<double>(experiment.requests(began, experiment.now()).ended()));
+      std::max(1.0, static_cast<double>(experiment.requests(began, experiment.now()).answered()));
   for (double Usage::*bytes : kTraffic) {
     const double each =
         std::max(0.0, busy.*bytes - idle.*bytes * seconds(busy.length) / seconds(idle.length)) /

@@ -345,6 +345,9 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
 // A short stretch would give a timer's traffic too much weight. So another one is billed, which has
 // either one whole period of that timer or no run of it.
 void bill_worn_state(Experiment experiment, const Design& design, LoadResult worn, Soak& soak) {
+  // The messages of the last job are no steady traffic either.
+  for (const outcome::Subscription& messages : worn.outcome.subscriptions)
+    if (messages.processed > 2 * messages.published + 10) return;
   for (const Period& timer : awaited_timers(design.system))
     if (const core::Duration length = worn.usage.length;
         timer.length > length / 4 && experiment.has_run_job(timer, worn.outcome.from))
