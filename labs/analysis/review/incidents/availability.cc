@@ -8,6 +8,7 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -344,8 +345,14 @@ LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
   Experiment experiment = *baseline.warm;
   const double length = std::min(
       {3 / (1 - *required) / experiment.rarest_rate(), 100'000 / experiment.rate(), 1200.0});
-  if (length <= seconds(usual.usage.length)) return usual;
-  LoadResult calm = measure_window(experiment, baseline.design, from_seconds(length));
+  const auto has_enough = [&](const outcome::Endpoint& endpoint) {
+    return static_cast<double>(endpoint.requests.ended()) >= length * experiment.rarest_rate();
+  };
+  const bool is_known = length <= seconds(usual.usage.length) &&
+                        std::ranges::all_of(usual.outcome.endpoints, has_enough);
+  LoadResult calm =
+      is_known ? usual : measure_window(experiment, baseline.design, from_seconds(length));
+  add_failures_of_misses(*baseline.warm, baseline.design, calm);
   calm.periodic_failures = usual.periodic_failures;
   return calm;
 }

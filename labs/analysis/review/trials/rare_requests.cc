@@ -30,6 +30,12 @@ std::vector<RareEndpoint> endpoints_below(const Experiment& experiment, double l
   return rare;
 }
 
+bool is_cached(const Experiment& experiment, const RareEndpoint& endpoint) {
+  return trace_calls(experiment.system())
+      .requests_with([](const CallGraph::Call& call) { return call.is_cached; })
+      .contains(endpoint.name);
+}
+
 // Leaves the other requests out of the stretch's failures and tail. Returns those of this endpoint.
 outcome::Requests narrow_to(const RareEndpoint& endpoint, const Experiment& experiment,
                             const Design& design, LoadResult& load) {
@@ -156,12 +162,9 @@ void add_at_real_rate(Experiment experiment, const Design& design, const RareEnd
                       double needed, LoadResult& all) {
   experiment.set_pace({.floor = std::min(pace_for_rare_requests(experiment).floor, 1 / 300.0),
                        .ceiling = std::max(1.0, endpoint.rate)});
-  const bool is_cached =
-      trace_calls(experiment.system())
-          .requests_with([](const CallGraph::Call& call) { return call.is_cached; })
-          .contains(endpoint.name);
-  LoadResult cold = measure_up_to(experiment, design, from_seconds(needed / endpoint.rate),
-                                  (is_cached ? 4 : 1) * kEventsForRareRequests);
+  LoadResult cold =
+      measure_up_to(experiment, design, from_seconds(needed / endpoint.rate),
+                    (is_cached(experiment, endpoint) ? 4 : 1) * kEventsForRareRequests);
   const outcome::Requests own = narrow_to(endpoint, experiment, design, cold);
   cold.point.holds =
       !cold.failures.are_too_many() || (!cold.failures.is_certain && own.failed_share() < 0.1);
@@ -191,6 +194,30 @@ void add_rare_requests(const Experiment& warm, const Design& design, LoadResult&
   add_under_full_load(warm, design, needed, all);
   for (const RareEndpoint& endpoint : endpoints_below(warm, std::min(enough, kKeepsWarm)))
     if (all.point.holds) add_at_real_rate(warm, design, endpoint, needed, all);
+}
+
+void add_failures_of_misses(const Experiment& warm, const Design& design, LoadResult& calm) {
+  for (const RareEndpoint& endpoint : endpoints_below(warm, warm.pace().floor / 2)) {
+    const auto known =
+        std::ranges::find(calm.outcome.endpoints, endpoint.name, &outcome::Endpoint::name);
+    if (!is_cached(warm, endpoint) || known == calm.outcome.endpoints.end()) continue;
+    const double rate = std::max(2.0, endpoint.rate);
+    Experiment experiment = warm;
+    experiment.set_pace({.floor = rate, .ceiling = rate});
+    for (const Period& ttl : cache_lifetimes(warm.system()))
+      experiment.give("set " + ttl.group + " " + ttl.setting + "=" +
+                      core::text(from_seconds(seconds(ttl.length) * endpoint.rate / rate)));
+    LoadResult cold =
+        measure_up_to(experiment, design, from_seconds(3 / tolerated_share(design) / rate),
+                      2 * kEventsForRareRequests);
+    const outcome::Requests own = narrow_to(endpoint, experiment, design, cold);
+    // If the higher rate makes them queue, their failures are its own doing.
+    if (cold.busiest.utilization > 0.3 || own.failed_share() <= known->requests.failed_share())
+      continue;
+    known->requests = own;
+    calm.failures = worst_failures(calm.outcome);
+    calm.point.load_run = cold.point.load_run;
+  }
 }
 
 Pace pace_for_rare_requests(const Experiment& experiment) {

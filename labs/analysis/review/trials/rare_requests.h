@@ -9,6 +9,10 @@ namespace review {
 // Goes on from that steady state, and keeps the worst stretch.
 void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all);
 
+// Sent more often, a rare request finds its value in a cache and never fails at what lies behind. So each
+// cached one is also sent with TTLs that are shorter in proportion. The worse of its two samples counts.
+void add_failures_of_misses(const Experiment& warm, const Design& design, LoadResult& calm);
+
 // A light load that leaves rare requests at their rate, or gives them one that a long run can judge.
 Pace pace_for_rare_requests(const Experiment& experiment);
 
