@@ -136,7 +136,7 @@ const AvailabilityResult& Examination::availability() {
   for (const FaultType type : {FaultType::node_dies, FaultType::zone_lost, FaultType::region_lost})
     if (failures_per_year(design_.assumptions, type) > 0)
       for (const Trial& trial : trials(type)) singles.emplace_back(trial.fault, trial.impact);
-  availability_ = estimate_availability(runner_, baseline(), usual(), singles);
+  availability_ = estimate_availability(runner_, baseline(), usual(), peak(), singles);
   return *availability_;
 }
 

@@ -208,17 +208,19 @@ Judgment judge_availability(Examination& examination) {
         strings::format_integer(static_cast<std::uint64_t>(std::ceil(calm_requests / 300) * 100)) +
         ".";
   if (status == Status::met && &examination.peak() != &examination.usual())
-    result.verdict.sentence += " That is at the usual load.";
+    result.verdict.sentence += " Those faults strike at the usual load.";
   if (status == Status::met) return result;
   result.shortfall = 1 - figures.estimate;
   // The fewest causes without which there would be room to spare.
   double excess = (result.shortfall - 0.8 * (1 - required)) * kSecondsInYear;
   for (std::size_t i = 0; i < worst.size() && (i == 0 || excess > 0); ++i) {
     const auto& [fault, impact] = worst[i];
-    result.causes.push_back(fault.victims.empty()
-                                ? diagnose_calm_errors(calm)
-                                : diagnose_outage(examination.baseline(),
-                                                  trial_to_quote(examination, {fault, impact})));
+    if (fault.title == kPeakFailures)
+      result.causes.push_back(overload_at(examination, examination.peak()));
+    else if (fault.victims.empty()) result.causes.push_back(diagnose_calm_errors(calm));
+    else
+      result.causes.push_back(
+          diagnose_outage(examination.baseline(), trial_to_quote(examination, {fault, impact})));
     excess -= figures.causes[i].downtime_seconds;
   }
   if (status == Status::missed)

@@ -365,6 +365,21 @@ double unmet_failures(const LoadResult& calm) {
   return share;
 }
 
+// The peak is an incident of each week. It counts by its share of the requests, and not of the time.
+Stratum stratum_of_peak(const Baseline& baseline, const LoadResult& peak) {
+  const Requirements& required = baseline.design.requirements;
+  Incident weekly{.fault = {.title = kPeakFailures},
+                  .impact = {.recovery = 0s, .run = peak.point.load_run}};
+  // A queue that grows is soon longer than anyone waits.
+  for (const auto& [name, share] : excess_failures(peak.outcome, baseline))
+    weekly.downtimes[name] = (peak.point.waits_grow && !peak.point.holds ? 1 : share) *
+                             required.peak_seconds * required.peak / mean_load(required);
+  return {.title = kPeakFailures,
+          .hazards = {{.first = weekly.fault, .per_year = kSecondsInYear / kWeek}},
+          .sample = {weekly},
+          .is_settled = true};
+}
+
 class AvailabilitySurvey {
  public:
   AvailabilitySurvey(Runner& runner, const Baseline& baseline, LoadResult calm,
@@ -523,7 +538,7 @@ double failures_per_year(const Assumptions& assumptions, FaultType type) {
 }
 
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
-                                         const LoadResult& usual,
+                                         const LoadResult& usual, const LoadResult& peak,
                                          const std::vector<std::pair<Fault, Impact>>& singles) {
   const auto with_catch_up = [&](std::pair<Fault, Impact> single) {
     if (auto& [fault, impact] = single; impact.recovery && impact.backlog)
@@ -532,6 +547,8 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
   };
   std::vector<Stratum> strata = single_strata(baseline, runner.map(singles, with_catch_up));
   std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
+  if (&peak != &usual && (peak.point.waits_grow || is_worse(peak.outcome, usual.outcome)))
+    strata.push_back(stratum_of_peak(baseline, peak));
   return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
       .run();
 }

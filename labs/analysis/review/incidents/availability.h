@@ -11,10 +11,12 @@ namespace review {
 
 inline constexpr double kSecondsInYear = 365.25 * 24 * 3600;
 
+inline constexpr char kPeakFailures[] = "Requests fail at the peak";  // The title of that cause.
+
 struct AvailabilityResult {
   Availability figures;
   std::vector<std::pair<Fault, Impact>>
-      worst;                     // For each of its causes. No victims: the calm system.
+      worst;                     // For each of its causes. No victims: it is no fault.
   LoadResult calm;               // The requests that show how many fail without a fault.
   std::string unended_outage{};  // A fault whose repair does not help, if that matters.
 };
@@ -24,7 +26,7 @@ double failures_per_year(const Assumptions& assumptions, FaultType type);
 // Draws more incidents, for a while, as long as the required figure is within the interval.
 // `singles`: each fault by itself, under the full load and until all has expired.
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
-                                         const LoadResult& usual,
+                                         const LoadResult& usual, const LoadResult& peak,
                                          const std::vector<std::pair<Fault, Impact>>& singles);
 
 }  // namespace review

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"business-hours-are-shed", "load availability", "At 200/s"},
     {"rare-page-times-out-on-a-miss", "availability", "`quote`"},
     {"election-opens-the-breaker", "", "twice as long"},
     {"probes-are-late-at-the-peak", "survive", "at the peak"},
