@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -73,6 +74,16 @@ std::string detail_of(const Trial& trial, const FaultResult& result) {
   return text;
 }
 
+// Those in a service's own memory are not read back, but they can be lost too.
+bool can_lose_writes(const world::System& system, const Fault& fault) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses)
+    for (const core::NodeId victim : fault.victims)
+      if (use.writes() && use.store == nullptr && use.service == &group_of(system, victim))
+        return fault.type != FaultType::slow;
+  return endangers_data(system, fault);
+}
+
 FaultResult result_of(const LoadResult& calm, const Trial& trial) {
   const auto [harm, notice] = notice_of(calm, trial);
   FaultResult result{.type = trial.fault.type,
@@ -81,7 +92,7 @@ FaultResult result_of(const LoadResult& calm, const Trial& trial) {
                      .notice = notice,
                      .detection = trial.impact.detection,
                      .recovery = trial.impact.is_lasting() ? std::nullopt : trial.impact.outage(),
-                     .endangers_data = endangers_data(calm.system, trial.fault),
+                     .endangers_data = can_lose_writes(calm.system, trial.fault),
                      .run = trial.impact.run};
   if (trial.loss && trial.loss->is_measured()) {
     result.lost_writes = trial.loss->lost;

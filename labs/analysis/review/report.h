@@ -61,7 +61,7 @@ struct FaultResult {
   std::optional<core::Duration> recovery{};   // Empty: not while the fault lasted.
   std::optional<std::uint64_t>
       lost_writes{};           // Acknowledged ones, in `loss_run`. Empty: not measured.
-  bool endangers_data = true;  // Otherwise no writes are read back.
+  bool endangers_data = true;  // Otherwise its victims keep nothing that requests write.
   Evidence run{}, loss_run{};
 };
 
@@ -70,8 +70,8 @@ inline constexpr double kMaxAvailability = 99.999 / 100;
 
 struct Availability {
   struct Cause {
-    std::string title;  // "A node of `payment` fails"
-    double per_year = 0;
+    std::string title;            // "A node of `payment` fails"
+    double per_year = 0;          // 0: it goes on all the time.
     double downtime_seconds = 0;  // In a year, as if all requests failed for this long.
     std::size_t runs = 0;
     Evidence worst{};

@@ -74,16 +74,19 @@ Table costs_table(const Report& report) {
 Table availability_table(const Report& report) {
   if (!report.availability || report.availability->causes.empty()) return {};
   const review::Availability& all = *report.availability;
+  const std::string low = wording::nines(all.low);
   Table table{
       "Availability: " + mark_estimate(wording::nines(all.estimate), all.causes.front().worst) +
-          " of the " + all.requests + " (at worst " + wording::nines(all.low) +
-          ", with 95 % confidence)",
+          " of the " + all.requests +
+          (low == wording::nines(all.estimate) ? ""
+                                               : " (at worst " + low + ", with 95 % confidence)"),
       {"cause", "times a year", "downtime a year", "runs"}};
   for (const review::Availability::Cause& cause : all.causes)
-    table.rows.push_back({{cause.title},
-                          {strings::format_general(cause.per_year, 4), Tone::muted},
-                          figure(format_downtime(cause.downtime_seconds), cause.worst),
-                          {strings::format_integer(cause.runs), Tone::muted}});
+    table.rows.push_back(
+        {{cause.title},
+         {cause.per_year == 0 ? "always" : strings::format_general(cause.per_year, 4), Tone::muted},
+         figure(format_downtime(cause.downtime_seconds), cause.worst),
+         {strings::format_integer(cause.runs), Tone::muted}});
   return table;
 }
 

@@ -16,6 +16,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr char kCalmFailures[] = "Requests fail without any fault";
+
 struct Incident {
   Fault fault;
   Impact impact;
@@ -501,7 +503,7 @@ class AvailabilitySurvey {
     if (const double failed =
             request_classes(calm_.outcome)[name].failed_share() + unmet_failures(calm_);
         failed > 0) {
-      const Fault none{.title = "Requests fail without any fault"};
+      const Fault none{.title = kCalmFailures};
       const Incident always{.fault = none,
                             .impact = {.run = calm_.point.load_run},
                             .downtimes = {{name, failed * kSecondsInYear}}};
@@ -514,11 +516,12 @@ class AvailabilitySurvey {
       if (stratum.sample.empty()) continue;
       const Incident& worst = *std::ranges::max_element(
           stratum.sample, {}, [&](const Incident& incident) { return incident.downtime(name); });
-      found.figures.causes.push_back({.title = stratum.title,
-                                      .per_year = stratum.per_year(),
-                                      .downtime_seconds = stratum.yearly_downtime(name),
-                                      .runs = stratum.sample.size(),
-                                      .worst = worst.impact.run});
+      found.figures.causes.push_back(
+          {.title = stratum.title,
+           .per_year = stratum.title == kCalmFailures ? 0 : stratum.per_year(),
+           .downtime_seconds = stratum.yearly_downtime(name),
+           .runs = stratum.sample.size(),
+           .worst = worst.impact.run});
       found.worst.emplace_back(worst.fault, worst.impact);
     }
     return found;
