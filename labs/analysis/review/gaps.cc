@@ -113,12 +113,14 @@ std::string gap_in_shares(const world::System& system) {
 // Each key that is in use misses once in each TTL.
 std::string gap_in_expiry(const Design& design, const LoadResult& load) {
   if (!load.has_untried_expiry) return "";
-  std::map<std::string, double> keys;  // By pattern.
+  std::map<std::string, double> keys, reads;  // By pattern. The reads are per second.
   bool is_by_request =
       false;  // A cache in front of a handler has an entry for each key of the users.
-  for (const DataUse& read : trace_data(load.system))
+  const world::System system = system_under_load(design, load.point.rate);
+  for (const DataUse& read : trace_data(system))
     if (read.reads() && (read.is_cached || !read.action.via.empty())) {
       keys[read.key] = variants_of(read.key, *read.origin);
+      reads[read.key] += read.rate;
       is_by_request |= read.action.via.empty();
     }
   double misses = 0;
@@ -126,8 +128,12 @@ std::string gap_in_expiry(const Design& design, const LoadResult& load) {
   for (const world::Group& users : load.system.groups)
     if (is_users(users) && (keys.empty() || is_by_request))
       misses = std::max(misses, variants_of("{key}", users));
+  // Each endpoint is timed by itself, so the requests that read other keys are no help.
+  double time_to_read_all = misses / load.point.rate;
+  for (const auto& [pattern, rate] : reads)
+    if (rate > 0) time_to_read_all = std::max(time_to_read_all, keys[pattern] / rate);
   for (const Period& ttl : cache_lifetimes(design.system))
-    if (const double share = misses / seconds(ttl.length) / load.point.rate;
+    if (const double share = time_to_read_all / seconds(ttl.length);
         ttl.length > load.usage.length && share > (1 - design.requirements.latency->share) / 2)
       return "But a miss is slower than that, and up to " + wording::percent(std::min(share, 1.0)) +
              " of the requests miss once cached values expire. Raise " +
