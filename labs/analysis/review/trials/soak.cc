@@ -421,13 +421,20 @@ void leave_room_for_preload(const Design& design, world::System& system) {
   }
 }
 
-// An autoscaler may have added nodes for the cold start. A later peak does not find those in service.
+// An autoscaler may have added nodes for the cold start, which do not stay. If its cooldown is too long to
+// wait for, that is cut short once.
 void await_scaling_in(Experiment& experiment, const Design& design) {
-  core::Duration wait{};
-  for (const OwnSetting& own : own_settings(design.system))
-    if (own.name == own.group->kind->descriptor.workers.cooldown) wait = std::max(wait, own.time());
-  if (wait > 0s)
-    measure_up_to(experiment, design, wait * 3 / 2, 1e6 * (2 + design.assumptions.soak_events));
+  const double events = 1e6 * (2 + design.assumptions.soak_events);
+  for (const OwnSetting& own : own_settings(design.system)) {
+    if (own.name != own.group->kind->descriptor.workers.cooldown) continue;
+    const core::Duration waited =
+        measure_up_to(experiment, design, own.time() * 3 / 2, events).usage.length;
+    if (waited > own.time()) continue;
+    const std::string set = "set " + own.group->name + " " + own.name + "=";
+    experiment.give(set + core::text(waited / 2));
+    experiment.run_for(waited / 2);
+    experiment.give(set + own.value);
+  }
 }
 
 // A short peak may be over before an autoscaler has reacted, and the rest of the soak would hide that.
@@ -523,10 +530,10 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
       static_cast<double>(warm.world().event_count() - first_event + 1) /
           seconds(warm.now() - began) +
       cost_of_new_data(system);
+  await_scaling_in(warm, design);
   return runner.map(loads, [&](const LoadResult& load) {
     const double factor = load.point.rate / usual_rate;
     Experiment experiment = warm;
-    if (factor > 1) await_scaling_in(experiment, design);
     experiment.set_pace({.factor = factor});
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
