@@ -8,6 +8,7 @@
 #include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace review {
 namespace {
@@ -81,6 +82,18 @@ bool keeps_data_on_disk(const world::Group& group) {
 }
 
 // `group`: in which more room would help. No number of nodes makes room for a single value.
+// A table that a timer works off is a queue, however much room its store has.
+Cause diagnose_slow_sweep(const Inflow& rows) {
+  return {.weakness = {Weakness::Type::backlog, "",
+                       "Rows of " + wording::group(rows.write.key) + " arrive at " +
+                           wording::rate(rows.gross_rate) + ", but the timer of " +
+                           wording::group(rows.outrun_timer->name) + " removes only " +
+                           wording::rate(rows.gross_rate - rows.rate) +
+                           ". A scan returns at most " +
+                           strings::format_integer(clients::kMaxScanRows, "row") +
+                           ", so run it more often."}};
+}
+
 Cause outgrown(const std::string& group, const std::string& what, double capacity,
                double bytes_per_second, double excess) {
   return {.weakness = {Weakness::Type::too_much_data, group,
@@ -324,6 +337,9 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
     if (const auto full = full_node(system, group, uses, design.requirements, usual);
         full && (!is_log(group) || age_limit(group)))
       causes.push_back(*full);
+  for (const Inflow& rows : inflows_of(uses))
+    if (rows.outrun_timer != nullptr && rows.rate > 0 && rows.lifetime == kCountless)
+      causes.push_back(diagnose_slow_sweep(rows));
   return causes;
 }
 
