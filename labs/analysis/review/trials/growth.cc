@@ -215,6 +215,16 @@ double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
   return bytes;
 }
 
+// How many times as wide a fan-out may become without a further trial. The lag of its messages grows with it.
+double room_to_grow(const Design& design, const LoadResult& usual) {
+  double room = 1.5;
+  for (const world::Rule& rule : design.requirements.rules)
+    if (const auto lag = usual.lags.find(rule.subscriber);
+        lag != usual.lags.end() && lag->second <= rule.lag)
+      room = std::min(room, seconds(rule.lag) / std::max(seconds(lag->second), 1e-3));
+  return room;
+}
+
 std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   constexpr double kBytesPerMs = 50e3;  // Through a slow disk and a few hops.
@@ -229,10 +239,11 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
                          static_cast<double>(is_users(*use.origin) ? 1 : use.origin->count);
     if (use.action.each && use.source)
       if (const DataUse& list = uses[*use.source];
-          aged_read(list, inflows, usual.key_skew.hottest_share).entries > 1.5 * width + 2)
+          aged_read(list, inflows, usual.key_skew.hottest_share).entries >
+          room_to_grow(design, usual) * width + 2)
         return "But a step fans out over " + wording::group(list.key) +
-               ", which grows far longer in a week than it was in these runs. Add a step that "
-               "clears it, or give it initial data instead.";
+               ", which grows longer in a week than it was in these runs. Clear it more often, or "
+               "give it initial data instead.";
     const double bytes = use.searches()
                              ? aged_read(use, inflows, 0).bytes
                              : grown_bytes(uses, inflows, use, usual.key_skew.hottest_share);
