@@ -336,8 +336,8 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
   const Design released = in_running_versions(design);  // It differs only during a release.
-  if (!spot) spot = gap_in_proof({&design.system, &released.system}, rule);
   if (!spot) spot = untried_timeout(design.system);
+  if (!spot) spot = gap_in_proof({&design.system, &released.system}, rule);
   if (is_exercised && spot)
     return {.verdict = verdict_of(Status::not_measured, "",
                                   "No run breaks the rule for " + keys + ", but " + spot->clause +

@@ -216,6 +216,13 @@ std::optional<BlindSpot> gap_in_exactly_once(const AtomicSteps& steps, const wor
           step.use,
           "has steps for " + wording::group(rule.endpoint) + " that do not add up to " + amount,
           "Add that amount in one step.");
+  for (const Contribution& own : all)
+    if (const DataUse& use = own.step->use; use.store != nullptr && use.store->copies() > 1 &&
+                                            !guarantees(*use.store, core::Property::durable))
+      return spot_at(use,
+                     "counts in " + wording::group(use.store->name) +
+                         ", which does not promise to keep a write in a failover",
+                     "Count in a store that agrees on each write.");
   return std::nullopt;
 }
 
