@@ -235,6 +235,8 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
       consistency_blind_spots(design.system, *design.requirements.consistency);
   if (const auto copy = stale_copy(design.system, *design.requirements.consistency))
     doubts.push_back(*copy);
+  if (const auto store = store_without_sessions(design.system, *design.requirements.consistency))
+    doubts.push_back(*store);
   for (const DataUse& use : trace_data(design.system))
     if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
       doubts.push_back(

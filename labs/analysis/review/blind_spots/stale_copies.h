@@ -8,4 +8,8 @@ namespace review {
 // For a copy that a request makes, and that some write of its original can leave behind.
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required);
 
+// Quorums that overlap show each acknowledged write. But a failed write may stay on one copy, which one read
+// meets and the next does not. Only a caller that remembers what it has seen can rule that out.
+std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required);
+
 }  // namespace review

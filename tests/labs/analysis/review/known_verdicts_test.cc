@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"quorum-reads-go-back", "", "back and forth"},
     {"poller-takes-a-thousand-rows", "load", "run it more often"},
     {"business-hours-are-shed", "load availability", "At 200/s"},
     {"rare-page-times-out-on-a-miss", "availability", "`quote`"},
