@@ -2,6 +2,7 @@
 // the commit.
 #include <algorithm>
 
+#include "mechanisms/transactions/database/refusals.h"
 #include "mechanisms/transactions/mvcc/mvcc.h"
 #include "mechanisms/transactions/spanner/spanner.h"
 
@@ -17,6 +18,16 @@ Change change_of(const Access& access) {
                     : access.does == Op::append ? Change::Op::append
                                                 : Change::Op::add;
   return {does, access.value};
+}
+
+// From the statements that had run by then. An application's own "no" is not a failure of the database.
+std::string reason_for_rollback(const TransactionRequest& request, const CachedReply& reply) {
+  const auto& seen = reply.seen;
+  if (!seen.empty() && seen.back().violates_expectation())
+    return seen.back().access.key + std::string(transactions::kUnexpectedValue);
+  if (seen.size() < request.accesses.size() && request.accesses[seen.size()].does == Op::require)
+    return std::string(transactions::kAskedFor) + "at least " + request.accesses[seen.size()].value;
+  return "a change does not fit the value of its key";
 }
 
 }  // namespace
@@ -217,14 +228,20 @@ void Spanner::handle(Step& step, core::NodeId, const Committed& m) {
                                                 .why = "",
                                                 .life = 0});
   if (m.earlier.serial > asked.serial) return;  // The client has moved on.
-  if (m.earlier.commit) step.count(metrics::kCommits);
-  step.send(t.client, TransactionReply{.session = asked.session,
-                                       .serial = asked.serial,
-                                       .ending = m.earlier.commit ? TransactionStatus::committed
-                                                                  : TransactionStatus::aborted,
-                                       .seen = m.earlier.seen,
-                                       .why = m.earlier.commit ? "" : "it could not be done",
-                                       .life = 0});
+  TransactionReply reply{.session = asked.session,
+                         .serial = asked.serial,
+                         .ending = TransactionStatus::aborted,
+                         .seen = {},
+                         .why = "",
+                         .life = 0};
+  if (m.earlier.commit) {
+    step.count(metrics::kCommits);
+    reply.ending = TransactionStatus::committed;
+    reply.seen = m.earlier.seen;
+  } else {
+    reply.why = reason_for_rollback(asked, m.earlier);
+  }
+  step.send(t.client, reply);
 }
 
 // Tell the other ranges the decision. One that misses it will ask.
@@ -260,7 +277,7 @@ void Spanner::fail_transaction(Step& step, TransactionId old) {
                     })->key;
   t.commit.decide.id = id;
   t.commit.decide.session = m.session;
-  t.commit.decide.answer = {m.serial, false, {}};
+  t.commit.decide.answer = {m.serial, false, t.seen};
   request_commit(step, id);
 }
 

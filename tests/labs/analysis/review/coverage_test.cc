@@ -283,5 +283,13 @@ TEST(ReviewedScan, MustListWhatItsUserHasJustAdded) {
   EXPECT_TRUE(ends_as(Status::missed, "an old c:", comments_in("kind = 'replica', count = 3")));
 }
 
+TEST(ReviewedTransactions, AnUnmetConditionIsNoFailureOfSpanner) {
+  for (const std::string check : {"get {key} require 500", "expect {key} 7"})
+    EXPECT_TRUE(ends_as(Status::met, "Holds",
+                        bank_on("kind = 'spanner', count = 3", {{"load", "10/s"}},
+                                "db.txn " + check + " add {key} -5")))
+        << check;
+}
+
 }  // namespace
 }  // namespace review
