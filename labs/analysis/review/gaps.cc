@@ -480,6 +480,16 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
   return gap;
 }
 
+std::string premise_of_answers(const outcome::Outcome& outcome) {
+  for (const auto& [endpoint, requests] : outcome.endpoints)
+    if (requests.declined > requests.served)
+      return " The application declines " +
+             wording::percent(static_cast<double>(requests.declined) /
+                              static_cast<double>(requests.ended())) +
+             " of the " + class_name(endpoint) + ", which is no failure.";
+  return "";
+}
+
 std::string premise_of_keys(const Design& design) {
   if (cache_lifetimes(design.system).empty()) return "";
   std::vector<std::string> stores;
@@ -530,8 +540,10 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   return gap;
 }
 
-std::string premises_of_load(const Design& design) {
-  return premise_of_keys(design) + premise_of_peak(design);
+std::string premises_of_load(Examination& examination) {
+  const Design& design = examination.design();
+  return premise_of_answers(examination.peak().outcome) + premise_of_keys(design) +
+         premise_of_peak(design);
 }
 
 std::string premises_of_budget(Examination& examination) {

@@ -146,7 +146,7 @@ class Reviewer {
       verdict.sentence = holds + (test.saturates.empty()
                                       ? ""
                                       : " " + wording::group(test.saturates) + " gives way first.");
-      verdict.sentence += premises_of_load(examination_.design());
+      verdict.sentence += premises_of_load(examination_);
       verdict.run = knee->load_run;
     }
   }

@@ -57,7 +57,7 @@ Judgment judge_load(Examination& examination) {
                                 "Holds " + wording::rate(point.rate) + ", with " +
                                     wording::group(point.busiest) + " " +
                                     wording::percent(point.utilization) + " busy." +
-                                    premises_of_load(examination.design()),
+                                    premises_of_load(examination),
                                 point.load_run)};
 }
 

@@ -12,6 +12,7 @@
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace review {
 namespace {
@@ -325,6 +326,37 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
   return gap;
 }
 
+// A stock may be gone before the first measurement, and "sold out" is a cheap answer.
+void add_endless_stock(const Design& design, const ActionCounts& measured,
+                       std::vector<WorstCase>& cases) {
+  world::System system = design.system;
+  std::string gap;
+  for (world::Group& group : system.groups)
+    change_actions(group,
+                   [&](handlers::Action& action, const std::string& handler, std::size_t position) {
+                     const ActionId where{group.name, handler, position};
+                     const double runs = measured.of({group.name, handler, 1}).reached;
+                     std::vector<std::string>& words = action.arguments;
+                     const auto next_check = [&] {
+                       return std::ranges::find(words, core::name_of(transactions::Op::require));
+                     };
+                     if (action.operation != name_of(core::Function::txn) ||
+                         next_check() == words.end() || measured.of(where).stopped <= 0.1 * runs)
+                       return;
+                     gap = "But many requests were declined at " + describe_action(where, action) +
+                           ". While they all pass it, this is no longer met. Give the store larger "
+                           "initial values to see why.";
+                     while (words.end() - next_check() >= 2)
+                       words.erase(next_check(), next_check() + 2);
+                   });
+  if (gap.empty()) return;
+  Design unchecked = with_system(design, system);
+  // Those about stored values are what the checks are for.
+  std::erase_if(unchecked.requirements.rules,
+                [](const world::Rule& rule) { return rule.type != world::Rule::Type::max_lag; });
+  cases.push_back({unchecked, gap});
+}
+
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -374,6 +406,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
     cases.push_back({with_system(design, idler), gap});
   if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
   if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
+  add_endless_stock(design, measured, cases);
   add_widened_routes(design, cases);
   add_other_mix(design, cases);
   return cases;

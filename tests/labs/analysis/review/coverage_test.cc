@@ -291,5 +291,19 @@ TEST(ReviewedTransactions, AnUnmetConditionIsNoFailureOfSpanner) {
         << check;
 }
 
+TEST(HiddenFlaw, ASaleIsJudgedWhileItsStockLasts) {
+  const auto sale = [](const std::string& steps, const std::string& load) {
+    return small_design(
+        "",
+        api("on.buy = 'db.txn get k0 require 1 add k0 -1 add sold 1" + steps + "'") +
+            "{ name = 'db', kind = 'database', replicated = true, preload = 1, preload_value = "
+            "'10' }",
+        {{"load", load}});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "declines 100 %", sale("", "10/s")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("", "600/s")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("; wait 900ms", "30/s")));
+}
+
 }  // namespace
 }  // namespace review
