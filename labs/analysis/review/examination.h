@@ -29,6 +29,8 @@ class Examination {
   const std::vector<Trial>& trials(FaultType type);
   const std::vector<Trial>& trials_at_peak(FaultType type);  // Which must hold.
   const AvailabilityResult& availability();
+  // Of this design with its peak as its usual load. Null unless that matters for the availability.
+  Examination* endless_peak();
   const Causes& wrong_effects(core::Weakness hazard);  // One of world::hazards_of() the system.
   Cost cost();
   // At the usual load and at the peak, as far as they hold in their own trials.
@@ -58,6 +60,7 @@ class Examination {
   std::optional<Baseline> baseline_, peak_baseline_;
   std::map<FaultType, std::vector<Trial>> trials_, peak_trials_;
   std::optional<AvailabilityResult> availability_;
+  std::unique_ptr<Examination> endless_peak_;
   std::map<core::Weakness, Causes> wrong_effects_;
   std::optional<std::vector<Variant>> worst_cases_, occasions_;
   std::map<double, std::vector<OtherSeed>> other_seeds_;  // By rate.

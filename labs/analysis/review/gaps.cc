@@ -355,6 +355,10 @@ Doubt gap_in_soaks(Examination& examination, Topic topic) {
       return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
     if (soak.worn)
       if (Doubt doubt = gap_in_wear(examination, topic, *soak.worn); !doubt.empty()) return doubt;
+    if (const LoadPoint& peak = examination.soaks().back().load.point;
+        topic == Topic::availability && !peak.holds)
+      return {"But it does not hold a longer run of the peak. Make it hold the load first.",
+              peak.load_run};
     if (topic == Topic::availability) return {gap_in_calm_failures(examination, soak.load), run};
     if (!includes_peak(topic)) break;
   }

@@ -174,6 +174,21 @@ Trial trial_to_quote(Examination& examination, Trial drawn) {
   return drawn;
 }
 
+Cause diagnose_downtime(Examination& examination, const Trial& worst) {
+  if (!worst.fault.victims.empty())
+    return diagnose_outage(examination.baseline(), trial_to_quote(examination, worst));
+  if (worst.fault.title != kPeakFailures)
+    return diagnose_calm_errors(examination.availability().calm);
+  if (!examination.peak().point.holds) return overload_at(examination, examination.peak());
+  Examination* const busy = examination.endless_peak();
+  if (busy == nullptr || busy->availability().worst.empty())
+    return diagnose_calm_errors(examination.peak());
+  const auto& [fault, impact] = busy->availability().worst.front();
+  Cause cause = diagnose_downtime(*busy, {fault, impact});
+  cause.weakness.sentence += " That happens at the peak.";
+  return cause;
+}
+
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
@@ -207,7 +222,8 @@ Judgment judge_availability(Examination& examination) {
         " That leaves out errors without any fault, if they are rarer than one in " +
         strings::format_integer(static_cast<std::uint64_t>(std::ceil(calm_requests / 300) * 100)) +
         ".";
-  if (status == Status::met && &examination.peak() != &examination.usual())
+  if (status == Status::met && &examination.peak() != &examination.usual() &&
+      examination.endless_peak() == nullptr)
     result.verdict.sentence += " Those faults strike at the usual load.";
   if (status == Status::met) return result;
   result.shortfall = 1 - figures.estimate;
@@ -215,12 +231,7 @@ Judgment judge_availability(Examination& examination) {
   double excess = (result.shortfall - 0.8 * (1 - required)) * kSecondsInYear;
   for (std::size_t i = 0; i < worst.size() && (i == 0 || excess > 0); ++i) {
     const auto& [fault, impact] = worst[i];
-    if (fault.title == kPeakFailures)
-      result.causes.push_back(overload_at(examination, examination.peak()));
-    else if (fault.victims.empty()) result.causes.push_back(diagnose_calm_errors(calm));
-    else
-      result.causes.push_back(
-          diagnose_outage(examination.baseline(), trial_to_quote(examination, {fault, impact})));
+    result.causes.push_back(diagnose_downtime(examination, {fault, impact}));
     excess -= figures.causes[i].downtime_seconds;
   }
   if (status == Status::missed)

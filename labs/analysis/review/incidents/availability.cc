@@ -367,21 +367,6 @@ double unmet_failures(const LoadResult& calm) {
   return share;
 }
 
-// The peak is an incident of each week. It counts by its share of the requests, and not of the time.
-Stratum stratum_of_peak(const Baseline& baseline, const LoadResult& peak) {
-  const Requirements& required = baseline.design.requirements;
-  Incident weekly{.fault = {.title = kPeakFailures},
-                  .impact = {.recovery = 0s, .run = peak.point.load_run}};
-  // A queue that grows is soon longer than anyone waits.
-  for (const auto& [name, share] : excess_failures(peak.outcome, baseline))
-    weekly.downtimes[name] = (peak.point.waits_grow && !peak.point.holds ? 1 : share) *
-                             required.peak_seconds * required.peak / mean_load(required);
-  return {.title = kPeakFailures,
-          .hazards = {{.first = weekly.fault, .per_year = kSecondsInYear / kWeek}},
-          .sample = {weekly},
-          .is_settled = true};
-}
-
 class AvailabilitySurvey {
  public:
   AvailabilitySurvey(Runner& runner, const Baseline& baseline, LoadResult calm,
@@ -541,7 +526,7 @@ double failures_per_year(const Assumptions& assumptions, FaultType type) {
 }
 
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
-                                         const LoadResult& usual, const LoadResult& peak,
+                                         const LoadResult& usual,
                                          const std::vector<std::pair<Fault, Impact>>& singles) {
   const auto with_catch_up = [&](std::pair<Fault, Impact> single) {
     if (auto& [fault, impact] = single; impact.recovery && impact.backlog)
@@ -550,10 +535,42 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
   };
   std::vector<Stratum> strata = single_strata(baseline, runner.map(singles, with_catch_up));
   std::ranges::move(pair_strata(baseline, strata), std::back_inserter(strata));
-  if (&peak != &usual && (peak.point.waits_grow || is_worse(peak.outcome, usual.outcome)))
-    strata.push_back(stratum_of_peak(baseline, peak));
   return AvailabilitySurvey(runner, baseline, measure_calm(baseline, usual), std::move(strata))
       .run();
+}
+
+double weight_of_peak(const Requirements& required) {
+  return required.peak_seconds / kWeek * required.peak / mean_load(required);
+}
+
+void add_peak(const Requirements& required, const LoadResult& peak, const Availability* always,
+              AvailabilityResult& result) {
+  Availability& figures = result.figures;
+  Availability::Cause cause{.title = kPeakFailures,
+                            .per_year = kSecondsInYear / kWeek,
+                            .runs = 1,
+                            .worst = peak.point.load_run};
+  double failed = unmet_failures(peak) - unmet_failures(result.calm);
+  if (is_worse(peak.outcome, result.calm.outcome)) failed += peak.failures.requests.failed_share();
+  // A rate limit sheds at most what the peak adds. A queue that grows is soon longer than anyone waits.
+  if (!peak.over_limit.empty()) failed = std::max(failed, 1 - required.load / required.peak);
+  else if (peak.point.waits_grow && !peak.point.holds) failed = 1;
+  const double before = figures.estimate;
+  for (double Availability::*share :
+       {&Availability::estimate, &Availability::low, &Availability::high}) {
+    const double worse = always != nullptr ? figures.*share - always->*share : failed;
+    figures.*share -= std::clamp(worse * weight_of_peak(required), 0.0, figures.*share);
+  }
+  const double lost = before - figures.estimate;
+  if (lost == 0) return;
+  if (always != nullptr && !always->causes.empty()) cause.worst = always->causes.front().worst;
+  cause.downtime_seconds = lost * kSecondsInYear;
+  const auto place =
+      std::ranges::lower_bound(figures.causes, cause.downtime_seconds, std::greater(),
+                               &Availability::Cause::downtime_seconds);
+  result.worst.emplace(result.worst.begin() + (place - figures.causes.begin()),
+                       Fault{.title = cause.title}, Impact{.run = cause.worst});
+  figures.causes.insert(place, cause);
 }
 
 }  // namespace review

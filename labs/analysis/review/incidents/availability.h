@@ -26,7 +26,13 @@ double failures_per_year(const Assumptions& assumptions, FaultType type);
 // Draws more incidents, for a while, as long as the required figure is within the interval.
 // `singles`: each fault by itself, under the full load and until all has expired.
 AvailabilityResult estimate_availability(Runner& runner, const Baseline& baseline,
-                                         const LoadResult& usual, const LoadResult& peak,
+                                         const LoadResult& usual,
                                          const std::vector<std::pair<Fault, Impact>>& singles);
+
+// The peak counts by its share of the requests, and not of the time.
+double weight_of_peak(const Requirements& required);
+// Adds what fails at the peak beyond that result. `always`: the estimate for a peak that never ends; may be null.
+void add_peak(const Requirements& required, const LoadResult& peak, const Availability* always,
+              AvailabilityResult& result);
 
 }  // namespace review

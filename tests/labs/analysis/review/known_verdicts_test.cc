@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"no-spare-in-daytime", "availability", "cannot take the load"},
     {"quorum-reads-go-back", "", "back and forth"},
     {"poller-takes-a-thousand-rows", "load", "run it more often"},
     {"business-hours-are-shed", "load availability", "At 200/s"},
