@@ -244,10 +244,9 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
-  if (const auto copy = stale_copy(design.system, *design.requirements.consistency))
-    doubts.push_back(*copy);
-  if (const auto store = store_without_sessions(design.system, *design.requirements.consistency))
-    doubts.push_back(*store);
+  for (const auto find : {stale_copy, store_without_sessions, unchanging_keys})
+    if (const auto spot = find(design.system, *design.requirements.consistency))
+      doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))
     if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
       doubts.push_back(

@@ -117,4 +117,28 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
   return std::nullopt;
 }
 
+std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    if (!read.is_answer || read.store == nullptr || !read.store->kind->has_local_store ||
+        guarantees(*read.store, core::Property::linearizable))
+      continue;
+    std::set<std::string> values;
+    bool changes = false;
+    for (const DataUse& write : uses) {
+      if (!write.writes() || !write.meets(read)) continue;
+      values.insert(write.value);
+      const bool is_constant = write.function == core::Function::put && !mentions(write.value, "{");
+      changes |= write.has_new_keys() || !(is_constant || write.function == core::Function::create);
+    }
+    if (values.size() == 1 && !changes)
+      return spot_at(read,
+                     "reads " + wording::group(read.key) + ", whose only write " +
+                         wording::group(read.store->name) + " may delay or lose",
+                     "Add an endpoint that changes that key, so that faults meet a write.");
+  }
+  return std::nullopt;
+}
+
 }  // namespace review

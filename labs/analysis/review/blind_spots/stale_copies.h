@@ -12,4 +12,8 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
 // meets and the next does not. Only a caller that remembers what it has seen can rule that out.
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required);
 
+// The few keys of a search are all created before its first fault. If they never change again, then no
+// read can show that a write was late or lost.
+std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required);
+
 }  // namespace review
