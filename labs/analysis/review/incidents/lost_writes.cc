@@ -105,8 +105,16 @@ world::System with_telling_writes(world::System system) {
            (use.function == core::Function::create ||
             (!is_unique && use.function != core::Function::add));
   });
-  for (world::Group& users : system.groups)
-    if (repeats_values) apply_setting_list(users, controls_of(users).no_contention);
+  const auto preloaded =
+      static_cast<double>(std::ranges::max(system.groups, {}, &world::Group::preload).preload);
+  for (world::Group& users : system.groups) {
+    if (!repeats_values || !is_users(users)) continue;
+    const std::string count(controls_of(users).key_count);
+    const double wanted = std::min(number_of(users, count), 2 * preloaded);
+    apply_setting_list(users, controls_of(users).no_contention);
+    if (wanted > number_of(users, count))
+      change_settings(users, {{count, std::to_string(std::llround(wanted))}});
+  }
   return system;
 }
 
