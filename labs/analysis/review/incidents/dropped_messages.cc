@@ -142,6 +142,15 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
                        [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
+  // A zone stays away far longer than a cut does.
+  const auto takes_needed_group = [&](const Fault& zone) {
+    return zone.victims != servers_of(warm.system()) &&
+           std::ranges::any_of(needed, [&](const std::string& group) {
+             return std::ranges::includes(zone.victims, nodes_of(warm.system(), group));
+           });
+  };
+  std::ranges::copy_if(faults_of(warm.world(), FaultType::zone_lost), std::back_inserter(faults),
+                       takes_needed_group);
   if (rate_for_outages(design.requirements) > design.requirements.load)
     for (Fault& fault : faults) fault.title += " at the peak";
   const bool has_queue =
