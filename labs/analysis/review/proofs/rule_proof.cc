@@ -24,6 +24,13 @@ bool can_be_overtaken(const AtomicStep& step) {
          std::ranges::any_of(step.changes, &Change::writes) && !isolates_transactions(*use.store);
 }
 
+// Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
+bool can_commit_in_part(const AtomicStep& step) {
+  const world::Group* const store = step.use.store;
+  return step.changes.size() > 1 && store != nullptr && store->count > 1 &&
+         setting_of(*store, "protocol") == "three-phase";
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& versions,
@@ -48,6 +55,11 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
                        wording::group(step->use.store->name) +
                        ", where another one can change that before the commit",
                    "Use a store with snapshot isolation or better.");
+  if (const auto step = std::ranges::find_if(steps, can_commit_in_part); step != steps.end())
+    return spot_at(step->use,
+                   "relies on a transaction that the nodes of " +
+                       wording::group(step->use.store->name) + " may decide differently",
+                   "Use two-phase commit.");
   if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
   if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
   return gap_in_bound(steps, rule);
