@@ -22,26 +22,23 @@ double rate_for_sample(const world::System& system, const std::string& endpoint,
 }
 
 // Adds the bytes of that many requests, as measured while the users send nothing else.
-void add_traffic_of(Experiment experiment, const std::string& endpoint, double rate,
-                    double requests, Usage& usage) {
+void add_traffic_of(Experiment experiment, const world::Group& users, const std::string& endpoint,
+                    double rate, double requests, Usage& usage) {
   experiment.give("load off");
   experiment.run_for(2s);
   const Usage stopped = experiment.usage();
   experiment.run_for(2s);
   const Usage before = experiment.usage(), idle = before.since(stopped);
   const core::Time began = experiment.now();
-  for (const world::Group& users : experiment.system().groups) {
-    if (!is_users(users) || !request_rates(users).contains(endpoint)) continue;
-    const auto set = [&](std::string_view setting, const std::string& value) {
-      experiment.give("set " + users.name + " " + std::string(setting) + "=" + value);
-    };
-    for (const auto& other : request_rates(users))
-      if (other.first != endpoint) set(std::string(controls_of(users).weights) + other.first, "0");
-    if (outcome::is_store_request(endpoint))
-      set(controls_of(users).read_share, endpoint == outcome::kReads ? "1" : "0");
-    set(users.kind->descriptor.load.rate, core::text(rate / static_cast<double>(users.count)));
-    set(users.kind->descriptor.load.active, "true");
-  }
+  const auto set = [&](std::string_view setting, const std::string& value) {
+    experiment.give("set " + users.name + " " + std::string(setting) + "=" + value);
+  };
+  for (const auto& other : request_rates(users))
+    if (other.first != endpoint) set(std::string(controls_of(users).weights) + other.first, "0");
+  if (outcome::is_store_request(endpoint))
+    set(controls_of(users).read_share, endpoint == outcome::kReads ? "1" : "0");
+  set(users.kind->descriptor.load.rate, core::text(rate / static_cast<double>(users.count)));
+  set(users.kind->descriptor.load.active, "true");
   const std::uint64_t last_event = experiment.world().event_count() + 500'000;
   do experiment.run_for(15s);
   while (seconds(experiment.now() - began) * rate < 15 &&
@@ -130,19 +127,18 @@ KeySkew measure_key_skew(const Experiment& warm) {
 
 void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {
   constexpr double kPlenty = 500;
-  std::map<std::string, double> expected, seen;
-  for (const world::Group& users : warm.system().groups)
-    if (warm.sends_load(users))
-      for (const auto& [endpoint, rate] : request_rates(users))
-        expected[endpoint] += rate * seconds(usage.length);
-  for (const auto& [endpoint, requests] : window.endpoints)
-    seen[endpoint] = static_cast<double>(requests.ended());
   if (window.until - window.from != usage.length) return;
-  for (const auto& [endpoint, count] : expected)
-    if (count < (outcome::is_store_request(endpoint) ? kPlenty / 10 : kPlenty))
-      add_traffic_of(warm, endpoint,
-                     rate_for_sample(warm.system(), endpoint, count / seconds(usage.length)),
-                     count - seen[endpoint], usage);
+  for (const world::Group& users : warm.system().groups) {
+    if (!warm.sends_load(users)) continue;
+    for (const auto& [endpoint, rate] : request_rates(users)) {
+      const double expected = rate * seconds(usage.length);
+      if (expected >= (outcome::is_store_request(endpoint) ? kPlenty / 10 : kPlenty)) continue;
+      const outcome::Requests seen = warm.account().requests(
+          window.from, window.until, {.group = users.name, .endpoints = {endpoint}});
+      add_traffic_of(warm, users, endpoint, rate_for_sample(warm.system(), endpoint, rate),
+                     expected - static_cast<double>(seen.ended()), usage);
+    }
+  }
 }
 
 void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady) {
