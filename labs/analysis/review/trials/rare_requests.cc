@@ -174,15 +174,32 @@ void add_at_real_rate(Experiment experiment, const Design& design, const RareEnd
     add_rare_stretch(std::move(cold), design, all);
 }
 
-// `share`: of the time that is like this stretch.
-bool hurts_too_often(const Design& design, const Experiment& experiment, const LoadResult& calm,
-                     const LoadResult& during, double share) {
-  const double allowed =
-      std::min(kMaxFailedShare, 1 - design.requirements.availability.value_or(0));
-  if (during.failures.requests.failed > 10 &&
-      share * during.failures.requests.failed_share() > allowed)
-    return true;
-  return delays_too_many(design, experiment, calm, during, share);
+// One request of each kind may be harmless, while all of them together are more than a node has to spare.
+// Each is sent to a nearly idle system, where its work can be told from the rest.
+Doubt gap_in_rare_work(const Design& design, const LoadResult& load,
+                       const std::vector<RareEndpoint>& rare) {
+  std::map<std::string, double> added;  // To the utilization of each group.
+  for (const RareEndpoint& endpoint : rare) {
+    Experiment experiment = *load.settled;
+    experiment.give("load off");
+    const StretchStart start(experiment);
+    if (!experiment.give(endpoint.command())) continue;
+    measure_window(experiment, design, 1s);
+    await_messages(experiment);
+    const LoadResult alone = measure_since(experiment, design, start);
+    for (const world::Group& group : load.system.groups) {
+      const double share = added[group.name] +=
+          busiest_in(alone.outcome, group.name).group_utilization * seconds(alone.usage.length) *
+          endpoint.rate;
+      const double total = share + busiest_in(load.outcome, group.name).group_utilization;
+      if (share > 0.05 && total > 1)
+        return {"But with rare requests such as " + wording::group(endpoint.name) + ", " +
+                    wording::group(group.name) + " would be " + wording::percent(total) +
+                    " busy in the long run. Give it more workers.",
+                alone.point.run};
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -228,6 +245,10 @@ Pace pace_for_rare_requests(const Experiment& experiment) {
 
 Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
   constexpr double kOften = 20;
+  const double allowed =
+      std::min(kMaxFailedShare, 1 - design.requirements.availability.value_or(0));
+  double failed = 0,
+         slow = 0;  // Shares of all requests and of the time, from all rare kinds together.
   for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
     Experiment experiment = *load.settled;
     if (!experiment.give(endpoint.command())) continue;
@@ -237,14 +258,21 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
     experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
     await_messages(experiment);
     const LoadResult during = measure_since(experiment, design, start);
-    if (hurts_too_often(design, experiment, load, during,
-                        endpoint.rate * seconds(during.usage.length)))
+    const double share = endpoint.rate * seconds(during.usage.length);
+    if (during.failures.requests.failed > 10)
+      failed += share * during.failures.requests.failed_share();
+    const double earlier = slow;
+    if (!is_good(during.point, design)) slow += share;
+    if (failed > allowed || delays_too_many(design, experiment, load, during, share) ||
+        delays_too_many(design, experiment, load, during, earlier + share))
       return {
           "But each " + wording::group(endpoint.name) +
               " request holds up the others, and that is too often. Give it workers of its own.",
           during.point.run};
   }
-  return {};
+  // The steady state has hardly any of these.
+  return gap_in_rare_work(design, load,
+                          endpoints_below(*load.settled, 0.1 / seconds(load.usage.length)));
 }
 
 }  // namespace review

@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"six-rare-reports-fail-pages", "", "holds up the others"},
+    {"campaigns-and-receipts-share-a-mailer", "", "in the long run"},
     {"studio-uses-the-same-upload", "budget", "for traffic"},
     {"transfers-by-three-phase-commit", "", "decide differently"},
     {"zone-outage-outlasts-retention", "rules", "keeps them only"},
