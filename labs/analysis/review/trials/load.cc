@@ -39,6 +39,20 @@ std::string broker_that_refuses(const world::System& system, const outcome::Outc
   return "";
 }
 
+// A stretch may have sent rare requests far more often than the users do.
+double failed_share_of_real_mix(const LoadResult& stretch) {
+  RequestClasses classes = request_classes(stretch.outcome);
+  double failed = 0, all = 0;
+  for (const world::Group& users : stretch.system.groups) {
+    if (!is_users(users)) continue;
+    for (const auto& [endpoint, rate] : request_rates(users)) {
+      failed += rate * classes[class_name(endpoint)].failed_share();
+      all += rate;
+    }
+  }
+  return all > 0 ? failed / all : stretch.outcome.all.failed_share();
+}
+
 // --- The steady state.
 
 core::Duration first_window(const Experiment& experiment, double requests) {
@@ -209,7 +223,7 @@ void keep_longer_lags(const LoadResult& stretch, LoadResult& all) {
 
 void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   stretch.point.rate = all.point.rate;
-  stretch.point.served = all.point.rate * (1 - stretch.outcome.all.failed_share());
+  stretch.point.served = all.point.rate * (1 - failed_share_of_real_mix(stretch));
   stretch.usage = all.usage;
   keep_longer_lags(stretch, all);
   stretch.lags = all.lags;

@@ -64,5 +64,13 @@ TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   EXPECT_EQ(row.at(3).text, "rising");
 }
 
+TEST(LoadTable, CountsARareEndpointAtItsRealRate) {
+  const Report report =
+      quick_review(small_design("request = { view = 5000, export = 1 }",
+                                api("on.view = 'work 1ms', on.export = 'wait 3s'"), {}));
+  EXPECT_FALSE(report.load.curve.at(0).holds);
+  EXPECT_GT(report.load.curve.at(0).served, 99.9);
+}
+
 }  // namespace
 }  // namespace review
