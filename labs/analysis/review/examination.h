@@ -49,6 +49,7 @@ class Examination {
   const std::map<FaultType, std::vector<Trial>>& known_trials() const { return trials_; }
   const std::map<FaultType, std::vector<Trial>>& known_peak_trials() const { return peak_trials_; }
   const std::optional<AvailabilityResult>& known_availability() const { return availability_; }
+  const std::optional<std::vector<Soak>>& known_soaks() const { return soaks_; }
 
  private:
   const std::vector<LoadResult>& required_loads();

@@ -108,7 +108,7 @@ class Reviewer {
     report_.load.curve = required_points(examination_);
     for (const Topic topic : {Topic::load, Topic::latency, Topic::budget}) judge_if_required(topic);
     begin("Looking for the knee", 0.15);
-    if (options_.is_thorough) add_knee();
+    if (!show_failed_soaks() && options_.is_thorough) add_knee();
     begin("Searching for stale reads", 0.2);
     judge_if_required(Topic::consistency);
     begin("Trying to break the rules", 0.25);
@@ -126,6 +126,19 @@ class Reviewer {
     *verdict = judgment.verdict;
     if (verdict->status == Status::missed) add_weaknesses(judgment.causes);
     collect();
+  }
+
+  // If only a long run fails, the short runs of a curve would all seem to hold. Returns whether one has.
+  bool show_failed_soaks() {
+    if (!examination_.known_soaks()) return false;
+    bool has_failed = false;
+    for (std::size_t i = 0; const Soak& soak : *examination_.known_soaks()) {
+      LoadPoint& point = report_.load.curve.at(i++);
+      if (soak.load.point.holds) continue;
+      point = soak.load.point;
+      has_failed = true;
+    }
+    return has_failed;
   }
 
   void add_knee() {

@@ -20,6 +20,8 @@ inline void expect_known_verdict(const KnownDesign& known) {
   EXPECT_EQ(strings::join(missed, " "), expected) << summary_of(report);
   EXPECT_EQ(report.passes(), cause.empty()) << summary_of(report);
   EXPECT_TRUE(program::has(summary_of(report), cause)) << summary_of(report);
+  EXPECT_FALSE(report.verdicts.front().figure == "fails in a long run" &&
+               std::ranges::all_of(report.load.curve, &LoadPoint::holds));
 }
 
 }  // namespace review
