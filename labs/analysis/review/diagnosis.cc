@@ -278,6 +278,16 @@ std::optional<Cause> diagnose_late_fallback(const world::System& system, const T
                             trial.impact.run}};
 }
 
+// Empty unless the harm has begun late, and the run had a shorter TTL or lifetime than the design has.
+std::string describe_shortened_period(const Baseline& baseline, const Impact& impact) {
+  const Period drawn = horizon_of(baseline.design.system);
+  if (impact.onset == core::Duration{} ||
+      drawn.length <= horizon_of(baseline.warm->system()).length)
+    return "";
+  return " That run has a shorter " + wording::group(drawn.group + "." + drawn.setting) +
+         ", so it may really take up to " + wording::time(drawn.length) + ".";
+}
+
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const Fault& fault = trial.fault;
@@ -531,7 +541,8 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
                            system.find(fault.target)->shard_size() == 2 && fault.victims.size() == 1
                        ? " Its other node does not carry on alone."
                        : "") +
-                  (impact.late_seconds.empty() ? "" : " Requests then fail while it catches up."),
+                  (impact.late_seconds.empty() ? "" : " Requests then fail while it catches up.") +
+                  describe_shortened_period(baseline, impact),
               impact.run}};
 }
 

@@ -295,7 +295,11 @@ Judgment judge_consistency(Examination& examination) {
   Finding search =
       search_consistency(examination.runner(), design, runs, examination.is_thorough());
   if (search.is_broken)
-    return missed_for({diagnose_staleness(design.system, search)}, "stale reads", 1);
+    return missed_for({diagnose_staleness(design.system, search)},
+                      design.requirements.consistency == Consistency::serializable
+                          ? "not serializable"
+                          : "stale reads",
+                      1);
   std::vector<BlindSpot> doubts = doubts_about_consistency(design);
   if (const auto spot = one_sided_branch(design.system, search.actions)) doubts.push_back(*spot);
   if (!doubts.empty() && doubts[0].is_certain)

@@ -213,7 +213,8 @@ class BoundProof {
                          " again without a check if a call is retried or a message comes twice",
                      "Check and change it in one transaction.");
     return spot_at(use, "changes " + name + " without any check in the same step that limits it",
-                   "Use a transaction with `require`.");
+                   "Use a transaction with `require`. A lock is not enough, since its holder may "
+                   "pause and lose it.");
   }
 
   const AtomicSteps& steps_;
