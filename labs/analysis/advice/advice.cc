@@ -144,6 +144,10 @@ Advice advise(const review::Entries& requirements, const review::Entries& assump
     if (!advice.conflicts.empty() || !options.go_on()) break;
     for (int round = 0; round < (candidate.is_drawn ? kMaxRepairsOfDrawn : kMaxRepairs); ++round)
       if (!is_worth_repairing(candidate, advice.candidates) || !repair(candidate, quiet)) break;
+    if (candidate.is_drawn && !candidate.report.passes() && options.go_on())
+      candidate.reasons.push_back(
+          "No fix was found for the requirements that are still not met. A full review shows the "
+          "closest that was tried.");
     advice.progress = std::min(1.0, advice.progress + (1 - kFirstReviews) * each);
     options.on_progress(advice);
   }
