@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -215,14 +216,17 @@ double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
   return bytes;
 }
 
-// How many times as wide a fan-out may become without a further trial. The lag of its messages grows with it.
+// How many times as wide a fan-out may become without a further trial. Lag and traffic grow with it.
 double room_to_grow(const Design& design, const LoadResult& usual) {
   double room = 1.5;
   for (const world::Rule& rule : design.requirements.rules)
     if (const auto lag = usual.lags.find(rule.subscriber);
         lag != usual.lags.end() && lag->second <= rule.lag)
       room = std::min(room, seconds(rule.lag) / std::max(seconds(lag->second), 1e-3));
-  return room;
+  if (!design.requirements.budget) return room;
+  const Cost cost = cost_of(design, usual);
+  const double spare = *design.requirements.budget - cost.total();
+  return spare < 0 || cost.traffic == 0 ? room : std::min(room, 1 + spare / cost.traffic);
 }
 
 std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {

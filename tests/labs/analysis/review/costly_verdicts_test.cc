@@ -22,7 +22,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"digest-mails-are-late", "", "fans out"},
     {"autoscaler-scales-in-later", "latency", "`api`"},
     {"minor-page-misses-its-cache", "", "once cached values expire"},
-    {"nightly-copy-is-billed-once", "budget", "$1,1"},
+    {"nightly-copy-is-billed-once", "", "$1,1"},
     {"rare-export-is-billed-in-part", "budget", "for traffic"},
     {"rare-import-slows-the-pages", "", "holds up the others"},
     {"light-load-acquits", "survive", "`recs`"},
