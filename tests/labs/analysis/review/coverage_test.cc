@@ -305,5 +305,18 @@ TEST(HiddenFlaw, ASaleIsJudgedWhileItsStockLasts) {
   EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("; wait 900ms", "30/s")));
 }
 
+TEST(HiddenFlaw, AFeedNeverGetsThePostWhoseMessageWasLost) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "may not follow its row",
+      small_design(
+          "",
+          api("on.post = 'db.put latest:{key} {id}; posts.publish posted', on.feed = 'db.get "
+              "inbox:{key}'") +
+              "{ name = 'posts', kind = 'queue' }, { name = 'db', kind = 'database', count = 1 }, "
+              "{ name = 'workers', kind = 'service', on.'posts.posted' = 'db.insert inbox:{key} "
+              "{user}' }",
+          {{"load", "10/s"}, {"consistency", "eventual"}})));
+}
+
 }  // namespace
 }  // namespace review
