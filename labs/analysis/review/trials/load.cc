@@ -371,7 +371,7 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
   experiment.set_pace(pace);
 }
 
-void await_messages(Experiment& experiment) {
+void await_messages(Experiment& experiment, core::Duration usual_age) {
   const std::uint64_t last_event = experiment.world().event_count() + 2 * kBriefEffort.events;
   // One message may lead to others, which are not yet old when it is done.
   for (int calm = 0, waited = 0;
@@ -380,7 +380,7 @@ void await_messages(Experiment& experiment) {
     experiment.run_for(1s);
     const auto all = experiment.account().subscriptions(experiment.now() - 1s, experiment.now());
     const auto oldest = std::ranges::max_element(all, {}, &outcome::Subscription::oldest_age);
-    calm = oldest->oldest_age < 500ms ? calm + 1 : 0;
+    calm = oldest->oldest_age < 500ms + 2 * usual_age ? calm + 1 : 0;
   }
 }
 

@@ -100,8 +100,8 @@ void slow_down_for(Experiment& experiment, core::Duration length);
 void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.
 
 // A request or a job is not over until its messages are processed. This runs until no subscriber is behind,
-// as far as that is affordable.
-void await_messages(Experiment& experiment);
+// as far as that is affordable. `usual_age`: how old a message gets anyway.
+void await_messages(Experiment& experiment, core::Duration usual_age = {});
 
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);

@@ -247,6 +247,9 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
   constexpr double kOften = 20;
   const double allowed =
       std::min(kMaxFailedShare, 1 - design.requirements.availability.value_or(0));
+  core::Duration usual_age{};
+  for (const outcome::Subscription& messages : load.outcome.subscriptions)
+    usual_age = std::max(usual_age, messages.oldest_age);
   double failed = 0,
          slow = 0;  // Shares of all requests and of the time, from all rare kinds together.
   for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
@@ -256,8 +259,12 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
     const StretchStart start(experiment);
     measure_window(experiment, design, 250ms);
     experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
-    await_messages(experiment);
-    const LoadResult during = measure_since(experiment, design, start);
+    LoadResult during = measure_since(experiment, design, start);
+    // A longer stretch would only dilute the harm of the request itself.
+    if (is_good(during.point, design)) {
+      await_messages(experiment, usual_age);
+      during = measure_since(experiment, design, start);
+    }
     const double share = endpoint.rate * seconds(during.usage.length);
     if (during.failures.requests.failed > 10)
       failed += share * during.failures.requests.failed_share();

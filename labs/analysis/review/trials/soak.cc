@@ -346,8 +346,14 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
 // either one whole period of that timer or no run of it.
 void bill_worn_state(Experiment experiment, const Design& design, LoadResult worn, Soak& soak) {
   // The messages of the last job are no steady traffic either.
-  for (const outcome::Subscription& messages : worn.outcome.subscriptions)
-    if (messages.processed > 2 * messages.published + 10) return;
+  const auto is_draining = [](const outcome::Subscription& messages) {
+    return messages.processed > 2 * messages.published + 10;
+  };
+  if (std::ranges::any_of(worn.outcome.subscriptions, is_draining)) {
+    await_messages(experiment);
+    worn = measure_window(experiment, design, worn.usage.length);
+    if (std::ranges::any_of(worn.outcome.subscriptions, is_draining)) return;
+  }
   for (const Period& timer : awaited_timers(design.system))
     if (const core::Duration length = worn.usage.length;
         timer.length > length / 4 && experiment.has_run_job(timer, worn.outcome.from))

@@ -63,7 +63,6 @@ std::string repeat_slow_jobs(Experiment& experiment, const Design& design, core:
     measure_up_to(experiment, design,
                   std::min(timers.back().length, time_for_new_data(design, events / kRuns)),
                   events / kRuns);
-    await_messages(experiment);
   }
   return std::to_string(kRuns) + " more runs of each timer";
 }
