@@ -27,7 +27,7 @@ std::string reason_for_rollback(const TransactionRequest& request, const CachedR
     return seen.back().access.key + std::string(transactions::kUnexpectedValue);
   if (seen.size() < request.accesses.size() && request.accesses[seen.size()].does == Op::require)
     return std::string(transactions::kAskedFor) + "at least " + request.accesses[seen.size()].value;
-  return "a change does not fit the value of its key";
+  return "it has run out of attempts, or a change does not fit the value of its key";
 }
 
 }  // namespace

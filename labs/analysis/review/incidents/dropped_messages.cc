@@ -144,7 +144,7 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
   // A zone stays away far longer than a cut does.
   const auto takes_needed_group = [&](const Fault& zone) {
-    return zone.victims != servers_of(warm.system()) &&
+    return design.assumptions.zone_failures > 0 && zone.victims != servers_of(warm.system()) &&
            std::ranges::any_of(needed, [&](const std::string& group) {
              return std::ranges::includes(zone.victims, nodes_of(warm.system(), group));
            });

@@ -82,7 +82,6 @@ bool keeps_data_on_disk(const world::Group& group) {
          (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
 }
 
-// `group`: in which more room would help. No number of nodes makes room for a single value.
 // A table that a timer works off is a queue, however much room its store has.
 Cause diagnose_slow_sweep(const Inflow& rows) {
   return {.weakness = {Weakness::Type::backlog, "",
@@ -95,6 +94,7 @@ Cause diagnose_slow_sweep(const Inflow& rows) {
                            ", so run it more often."}};
 }
 
+// `group`: in which more room would help. No number of nodes makes room for a single value.
 Cause outgrown(const std::string& group, const std::string& what, double capacity,
                double bytes_per_second, double excess) {
   return {.weakness = {Weakness::Type::too_much_data, group,

@@ -18,7 +18,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"signups-on-async-replicas", "", "may delay or lose"},
     {"autoscaler-drops-each-peak", "load", "longer run of the peak"},
     {"job-fails-requests-only-at-the-peak", "availability", "at the peak"},
-    {"charges-on-async-shards", "", "may lose a write"},
+    {"charges-on-async-shards", "", "does not promise to keep"},
     {"digest-mails-are-late", "", "fans out"},
     {"autoscaler-scales-in-later", "latency", "`api`"},
     {"minor-page-misses-its-cache", "", "once cached values expire"},
