@@ -16,7 +16,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"zone-outage-outlasts-retention", "rules", "keeps them only"},
     {"signups-beside-existing-users", "survive", "lost"},
     {"signups-on-async-replicas", "", "may delay or lose"},
-    {"autoscaler-drops-each-peak", "load", "longer run of the peak"},
+    {"autoscaler-drops-each-peak", "load availability", "at the peak"},
     {"job-fails-requests-only-at-the-peak", "availability", "at the peak"},
     {"charges-on-async-shards", "", "does not promise to keep"},
     {"digest-mails-are-late", "", "fans out"},
