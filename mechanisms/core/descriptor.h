@@ -84,6 +84,14 @@ struct DataSettings {
   std::string_view cache_bytes{}, cache_entries{};  // The limits of each node's cache; 0: none.
 };
 
+// Where a store's protocol promises less or more than usual. Each is a list of settings with their
+// values, of which any one is enough: `isolation=read-committed isolation=read-uncommitted`.
+struct ConsistencyModes {
+  std::string_view without_snapshots{};  // What a transaction has read may change meanwhile.
+  std::string_view split_commits{};      // Its nodes may decide one transaction differently.
+  bool has_sessions = false;  // A caller can ask never to see less than it has seen before.
+};
+
 // A kind's part in a store whose shards are assigned to nodes by a central driver.
 struct ShardingRole {
   bool holds_shards = false;
@@ -132,6 +140,7 @@ struct Descriptor {
   WorkloadControls workload{};
   WorkerSettings workers{};
   DataSettings data{};
+  ConsistencyModes consistency{};
   ShardingRole sharding{};
 
   Interfaces provides{};

@@ -27,6 +27,7 @@ inline constexpr core::Descriptor kMultiLeader{
                       .caption = "unreplicated",
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .consistency = {.has_sessions = true},
     .provides = {core::Interface::store},
     .operations =
         core::kBasicOperations |

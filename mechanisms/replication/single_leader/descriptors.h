@@ -35,6 +35,7 @@ inline constexpr core::Descriptor kReplica{
                       .title = "Replication lag",
                       .caption = "lag",
                       .limit = 1000}}},
+    .consistency = {.has_sessions = true},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations,
     .properties = {core::Property::available},

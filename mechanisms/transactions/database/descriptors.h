@@ -22,6 +22,8 @@ inline constexpr core::Descriptor kDatabase{
                       .limit = 20}}},
     .workers = {.time = "time"},
     .data = {.accounts = "accounts", .balance = "balance"},
+    .consistency = {.without_snapshots = "isolation=read-committed isolation=read-uncommitted",
+                    .split_commits = "protocol=three-phase"},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations | core::Operations{core::Function::statements},
     .properties = {core::Property::linearizable, core::Property::durable},

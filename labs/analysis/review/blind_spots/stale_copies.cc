@@ -97,9 +97,6 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required) {
   if (required != Consistency::monotonic_reads && required != Consistency::causal)
     return std::nullopt;
-  const auto keeps_sessions = [](const core::Remedy& remedy) {
-    return remedy.cures.contains(core::Weakness::stale_reads) && !remedy.callers.empty();
-  };
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
     const auto changes_it = [&](const DataUse& write) {
@@ -107,7 +104,7 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
     };
     if (read.reads() && read.store != nullptr && read.store->kind->has_local_store &&
         read.store->copies() > 1 && !guarantees(*read.store, core::Property::linearizable) &&
-        std::ranges::none_of(read.store->kind->descriptor.remedies, keeps_sessions) &&
+        !read.store->kind->descriptor.consistency.has_sessions &&
         std::ranges::any_of(uses, changes_it))
       return BlindSpot{read.store->name,
                        "a failed write may stay on only some copies of " +

@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/proofs/bounds.h"
 #include "labs/analysis/review/proofs/totals.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/store/access.h"
 
@@ -10,9 +11,8 @@ namespace {
 
 // Every check of a proof is about a key that the same transaction writes, so snapshots are enough.
 bool isolates_transactions(const world::Group& store) {
-  const std::string level = setting_of(store, "isolation");
   return store.kind->descriptor.properties.contains(core::Property::linearizable) &&
-         (level.empty() || level == "snapshot" || level == "serializable");
+         !has_any_setting(store, store.kind->descriptor.consistency.without_snapshots);
 }
 
 bool can_be_overtaken(const AtomicStep& step) {
@@ -28,7 +28,7 @@ bool can_be_overtaken(const AtomicStep& step) {
 bool can_commit_in_part(const AtomicStep& step) {
   const world::Group* const store = step.use.store;
   return step.changes.size() > 1 && store != nullptr && store->count > 1 &&
-         setting_of(*store, "protocol") == "three-phase";
+         has_any_setting(*store, store->kind->descriptor.consistency.split_commits);
 }
 
 }  // namespace

@@ -63,4 +63,11 @@ std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffe
   return settings;
 }
 
+bool has_any_setting(const world::Group& group, std::string_view list) {
+  return std::ranges::any_of(core::split_words(list), [&](const std::string& assignment) {
+    const std::size_t sign = assignment.find('=');
+    return setting_of(group, assignment.substr(0, sign)) == assignment.substr(sign + 1);
+  });
+}
+
 }  // namespace review

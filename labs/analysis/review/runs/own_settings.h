@@ -26,4 +26,7 @@ struct OwnSetting {
 std::vector<OwnSetting> own_settings(const world::System& system);
 std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffect effect);
 
+// Whether it has one of the values in a descriptor's list, such as `cleanup=compact`.
+bool has_any_setting(const world::Group& group, std::string_view list);
+
 }  // namespace review

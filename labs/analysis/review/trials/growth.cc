@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/wording.h"
@@ -309,10 +310,7 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
 }
 
 std::optional<double> age_limit(const world::Group& log) {
-  const std::string_view unless = log.kind->descriptor.data.ignores_age;
-  if (const std::size_t sign = unless.find('=');
-      sign != unless.npos && setting_of(log, unless.substr(0, sign)) == unless.substr(sign + 1))
-    return std::nullopt;
+  if (has_any_setting(log, log.kind->descriptor.data.ignores_age)) return std::nullopt;
   core::Duration age{};
   core::parse(setting_of(log, log.kind->descriptor.data.max_age), age);
   return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;
