@@ -2,6 +2,7 @@
 #pragma once
 #include <array>
 
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/time.h"
 
@@ -126,6 +127,15 @@ struct Settings {
                  core::Setting{"repair", "", "", "",
                                "When a replica reports divergence, the primary rewrites the "
                                "affected ranges to the log."}};
+
+  // Whichever replica a monitor promotes has every write only if the primary has waited for them all.
+  core::Contract contract(const core::GroupContext& group) const {
+    core::Contract contract{.offer = group.declared};
+    for (core::Guarantee& guarantee : contract.offer.guarantees)
+      if (guarantee.property == core::Property::durable && mode == ReplicationMode::sync)
+        guarantee.holds = on_timeout == AckTimeoutPolicy::wait;
+    return contract;
+  }
 
   std::string conflict() const {
     if (lease > core::Duration{} && lease <= 2 * heartbeat)
