@@ -56,6 +56,7 @@ outcome::Requests narrow_to(const RareEndpoint& endpoint, const Experiment& expe
   load.set_tail(load);
   load.queue = {};
   load.point.holds = true;
+  load.point.waits_grow = false;
   return own;
 }
 
