@@ -106,6 +106,15 @@ std::vector<Period> cache_lifetimes(const world::System& system) {
   return lifetimes;
 }
 
+std::string setting_with_length(const world::System& system, const Period& period,
+                                core::Duration length) {
+  if (!period.setting.starts_with(routes::kSettingPrefix)) return core::text(length);
+  routes::Route route;
+  parse_route(setting_of(*system.find(period.group), period.setting), route);
+  route.cache = length;
+  return format_route(route);
+}
+
 bool has_caches(const world::System& system) {
   return std::ranges::any_of(system.groups, world::is_cache) || !cache_lifetimes(system).empty();
 }

@@ -23,6 +23,9 @@ core::Duration common_period(const std::vector<Period>& timers, core::Duration l
 Period horizon_of(const world::System& system);
 // The TTLs of caches, of routes and of the users' own copies, the shortest first.
 std::vector<Period> cache_lifetimes(const world::System& system);
+// The value that gives its setting another length. A route keeps all but the TTL of its cache.
+std::string setting_with_length(const world::System& system, const Period& period,
+                                core::Duration length);
 bool has_caches(const world::System& system);  // With or without a TTL.
 // The longest period that is set for a node with workers, such as that of a rate limit. A light load
 // would not use it up.

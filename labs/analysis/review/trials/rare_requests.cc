@@ -203,6 +203,19 @@ Doubt gap_in_rare_work(const Design& design, const LoadResult& load,
   return {};
 }
 
+// At that rate, the endpoint misses as often as at its own, since the TTLs shrink in proportion.
+LoadResult measure_misses(Experiment experiment, const Design& design, const RareEndpoint& endpoint,
+                          double rate) {
+  experiment.set_pace({.floor = rate, .ceiling = rate});
+  for (const Period& ttl : cache_lifetimes(experiment.system())) {
+    const core::Duration length = from_seconds(seconds(ttl.length) * endpoint.rate / rate);
+    experiment.give("set " + ttl.group + "." + ttl.setting + "=\"" +
+                    setting_with_length(experiment.system(), ttl, length) + "\"");
+  }
+  return measure_up_to(experiment, design, from_seconds(3 / tolerated_share(design) / rate),
+                       2 * kEventsForRareRequests);
+}
+
 }  // namespace
 
 void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all) {
@@ -219,19 +232,15 @@ void add_failures_of_misses(const Experiment& warm, const Design& design, LoadRe
     const auto known =
         std::ranges::find(calm.outcome.endpoints, endpoint.name, &outcome::Endpoint::name);
     if (!is_cached(warm, endpoint) || known == calm.outcome.endpoints.end()) continue;
-    const double rate = std::max(2.0, endpoint.rate);
-    Experiment experiment = warm;
-    experiment.set_pace({.floor = rate, .ceiling = rate});
-    for (const Period& ttl : cache_lifetimes(warm.system()))
-      experiment.give("set " + ttl.group + " " + ttl.setting + "=" +
-                      core::text(from_seconds(seconds(ttl.length) * endpoint.rate / rate)));
-    LoadResult cold =
-        measure_up_to(experiment, design, from_seconds(3 / tolerated_share(design) / rate),
-                      2 * kEventsForRareRequests);
-    const outcome::Requests own = narrow_to(endpoint, experiment, design, cold);
-    // If the higher rate makes them queue, their failures are its own doing.
-    if (cold.busiest.utilization > 0.3 || own.failed_share() <= known->requests.failed_share())
-      continue;
+    double rate = std::max(2.0, endpoint.rate);
+    LoadResult cold = measure_misses(warm, design, endpoint, rate);
+    // If the higher rate makes them queue, their failures may be its own doing.
+    while (cold.outcome.all.failed > 0 && cold.busiest.utilization > 0.3 && rate > endpoint.rate) {
+      rate = std::max(rate / 5, endpoint.rate);
+      cold = measure_misses(warm, design, endpoint, rate);
+    }
+    const outcome::Requests own = cold.outcome.endpoint(endpoint.name);
+    if (own.failed_share() <= known->requests.failed_share()) continue;
     known->requests = own;
     calm.failures = worst_failures(calm.outcome);
     calm.point.load_run = cold.point.load_run;
