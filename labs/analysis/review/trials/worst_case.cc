@@ -326,6 +326,38 @@ std::string remove_unwritten_keys(const Design& design, world::System& system) {
   return gap;
 }
 
+// A key with `{id}` or `{tick}` only marks work as done, and never runs out.
+bool is_one_of_a_stock(const std::string& key) {
+  return (mentions(key, "{key}") || mentions(key, "{user}")) && !DataUse{.key = key}.has_new_keys();
+}
+
+// Takes out the checks at which a stock runs out: of an amount, or that a key is still free. Returns
+// whether the step had any.
+bool remove_stock_checks(handlers::Action& action) {
+  using transactions::Op;
+  if (action.operation == name_of(core::Function::create) &&
+      is_one_of_a_stock(world::key_of(action))) {
+    action.operation = name_of(core::Function::put);
+    return true;
+  }
+  if (action.operation != name_of(core::Function::txn)) return false;
+  std::vector<std::string> rest;
+  const std::vector<std::string>& words = action.arguments;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (words[i] == core::name_of(Op::require)) {
+      i += 1;
+    } else if (words[i] == core::name_of(Op::expect) && i + 2 < words.size() &&
+               is_one_of_a_stock(words[i + 1])) {
+      // The read stays, since it takes the same lock and the same time.
+      rest.insert(rest.end(), {std::string(name_of(core::Function::get)), words[i + 1]});
+      i += 2;
+    } else {
+      rest.push_back(words[i]);
+    }
+  }
+  return std::exchange(action.arguments, rest) != rest;
+}
+
 // A stock may be gone before the first measurement, and "sold out" is a cheap answer.
 void add_endless_stock(const Design& design, const ActionCounts& measured,
                        std::vector<WorstCase>& cases) {
@@ -336,18 +368,11 @@ void add_endless_stock(const Design& design, const ActionCounts& measured,
                    [&](handlers::Action& action, const std::string& handler, std::size_t position) {
                      const ActionId where{group.name, handler, position};
                      const double runs = measured.of({group.name, handler, 1}).reached;
-                     std::vector<std::string>& words = action.arguments;
-                     const auto next_check = [&] {
-                       return std::ranges::find(words, core::name_of(transactions::Op::require));
-                     };
-                     if (action.operation != name_of(core::Function::txn) ||
-                         next_check() == words.end() || measured.of(where).stopped <= 0.1 * runs)
-                       return;
-                     gap = "But many requests were declined at " + describe_action(where, action) +
-                           ". While they all pass it, this is no longer met. Give the store larger "
-                           "initial values to see why.";
-                     while (words.end() - next_check() >= 2)
-                       words.erase(next_check(), next_check() + 2);
+                     const std::string step = describe_action(where, action);
+                     if (measured.of(where).stopped > 0.1 * runs && remove_stock_checks(action))
+                       gap = "But many requests were declined at " + step +
+                             ". While they all pass it, this is no longer met. Give it a larger "
+                             "stock to see why.";
                    });
   if (gap.empty()) return;
   Design unchecked = with_system(design, system);
