@@ -271,7 +271,7 @@ std::optional<Cause> diagnose_late_fallback(const world::System& system, const T
   const outcome::Requests& requests = trial.impact.outcome.all;
   if (has_fallback != std::set{true} || 2 * requests.unknown <= requests.failed)
     return std::nullopt;
-  return Cause{.weakness = {Type::cascade, lost,
+  return Cause{.weakness = {Type::late_fallback, lost,
                             trial.fault.title + ", and " + describe_harm(trial.impact) +
                                 " until the repair. Calls to " + wording::group(lost) +
                                 " have a fallback, but their `timeout` is too long for it to help.",

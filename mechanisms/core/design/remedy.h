@@ -31,10 +31,11 @@ enum class Weakness : std::uint8_t {
   doubled_effect,
   lost_update,
   dual_write,
-  broken_rule
+  broken_rule,
+  late_fallback
 };
 constexpr auto names(Weakness) {
-  return std::array<std::string_view, 22>{
+  return std::array<std::string_view, 23>{
       "bottleneck",     "hot spot",       "backlog",
       "errors",         "slow path",      "single point of failure",
       "slow failover",  "no headroom",    "one zone",
@@ -42,7 +43,7 @@ constexpr auto names(Weakness) {
       "stale reads",    "retry storm",    "needs its cache",
       "cascade",        "double failure", "too much data",
       "doubled effect", "lost update",    "dual write",
-      "broken rule"};
+      "broken rule",    "late fallback"};
 }
 using Weaknesses = EnumSet<Weakness>;
 
