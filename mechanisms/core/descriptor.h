@@ -65,6 +65,8 @@ struct WorkerSettings {
   std::string_view cooldown{};  // How long an autoscaler keeps the nodes that it no longer needs.
   // Of each connection to a broker: how many messages a subscribing node takes at once.
   std::string_view concurrency{};
+  // Of a broker's companion: at most this many nodes of each subscriber get messages.
+  std::string_view partitions{};
 };
 
 // The names of the settings that say what a kind holds at first, and for how long it keeps data.

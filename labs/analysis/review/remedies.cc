@@ -43,6 +43,10 @@ constexpr std::array kForAnyGroup{
            .cures = {core::Weakness::bottleneck, core::Weakness::backlog,
                      core::Weakness::no_headroom, core::Weakness::too_much_data},
            .action = Action::add_shards},
+    Remedy{.title = "Give each of the {n} nodes of {} a partition",
+           .cures = {core::Weakness::backlog},
+           .order = Remedy::Order::first,
+           .action = Action::add_partitions},
     Remedy{.title = "Give each node of {} {n} workers",
            .cures = {core::Weakness::bottleneck, core::Weakness::backlog,
                      core::Weakness::no_headroom, core::Weakness::hot_spot},
@@ -107,15 +111,22 @@ void remove_group(world::System& system, const world::Group group) {
   std::erase_if(system.groups, [&](const world::Group& other) { return other.name == group.name; });
 }
 
+bool is_companion_of(const world::Group& group, const world::Group& other) {
+  return other.kind->name == group.kind->descriptor.companion.kind &&
+         (other.owner == group.name || other.to == std::vector{group.name});
+}
+
+// A companion that is changed must be written in the design.
+void spell_out(const world::System& system, world::Group& group) {
+  if (!group.owner.empty()) group.place = system.find(std::exchange(group.owner, ""))->place;
+}
+
 void change_kind(world::System& system, world::Group& group, const world::Kind& kind) {
   const world::Group old = group;
   group.kind = &kind;
   group.settings.clear();
   forget_connections_to(system, old.name);
-  const auto is_companion = [&](const world::Group& other) {
-    return other.kind->name == old.kind->descriptor.companion.kind &&
-           (other.owner == old.name || other.to == std::vector{old.name});
-  };
+  const auto is_companion = [&](const world::Group& other) { return is_companion_of(old, other); };
   std::erase_if(group.to,
                 [&](const std::string& name) { return is_companion(*system.find(name)); });
   std::erase_if(system.groups, is_companion);
@@ -223,6 +234,21 @@ std::size_t set_workers(const world::System& system, world::Group& group, std::s
   return workers;
 }
 
+// A node without a partition gets no messages. Returns how many nodes the subscriber has.
+std::size_t match_partitions(world::System& system, const world::Group& subscriber) {
+  for (const core::Connection& to : subscriber.connections)
+    for (world::Group& controller : system.groups) {
+      const world::Group& broker = *system.find(to.group);
+      const std::string setting(controller.kind->descriptor.workers.partitions);
+      if (!to.subscribes || setting.empty() || !is_companion_of(broker, controller)) continue;
+      const auto own = static_cast<std::size_t>(number_of(controller, setting));
+      if (subscriber.count <= (own > 0 ? own : broker.count)) continue;
+      spell_out(system, controller);
+      change_settings(controller, {{setting, std::to_string(subscriber.count)}});
+    }
+  return subscriber.count;
+}
+
 // Returns the number for its title. `group` may be gone afterwards.
 std::size_t act(const Change& change, const Design& design, world::System& system,
                 world::Group& group) {
@@ -240,7 +266,11 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
     case Action::spare:
       return resize(group, enough);
     case Action::add_nodes:
-      return resize(group, grown(nodes));
+      resize(group, grown(nodes));
+      match_partitions(system, group);
+      return group.shard_size();
+    case Action::add_partitions:
+      return match_partitions(system, group);
     case Action::add_shards:
       group.shards = grown(group.shards);
       resize(group, nodes);
@@ -325,10 +355,8 @@ std::string apply_change(const Change& change, Design& design) try {
       !applies_to(remedy, *group->kind))
     return "";
   if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";
-  // A companion that is changed must be spelled out.
   const bool adds_spares = remedy.action == Action::spare || remedy.action == Action::replicate;
-  if (!group->owner.empty() && adds_spares && group->shard_size() < remedy.nodes)
-    group->place = system.find(std::exchange(group->owner, ""))->place;
+  if (adds_spares && group->shard_size() < remedy.nodes) spell_out(system, *group);
   apply_setting_list(*group, remedy.settings);
   const std::string deadline = core::text(fitting_deadline(design));
   const std::string callers =

@@ -59,6 +59,7 @@ struct Remedy {
     add_nodes,
     add_shards,
     add_workers,
+    add_partitions,
     put_in_front,
     put_behind,
     remove

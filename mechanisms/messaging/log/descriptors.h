@@ -48,6 +48,7 @@ inline constexpr core::Descriptor kController{
                       .title = "Partitions without a leader",
                       .caption = "offline",
                       .limit = 1}}},
+    .workers = {.partitions = "partitions"},
     .copies_setting = "copies",
 };
 
