@@ -47,6 +47,9 @@ constexpr std::array kForAnyGroup{
            .cures = {core::Weakness::backlog},
            .order = Remedy::Order::first,
            .action = Action::add_partitions},
+    Remedy{.title = "Move the callers of {} to its region",
+           .cures = {core::Weakness::slow_path},
+           .action = Action::move_to_store},
     Remedy{.title = "Give each node of {} {n} workers",
            .cures = {core::Weakness::bottleneck, core::Weakness::backlog,
                      core::Weakness::no_headroom, core::Weakness::hot_spot},
@@ -249,6 +252,22 @@ std::size_t match_partitions(world::System& system, const world::Group& subscrib
   return subscriber.count;
 }
 
+// That saves a trip between regions for each call but one.
+void move_callers_to(world::System& system, const world::Group& store) {
+  const auto is_far = [&](core::Location place) { return place.region != store.place[0].region; };
+  if (!holds_data(store) || store.place.empty() || std::ranges::any_of(store.place, is_far)) return;
+  for (world::Group& caller : system.groups) {
+    std::map<std::string, int> calls;  // By handler.
+    int most = 0;
+    change_actions(caller,
+                   [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                     if (action.group == store.name) most = std::max(most, ++calls[handler]);
+                   });
+    if (most > 1 && std::ranges::any_of(caller.place, is_far))
+      caller.place = {{.region = store.place[0].region}};
+  }
+}
+
 // Returns the number for its title. `group` may be gone afterwards.
 std::size_t act(const Change& change, const Design& design, world::System& system,
                 world::Group& group) {
@@ -271,6 +290,9 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
       return group.shard_size();
     case Action::add_partitions:
       return match_partitions(system, group);
+    case Action::move_to_store:
+      move_callers_to(system, group);
+      break;
     case Action::add_shards:
       group.shards = grown(group.shards);
       resize(group, nodes);

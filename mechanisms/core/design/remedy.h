@@ -60,6 +60,7 @@ struct Remedy {
     add_shards,
     add_workers,
     add_partitions,
+    move_to_store,
     put_in_front,
     put_behind,
     remove
