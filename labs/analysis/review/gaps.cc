@@ -153,6 +153,9 @@ std::string gap_in_stampedes(const LoadResult& load) {
 std::string gap_in_cost(const Design& design, const LoadResult& usual) {
   if (!usual.point.holds && !timers_of(usual.system).empty())
     return "But the run has ended before all timers were billed. Make it hold the load first.";
+  if (!usual.unbilled_endpoint.empty())
+    return "But the messages of the " + class_name(usual.unbilled_endpoint) +
+           " were not all billed, since they outlast the run. " + kAdviceOnLongMessages;
   const std::vector<Period> timers = awaited_timers(usual.system);
   std::string gap = timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   if (gap.empty()) gap = gap_in_reach(usual);

@@ -24,6 +24,12 @@ SettingTable table_of(const world::Group& group, std::string_view prefix) {
   return table;
 }
 
+// As handlers name it.
+std::string request_to(const std::string& endpoint) {
+  if (endpoint == outcome::kReads) return std::string(handlers::kRead);
+  return endpoint == outcome::kWrites ? std::string(handlers::kWrite) : endpoint;
+}
+
 // As weights and routes name it.
 std::string public_name(const std::string& request) {
   const bool is_store = request == handlers::kRead || request == handlers::kWrite;
@@ -110,10 +116,7 @@ class CallTracer {
 void CallTracer::start_at(std::size_t group) {
   if (!groups_[group].kind->descriptor.generates_load()) return;
   for (const auto& [endpoint, rate] : request_rates(groups_[group])) {
-    std::string request = endpoint;
-    if (endpoint == outcome::kReads) request = handlers::kRead;
-    if (endpoint == outcome::kWrites) request = handlers::kWrite;
-    const std::size_t visit = *trace(group, group, request);
+    const std::size_t visit = *trace(group, group, request_to(endpoint));
     graph_.visits[visit].is_from_users = true;
     graph_.visits[visit].offered_rate = rate;
   }
@@ -250,6 +253,38 @@ CallGraph trace_calls(const world::System& system, Traffic traffic) {
   if (traffic >= Traffic::with_timers)
     for (const Period& timer : timers_of(system)) tracer.start_timer(timer);
   return tracer.take();
+}
+
+std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint) {
+  const CallGraph graph = trace_calls(system);
+  std::vector<bool> is_reached(graph.visits.size());
+  std::set<std::string> subscribers;
+  for (std::size_t i = graph.visits.size(); i-- > 0;) {
+    const CallGraph::Visit& visit = graph.visits[i];
+    if (!is_reached[i] && !(visit.is_from_users && visit.request == request_to(endpoint))) continue;
+    for (const CallGraph::Call& call : visit.calls) {
+      is_reached[call.visit] = true;
+      if (const world::Group& callee = system.groups[graph.visits[call.visit].group];
+          world::is_subscription(system.groups[visit.group], callee))
+        subscribers.insert(callee.name);
+    }
+  }
+  return subscribers;
+}
+
+std::set<std::string> groups_that_users_wait_for(const world::System& system) {
+  const CallGraph graph = trace_calls(system);
+  std::vector<bool> is_awaited(graph.visits.size());
+  std::set<std::string> groups;
+  for (std::size_t i = graph.visits.size(); i-- > 0;) {
+    if (!is_awaited[i] && !graph.visits[i].is_from_users) continue;
+    for (const CallGraph::Call& call : graph.visits[i].calls) {
+      if (!call.is_awaited) continue;
+      is_awaited[call.visit] = true;
+      groups.insert(system.groups[graph.visits[call.visit].group].name);
+    }
+  }
+  return groups;
 }
 
 }  // namespace review

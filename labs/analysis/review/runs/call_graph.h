@@ -40,4 +40,8 @@ struct CallGraph {
 enum class Traffic : std::uint8_t { of_users, with_timers, with_undos };
 CallGraph trace_calls(const world::System& system, Traffic traffic = Traffic::of_users);
 
+// The groups that get messages because of this endpoint, however many steps later.
+std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint);
+std::set<std::string> groups_that_users_wait_for(const world::System& system);
+
 }  // namespace review

@@ -67,16 +67,26 @@ double standard_error(const outcome::Requests& whole,
   return count < 2 ? 0 : std::sqrt(squares / (count - 1) / count);
 }
 
+double late_among(const outcome::Requests& requests, const Latency& latency) {
+  std::uint64_t late = requests.failed;
+  for (const auto& [length, count] : requests.latencies)
+    if (length > latency.limit) late += count;
+  return static_cast<double>(late);
+}
+
+// The gets and puts of a store are timed together.
+std::string timed_class(const std::string& endpoint, const Latency& latency) {
+  return is_store_request(endpoint) && latency.of == Latency::Of::requests ? kAllRequests
+                                                                           : class_name(endpoint);
+}
+
 Tail tail_of(const outcome::Requests& whole, const std::vector<outcome::Requests>& sections,
              const Latency& latency) {
   const auto percentile = [&](const outcome::Requests& requests) {
     return requests.percentile_ms(latency.share).value_or(0);
   };
   const auto late_share = [&](const outcome::Requests& requests) {
-    std::uint64_t late = requests.failed;
-    for (const auto& [length, count] : requests.latencies)
-      if (length > latency.limit) late += count;
-    return static_cast<double>(late) / static_cast<double>(requests.ended());
+    return late_among(requests, latency) / static_cast<double>(requests.ended());
   };
   const double margin = std::abs(late_share(whole) - (1 - latency.share));
   return {.median_ms = latency_ms(whole, 0.5),
@@ -217,9 +227,9 @@ Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
   std::map<std::string, outcome::RequestFilter> classes;
   for (const auto& [endpoint, requests] : outcome.endpoints) {
     if (requests.ended() == 0 || !is_timed(experiment.system(), endpoint, latency)) continue;
-    const bool is_pooled = !requirements.latency || outcome.endpoints.size() == 1 ||
-                           (is_store_request(endpoint) && latency.of == Latency::Of::requests);
-    classes[is_pooled ? kAllRequests : class_name(endpoint)].endpoints.push_back(endpoint);
+    const bool is_pooled = !requirements.latency || outcome.endpoints.size() == 1;
+    classes[is_pooled ? kAllRequests : timed_class(endpoint, latency)].endpoints.push_back(
+        endpoint);
   }
   std::vector<Tail> tails;
   for (const auto& [name, filter] : classes) {
@@ -233,6 +243,26 @@ Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
   if (slowest.ms <= core::to_ms(latency.limit))
     slowest.is_certain = std::ranges::all_of(tails, &Tail::is_certain);
   return slowest;
+}
+
+HarmCounts count_failures(const outcome::Outcome& outcome) {
+  HarmCounts counts;
+  for (const auto& [name, requests] : request_classes(outcome))
+    counts[name] = {.all = static_cast<double>(requests.ended()),
+                    .harmed = static_cast<double>(requests.failed)};
+  return counts;
+}
+
+HarmCounts count_late(const world::System& system, const outcome::Outcome& outcome,
+                      const Requirements& requirements) {
+  HarmCounts counts;
+  for (const auto& [endpoint, requests] : outcome.endpoints) {
+    if (!requirements.latency || !is_timed(system, endpoint, *requirements.latency)) continue;
+    HarmCount& count = counts[timed_class(endpoint, *requirements.latency)];
+    count.all += static_cast<double>(requests.ended());
+    count.harmed += late_among(requests, *requirements.latency);
+  }
+  return counts;
 }
 
 QueueTrend worst_trend(const Experiment& experiment, const outcome::Outcome& outcome) {

@@ -41,6 +41,17 @@ bool is_timed(const world::System& system, const std::string& endpoint,
 Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
                   const Requirements& requirements);
 
+// By class of requests: how many have ended, and how many of those have failed or were too slow.
+struct HarmCount {
+  double all = 0, harmed = 0;
+  double share() const { return all > 0 ? harmed / all : 0; }
+};
+using HarmCounts = std::map<std::string, HarmCount>;
+HarmCounts count_failures(const outcome::Outcome& outcome);
+// Empty without a latency requirement.
+HarmCounts count_late(const world::System& system, const outcome::Outcome& outcome,
+                      const Requirements& requirements);
+
 // Of the open requests of an endpoint, or of the messages that a subscriber has not processed.
 struct QueueTrend {
   enum class Direction : std::uint8_t { steady, shrinking, wandering, rising, growing };

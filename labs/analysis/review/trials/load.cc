@@ -371,17 +371,33 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
   experiment.set_pace(pace);
 }
 
-void await_messages(Experiment& experiment, core::Duration usual_age) {
-  const std::uint64_t last_event = experiment.world().event_count() + 2 * kBriefEffort.events;
+core::Duration oldest_message_age(const Experiment& experiment,
+                                  const std::set<std::string>& subscribers) {
+  core::Duration oldest{};
+  for (const outcome::Subscription& messages :
+       experiment.account().subscriptions(experiment.now() - 1s, experiment.now()))
+    if (subscribers.contains(messages.subscriber)) oldest = std::max(oldest, messages.oldest_age);
+  return oldest;
+}
+
+std::uint64_t events_for_messages(const Design& design) {
+  return static_cast<std::uint64_t>(1e6 * std::max(2.0, design.assumptions.soak_events));
+}
+
+bool await_messages(Experiment& experiment, const Design& design,
+                    const std::set<std::string>& subscribers, core::Duration usual_age) {
+  if (subscribers.empty()) return true;
+  const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
+  const core::Time deadline = experiment.now() + design.assumptions.longest_run;
   // One message may lead to others, which are not yet old when it is done.
-  for (int calm = 0, waited = 0;
-       calm < 2 && waited < 3600 && experiment.world().event_count() < last_event; ++waited) {
-    if (experiment.account().subscriptions().empty()) return;
+  for (int calm_seconds = 0; calm_seconds < 2;) {
+    if (experiment.now() >= deadline || experiment.world().event_count() >= last_event)
+      return false;
     experiment.run_for(1s);
-    const auto all = experiment.account().subscriptions(experiment.now() - 1s, experiment.now());
-    const auto oldest = std::ranges::max_element(all, {}, &outcome::Subscription::oldest_age);
-    calm = oldest->oldest_age < 500ms + 2 * usual_age ? calm + 1 : 0;
+    const bool is_calm = oldest_message_age(experiment, subscribers) < 500ms + 2 * usual_age;
+    calm_seconds = is_calm ? calm_seconds + 1 : 0;
   }
+  return true;
 }
 
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {
@@ -396,8 +412,10 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const auto settled = all.point.holds ? std::make_shared<Experiment>(experiment) : nullptr;
   const KeySkew skew = measure_key_skew(experiment);
-  if (all.point.holds && design.requirements.budget)
-    correct_rare_traffic(experiment, all.outcome, all.usage);
+  const std::string unbilled =
+      all.point.holds && design.requirements.budget
+          ? correct_rare_traffic(experiment, design, all.outcome, all.usage)
+          : "";
   if (all.point.holds) add_rare_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
   for (const Period& ttl : cache_lifetimes(all.system))
@@ -407,6 +425,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;
+  all.unbilled_endpoint = unbilled;
   all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;

@@ -29,6 +29,7 @@ struct LoadResult {
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
   std::optional<Period> slow_expiry{};  // A TTL at whose end too many requests are slow.
+  std::string unbilled_endpoint{};      // A rare one, whose messages have outlasted the run.
   ActionCounts actions{};
   KeySkew key_skew{};
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
@@ -99,9 +100,15 @@ void warm_up(Experiment& experiment, const Design& design);
 void slow_down_for(Experiment& experiment, core::Duration length);
 void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.
 
-// A request or a job is not over until its messages are processed. This runs until no subscriber is behind,
-// as far as that is affordable. `usual_age`: how old a message gets anyway.
-void await_messages(Experiment& experiment, core::Duration usual_age = {});
+// A request or a job is not over until its messages are processed. These are for such subscribers.
+core::Duration oldest_message_age(const Experiment& experiment,
+                                  const std::set<std::string>& subscribers);
+std::uint64_t events_for_messages(const Design& design);  // For which a run waits at most.
+// Returns whether they have caught up by then. `usual_age`: how old a message gets anyway.
+bool await_messages(Experiment& experiment, const Design& design,
+                    const std::set<std::string>& subscribers, core::Duration usual_age = {});
+inline constexpr char kAdviceOnLongMessages[] =
+    "Make them faster, or raise the assumptions `longest_run` and `soak_events`.";
 
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);

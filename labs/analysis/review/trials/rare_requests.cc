@@ -13,23 +13,6 @@ using namespace std::chrono_literals;
 
 constexpr double kEventsForRareRequests = 500'000;
 
-struct RareEndpoint {
-  std::string name;
-  double rate = 0;
-  core::NodeId user{};  // One who sends it.
-
-  std::string command() const { return "send " + std::to_string(user) + " call " + name; }
-};
-
-std::vector<RareEndpoint> endpoints_below(const Experiment& experiment, double limit) {
-  std::vector<RareEndpoint> rare;
-  for (const world::Group& users : experiment.system().groups)
-    for (const auto& [endpoint, rate] : request_rates(users))
-      if (experiment.sends_load(users) && rate < limit)
-        rare.push_back({endpoint, rate, nodes_of(experiment.system(), users.name).back()});
-  return rare;
-}
-
 bool is_cached(const Experiment& experiment, const RareEndpoint& endpoint) {
   return trace_calls(experiment.system())
       .requests_with([](const CallGraph::Call& call) { return call.is_cached; })
@@ -175,34 +158,6 @@ void add_at_real_rate(Experiment experiment, const Design& design, const RareEnd
     add_rare_stretch(std::move(cold), design, all);
 }
 
-// One request of each kind may be harmless, while all of them together are more than a node has to spare.
-// Each is sent to a nearly idle system, where its work can be told from the rest.
-Doubt gap_in_rare_work(const Design& design, const LoadResult& load,
-                       const std::vector<RareEndpoint>& rare) {
-  std::map<std::string, double> added;  // To the utilization of each group.
-  for (const RareEndpoint& endpoint : rare) {
-    Experiment experiment = *load.settled;
-    experiment.give("load off");
-    const StretchStart start(experiment);
-    if (!experiment.give(endpoint.command())) continue;
-    measure_window(experiment, design, 1s);
-    await_messages(experiment);
-    const LoadResult alone = measure_since(experiment, design, start);
-    for (const world::Group& group : load.system.groups) {
-      const double share = added[group.name] +=
-          busiest_in(alone.outcome, group.name).group_utilization * seconds(alone.usage.length) *
-          endpoint.rate;
-      const double total = share + busiest_in(load.outcome, group.name).group_utilization;
-      if (share > 0.05 && total > 1)
-        return {"But with rare requests such as " + wording::group(endpoint.name) + ", " +
-                    wording::group(group.name) + " would be " + wording::percent(total) +
-                    " busy in the long run. Give it more workers.",
-                alone.point.run};
-    }
-  }
-  return {};
-}
-
 // At that rate, the endpoint misses as often as at its own, since the TTLs shrink in proportion.
 LoadResult measure_misses(Experiment experiment, const Design& design, const RareEndpoint& endpoint,
                           double rate) {
@@ -217,6 +172,15 @@ LoadResult measure_misses(Experiment experiment, const Design& design, const Rar
 }
 
 }  // namespace
+
+std::vector<RareEndpoint> endpoints_below(const Experiment& experiment, double limit) {
+  std::vector<RareEndpoint> rare;
+  for (const world::Group& users : experiment.system().groups)
+    for (const auto& [endpoint, rate] : request_rates(users))
+      if (experiment.sends_load(users) && rate < limit)
+        rare.push_back({endpoint, rate, nodes_of(experiment.system(), users.name).back()});
+  return rare;
+}
 
 void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all) {
   constexpr double kKeepsWarm = 5;  // Requests per second.
@@ -251,45 +215,6 @@ Pace pace_for_rare_requests(const Experiment& experiment) {
   const double gap = std::max(60.0, 5 * seconds(longest_work(experiment.system())));
   const double rate = std::max(experiment.rarest_rate(), 1 / gap);
   return {.floor = rate, .ceiling = std::max(rate, 1.0)};
-}
-
-Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
-  constexpr double kOften = 20;
-  const double allowed =
-      std::min(kMaxFailedShare, 1 - design.requirements.availability.value_or(0));
-  core::Duration usual_age{};
-  for (const outcome::Subscription& messages : load.outcome.subscriptions)
-    usual_age = std::max(usual_age, messages.oldest_age);
-  double failed = 0,
-         slow = 0;  // Shares of all requests and of the time, from all rare kinds together.
-  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
-    Experiment experiment = *load.settled;
-    if (!experiment.give(endpoint.command())) continue;
-    experiment.run_for(1ms);
-    const StretchStart start(experiment);
-    measure_window(experiment, design, 250ms);
-    experiment.run_for(experiment.now() - start.at);  // For the queue that it has left.
-    LoadResult during = measure_since(experiment, design, start);
-    // A longer stretch would only dilute the harm of the request itself.
-    if (is_good(during.point, design)) {
-      await_messages(experiment, usual_age);
-      during = measure_since(experiment, design, start);
-    }
-    const double share = endpoint.rate * seconds(during.usage.length);
-    if (during.failures.requests.failed > 10)
-      failed += share * during.failures.requests.failed_share();
-    const double earlier = slow;
-    if (!is_good(during.point, design)) slow += share;
-    if (failed > allowed || delays_too_many(design, experiment, load, during, share) ||
-        delays_too_many(design, experiment, load, during, earlier + share))
-      return {
-          "But each " + wording::group(endpoint.name) +
-              " request holds up the others, and that is too often. Give it workers of its own.",
-          during.point.run};
-  }
-  // The steady state has hardly any of these.
-  return gap_in_rare_work(design, load,
-                          endpoints_below(*load.settled, 0.1 / seconds(load.usage.length)));
 }
 
 }  // namespace review

@@ -6,6 +6,17 @@
 
 namespace review {
 
+struct RareEndpoint {
+  std::string name;
+  double rate = 0;
+  core::NodeId user{};  // One who sends it.
+
+  std::string command() const { return "send " + std::to_string(user) + " call " + name; }
+};
+
+// Those of which the users send fewer than that in a second.
+std::vector<RareEndpoint> endpoints_below(const Experiment& experiment, double limit);
+
 // Goes on from that steady state, and keeps the worst stretch.
 void add_rare_requests(const Experiment& warm, const Design& design, LoadResult& all);
 
@@ -15,9 +26,5 @@ void add_failures_of_misses(const Experiment& warm, const Design& design, LoadRe
 
 // A light load that leaves rare requests at their rate, or gives them one that a long run can judge.
 Pace pace_for_rare_requests(const Experiment& experiment);
-
-// One request of a rare kind may hold a worker for long. Each kind that a run of that length would
-// hardly meet is sent once under the full load, and its harm to the others is weighted by its rate.
-Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length);
 
 }  // namespace review

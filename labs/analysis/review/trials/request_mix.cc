@@ -21,11 +21,15 @@ double rate_for_sample(const world::System& system, const std::string& endpoint,
   return std::min(1.0, std::max({own_rate, 0.1 / seconds(ttls.back().length), 1 / 600.0}));
 }
 
-// Adds the bytes of that many requests, as measured while the users send nothing else.
-void add_traffic_of(Experiment experiment, const world::Group& users, const std::string& endpoint,
-                    double rate, double requests, Usage& usage) {
+// Adds the bytes of that many requests, as measured while the users send nothing else. Returns whether
+// those of all their messages are among them.
+bool add_traffic_of(Experiment experiment, const Design& design, const world::Group& users,
+                    const std::string& endpoint, double rate, double requests, Usage& usage) {
+  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), endpoint);
   experiment.give("load off");
   experiment.run_for(2s);
+  await_messages(experiment, design, subscribers);
+  const core::Duration usual_age = oldest_message_age(experiment, subscribers);
   const Usage stopped = experiment.usage();
   experiment.run_for(2s);
   const Usage before = experiment.usage(), idle = before.since(stopped);
@@ -46,7 +50,7 @@ void add_traffic_of(Experiment experiment, const world::Group& users, const std:
           experiment.requests(began, experiment.now()).ended() == 0));
   experiment.give("load off");
   experiment.run_for(3s);
-  await_messages(experiment);
+  const bool has_ended = await_messages(experiment, design, subscribers, usual_age);
   const Usage busy = experiment.usage().since(before);
   const double sent =
       std::max(1.0, static_cast<double>(experiment.requests(began, experiment.now()).answered()));
@@ -56,6 +60,7 @@ void add_traffic_of(Experiment experiment, const world::Group& users, const std:
         sent;
     usage.*bytes = std::max(0.0, usage.*bytes + requests * each);
   }
+  return has_ended;
 }
 
 struct KeySample {
@@ -125,9 +130,11 @@ KeySkew measure_key_skew(const Experiment& warm) {
   return skew;
 }
 
-void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage) {
+std::string correct_rare_traffic(const Experiment& warm, const Design& design,
+                                 const outcome::Outcome& window, Usage& usage) {
   constexpr double kPlenty = 500;
-  if (window.until - window.from != usage.length) return;
+  if (window.until - window.from != usage.length) return "";
+  std::string unbilled;
   for (const world::Group& users : warm.system().groups) {
     if (!warm.sends_load(users)) continue;
     for (const auto& [endpoint, rate] : request_rates(users)) {
@@ -135,10 +142,13 @@ void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window
       if (expected >= (outcome::is_store_request(endpoint) ? kPlenty / 10 : kPlenty)) continue;
       const outcome::Requests seen = warm.account().requests(
           window.from, window.until, {.group = users.name, .endpoints = {endpoint}});
-      add_traffic_of(warm, users, endpoint, rate_for_sample(warm.system(), endpoint, rate),
-                     expected - static_cast<double>(seen.ended()), usage);
+      if (!add_traffic_of(warm, design, users, endpoint,
+                          rate_for_sample(warm.system(), endpoint, rate),
+                          expected - static_cast<double>(seen.ended()), usage))
+        unbilled = endpoint;
     }
   }
+  return unbilled;
 }
 
 void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady) {

@@ -16,7 +16,9 @@ struct KeySkew {
 // It matters only if a value can grow, and is not measured otherwise.
 KeySkew measure_key_skew(const Experiment& warm);
 // A window has a few rare requests more or fewer than their rate says. This adds or takes off their bytes.
-void correct_rare_traffic(const Experiment& warm, const outcome::Outcome& window, Usage& usage);
+// Returns an endpoint whose messages take too long for that, if there is one.
+std::string correct_rare_traffic(const Experiment& warm, const Design& design,
+                                 const outcome::Outcome& window, Usage& usage);
 
 // What that stretch has sent beyond the steady state is taken to recur with this period.
 void add_periodic_traffic(const Usage& during, core::Duration period, Usage& steady);

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/rare_harm.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/trials/wear.h"
@@ -350,7 +351,10 @@ void bill_worn_state(Experiment experiment, const Design& design, LoadResult wor
     return messages.processed > 2 * messages.published + 10;
   };
   if (std::ranges::any_of(worn.outcome.subscriptions, is_draining)) {
-    await_messages(experiment);
+    std::set<std::string> subscribers;
+    for (const outcome::Subscription& messages : worn.outcome.subscriptions)
+      subscribers.insert(messages.subscriber);
+    await_messages(experiment, design, subscribers);
     worn = measure_window(experiment, design, worn.usage.length);
     if (std::ranges::any_of(worn.outcome.subscriptions, is_draining)) return;
   }
@@ -358,7 +362,7 @@ void bill_worn_state(Experiment experiment, const Design& design, LoadResult wor
     if (const core::Duration length = worn.usage.length;
         timer.length > length / 4 && experiment.has_run_job(timer, worn.outcome.from))
       worn = measure_window(experiment, design, timer.length < 3 * length ? timer.length : length);
-  correct_rare_traffic(experiment, worn.outcome, worn.usage);
+  correct_rare_traffic(experiment, design, worn.outcome, worn.usage);
   keep_higher_traffic(worn.usage, soak.load.usage);
 }
 
@@ -399,7 +403,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     for (const Period& ttl : cache_lifetimes(system))
       if (ttl.length > length)
         add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
-    if (is_billed) correct_rare_traffic(experiment, soak.load.outcome, soak.load.usage);
+    if (is_billed) correct_rare_traffic(experiment, design, soak.load.outcome, soak.load.usage);
     if (could_fill_a_node(system, inflows_of(uses)) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     add_growth(design, census, length - window, soak);
