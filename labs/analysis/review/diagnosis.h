@@ -1,7 +1,7 @@
 // From what was measured to its cause: which weakness, in which group.
 #pragma once
-#include "labs/analysis/review/incidents/lost_writes.h"
 #include "labs/analysis/review/trials/consistency.h"
+#include "labs/analysis/review/trials/load.h"
 
 namespace review {
 
@@ -14,12 +14,8 @@ struct Cause {
 };
 using Causes = std::vector<Cause>;
 
-// A fault with all that came of it.
-struct Trial {
-  Fault fault;
-  Impact impact;
-  std::optional<WriteLoss> loss{};
-};
+// Callees first, as far as a file lists them last.
+std::vector<std::string> all_groups(const world::System& system);
 
 // One for each store whose share of the required data does not fit on its disks.
 Causes diagnose_data(const Design& design);
@@ -30,17 +26,4 @@ Causes diagnose_duplicates(const LoadResult& load);  // Of messages, without any
 Cause diagnose_overload(const LoadResult& load);     // One that does not hold.
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const Finding& search);
-// What goes wrong for users or subscribers, as a clause.
-std::string describe_harm(const Impact& impact);
-std::string describe_slowness(const Tail& tail);  // Likewise, for a `slow_tail`.
-// A sentence, for an impact that has `repaired_after`.
-std::string describe_repair(const Impact& impact);
-std::string describe_later_risk(const Trial& trial);  // Likewise, for one that has such a risk.
-// For a lost node, zone or region, or a partition, from which the users have recovered late or never.
-Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
-Cause diagnose_loss(const world::System& system, const Trial& trial);
-// For a group that is slow or cut off: the harm beyond the requests that need it.
-Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial);
-std::optional<Cause> diagnose_retries(const Baseline& baseline, const Spike& spike);
-
 }  // namespace review

@@ -1,8 +1,8 @@
 // All that is measured of one design. Each measurement is made when it is first asked for, so that
 // trying a fix for one requirement costs only the runs that decide it.
 #pragma once
-#include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/incidents/availability.h"
+#include "labs/analysis/review/incidents/fault_diagnosis.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/soak.h"
 

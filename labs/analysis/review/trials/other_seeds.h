@@ -1,7 +1,7 @@
 // Chance decides some things once and for all, such as who wins an election and where a connection
 // lands. However long the other trials are, they see only one such start.
 #pragma once
-#include "labs/analysis/review/diagnosis.h"
+#include "labs/analysis/review/incidents/fault_diagnosis.h"
 
 namespace review {
 
