@@ -171,9 +171,15 @@ bool is_locked_by_requests(const world::System& system, const world::Group& lock
 
 // The lock may be one of many, or be held too seldom for a trial to meet it.
 std::string doubt_about_locks(const Design& design) {
+  const auto is_of_lock = [&](const OwnSetting& own) {
+    if (own.callee != nullptr)
+      return own.is_of_protocol() && is_locked_by_requests(design.system, *own.callee);
+    // A cache beside its callers lets one of them fetch a missing key, and the others wait.
+    return own.group->contract.offer.is_side_cache &&
+           own.declared->late_effect == core::LateEffect::penalty;
+  };
   for (const OwnSetting& own : own_settings(design.system))
-    if (own.is_of_protocol() && own.time() > time_to_resume(design) &&
-        is_locked_by_requests(design.system, *own.callee))
+    if (own.time() > time_to_resume(design) && is_of_lock(own))
       return "a node that dies with a lock may hold up requests for all of " +
              wording::group(own.full_name()) + ". Shorten that.";
   return "";

@@ -73,8 +73,9 @@ struct ReadSettings {
                     "Shortens each TTL by a random amount, up to this percentage."},
       core::Setting{"lock", "", "", "",
                     "Only one request fetches a missing key; the others wait for it."},
-      core::Setting{"lock_timeout", "1ms", "1h", "",
-                    "With lock: how long to wait for the first fetch before allowing another."},
+      core::as_penalty(core::Setting{
+          "lock_timeout", "1ms", "1h", "",
+          "With lock: how long to wait for the first fetch before allowing another."}),
       core::Setting{"early_beta", "0", "100", "",
                     "XFetch: how eagerly a value is refreshed before it expires; the paper uses 1, "
                     "0: never."},
