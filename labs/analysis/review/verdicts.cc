@@ -41,9 +41,10 @@ Judgment judge_load(Examination& examination) {
   const LoadPoint& point = load.point;
   if (!point.holds) {
     const Cause cause = overload_at(examination, load);
-    const std::string figure = point.served < 0.9 * point.rate && !point.waits_grow
-                                   ? wording::rate(point.served) + " served"
-                                   : core::text(cause.weakness.type);
+    const std::string figure =
+        point.served < 0.9 * point.rate && !point.waits_grow
+            ? wording::rate(point.served) + " of " + wording::rate(point.rate) + " served"
+            : core::text(cause.weakness.type);
     return missed_for({cause}, figure, 1 + load.failures.requests.failed_share());
   }
   if (Causes full = diagnose_growth(examination.design(), examination.usual()); !full.empty()) {
@@ -116,7 +117,7 @@ Judgment judge_latency(Examination& examination) {
   for (const Soak& soak : examination.soaks()) {
     const Tail& tail = soak.load.tail;
     const bool is_telling =
-        tail.is_certain ||
+        tail.is_certain || !soak.load.point.holds ||
         tail.samples >= std::max<std::uint64_t>(examination.peak().tail.samples, 1000);
     if (is_telling && tail.ms > core::to_ms(examination.design().requirements.latency->limit))
       return judge_latency_at(examination, soak.load);

@@ -132,7 +132,9 @@ Table load_table(const Reviewed& reviewed) {
     const bool is_unsettled = point.waits_grow && !point.holds;
     const std::string problem = is_unsettled ? "the queue grows" : "does not hold";
     const auto latency = [&](double ms) {
-      return figure(is_unsettled ? "rising" : wording::milliseconds(ms), point.run);
+      // A run that fails ends early, before its timers and rare requests.
+      const std::string bound = point.holds || !std::isfinite(ms) ? "" : "at least ";
+      return figure(is_unsettled ? "rising" : bound + wording::milliseconds(ms), point.run);
     };
     table.rows.push_back(
         {{wording::rate(point.rate)},

@@ -356,6 +356,7 @@ LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
       is_known ? usual : measure_window(experiment, baseline.design, from_seconds(length));
   add_failures_of_misses(*baseline.warm, baseline.design, calm);
   calm.periodic_failures = usual.periodic_failures;
+  calm.occasion = usual.occasion;  // It has more rare requests, which are judged by themselves.
   return calm;
 }
 

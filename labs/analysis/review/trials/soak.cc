@@ -221,7 +221,8 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
   experiment.remove_listener(gauges);
   experiment.remove_listener(pauses);
   if (std::optional<LoadResult> broken = first_breakdown(windows)) {
-    broken->occasion += ", within " + wording::time(broken->outcome.until - start.at);
+    broken->occasion += ", during " + wording::time(broken->usage.length) + " of a run of " +
+                        wording::time(broken->outcome.until - start.at);
     return *broken;
   }
   soak.further_dollars = price_of_growing_traffic(design.assumptions, windows);
