@@ -1,7 +1,9 @@
 #include "labs/analysis/review/diagnosis.h"
 
 #include <cmath>
+#include <utility>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -81,6 +83,30 @@ std::string describe_short_timeout(const LoadResult& load) {
     return "";
   return " They time out after " + wording::milliseconds(waited_ms) + ". Most of that goes to " +
          awaited(slowest_hop(load, users, /*counts_failures=*/false)) + advice;
+}
+
+// Empty unless transactions would hold one key of that store for much of the time.
+std::string describe_hot_row(const LoadResult& load, const world::Group& store) {
+  world::System system = load.system;  // Whose users are started by a command.
+  for (world::Group& users : system.groups)
+    if (is_users(users) && load.outcome.requests_of(users.name) != nullptr)
+      change_settings(users, {{std::string(users.kind->descriptor.load.active), "true"}});
+  const DataUses uses = trace_data(system, load.actions);
+  const DataUse* hottest = nullptr;
+  double most = 0.2;  // Of those that are under way at a time.
+  for (const DataUse& use : uses) {
+    const outcome::Connection* const calls =
+        load.outcome.find_connection(use.service->name, store.name);
+    if (use.store != system.find(store.name) || !use.writes() || !use.is_in_transaction() ||
+        mentions(use.key, "{") || calls == nullptr)
+      continue;
+    const double under_way = use.rate * calls->mean_answer_ms().value_or(1e9) / 1000;
+    if (under_way > std::exchange(most, std::max(most, under_way))) hottest = &use;
+  }
+  if (hottest == nullptr) return "";
+  return " Transactions queue for a row lock in " + wording::group(store.name) + ", since " +
+         wording::group(hottest->service->name) + " changes the same key " +
+         wording::group(hottest->key) + " in each of them. Spread that over several keys.";
 }
 
 std::string full_resource(const Busiest& busiest, const std::string& where) {
@@ -280,7 +306,9 @@ Cause diagnose_overload(const LoadResult& load) {
     if (fails)
       sentence = at + load.failures.clause() +
                  wording::because(is_explained ? "" : load.failures.requests.reason) + timeout;
-    if (hop.name == load.contended_store)
+    if (const std::string hot_row = describe_hot_row(load, hop); !hot_row.empty())
+      sentence += hot_row;
+    else if (hop.name == load.contended_store)
       sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                   ". Look for a key that they all change.";
     else if (!fails || hop.contract.offer.is_lock())
