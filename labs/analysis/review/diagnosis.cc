@@ -164,12 +164,13 @@ std::string describe_distance(const SlowRequest& slow) {
 // A request has spent most of its time in a queue, although the node has room on average.
 Cause diagnose_brief_queues(const LoadResult& load, const SlowRequest& slow) {
   const std::string group = slow.slowest_group();
-  return {.weakness = {Type::bottleneck, group,
-                       "Requests queue at " + wording::group(group) +
-                           " whenever slow requests or a burst take all workers of a node. One "
-                           "slow request takes " +
-                           slow.breakdown + ".",
-                       load.point.run},
+  return {.weakness =
+              {Type::bottleneck, group,
+               "Requests queue at " + wording::group(group) +
+                   " whenever slow requests, a timer or a burst take all workers of a node. One "
+                   "slow request takes " +
+                   slow.breakdown + ".",
+               load.point.run},
           .needs_workers = true};
 }
 

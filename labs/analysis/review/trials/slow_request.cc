@@ -20,24 +20,14 @@ void add_slowest_connection(const requests::Trace& trace,
   }
 }
 
-}  // namespace
-
-std::string SlowRequest::slowest_group() const {
-  const auto slowest =
-      std::ranges::max_element(shares, {}, [](const auto& share) { return share.second; });
-  return slowest != shares.end() && slowest->second >= network_share ? slowest->first : "";
-}
-
-std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& design,
-                                              const LoadResult& load) {
+std::optional<SlowRequest> trace_next_requests(Experiment experiment, const LoadResult& load,
+                                               const std::vector<Period>& jobs) {
   constexpr std::size_t kMaxRows = 1'000'000;
-  if (!std::isfinite(load.tail.ms)) return std::nullopt;
-  Experiment experiment(runner, design, load.point.rate);
-  warm_up(experiment, design);
   record::RunHeader header;
   header.nodes = experiment.world().nodes();
   record::Recording recording(header);
   experiment.add_listener(recording);
+  for (const Period& job : jobs) experiment.start_job(job);
   const double length =
       std::max(1000 / experiment.rate(), 3 / experiment.rarest_rate()) + load.tail.ms / 1000;
   const core::Time end = experiment.now() + from_seconds(std::min(length, 600.0));
@@ -66,6 +56,24 @@ std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& desi
   slow.queued_share = seconds(trace.division[static_cast<std::size_t>(requests::Cause::queue)]) /
                       seconds(closest->took);
   return slow;
+}
+
+}  // namespace
+
+std::string SlowRequest::slowest_group() const {
+  const auto slowest =
+      std::ranges::max_element(shares, {}, [](const auto& share) { return share.second; });
+  return slowest != shares.end() && slowest->second >= network_share ? slowest->first : "";
+}
+
+std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& design,
+                                              const LoadResult& load) {
+  if (!std::isfinite(load.tail.ms)) return std::nullopt;
+  Experiment warm(runner, design, load.point.rate);
+  warm_up(warm, design);
+  const std::optional<SlowRequest> slow = trace_next_requests(warm, load, /*jobs=*/{});
+  const std::vector<Period> timers = timers_of(warm.system());
+  return slow || timers.empty() ? slow : trace_next_requests(warm, load, timers);
 }
 
 }  // namespace review

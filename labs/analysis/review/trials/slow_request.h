@@ -15,7 +15,7 @@ struct SlowRequest {
 };
 
 // Records a short run at that load, and traces the request that is closest to its tail. Empty if none is
-// nearly that slow.
+// nearly that slow, even while the timers run.
 std::optional<SlowRequest> trace_slow_request(Runner& runner, const Design& design,
                                               const LoadResult& load);
 
