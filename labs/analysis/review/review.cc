@@ -178,7 +178,10 @@ class Reviewer {
       begin("Trying fixes: " + verdict.title, 0.8);
       verdict.fix = is_budget ? find_saving(examination_, met)
                               : find_fix(examination_, judgments_[verdict.topic], met);
-      if (!verdict.fix && verdict.status == Status::missed)
+      // No remedy changes a handler. The verdict of a broken rule says which step to change.
+      if (!verdict.fix && verdict.status == Status::missed &&
+          (is_budget ||
+           judgments_[verdict.topic].causes.front().weakness.type != Weakness::Type::broken_rule))
         verdict.sentence += is_budget ? " No node can go without missing another requirement."
                                       : " No known remedy helps.";
       if (verdict.fix && verdict.topic <= Topic::latency && options_.is_thorough)

@@ -338,17 +338,32 @@ Judgment judge_consistency(Examination& examination) {
   return result;
 }
 
+// A run shows that it can happen. The step at which the proof stops shows why, and what to change.
+Judgment judge_broken_rule(const Design& design, const world::Rule& rule, Weakness weakness) {
+  if (const std::optional<BlindSpot> spot = gap_in_proof({&design.system}, rule))
+    weakness.sentence += " " + spot->clause + ". " + spot->advice;
+  return missed_for({{.weakness = std::move(weakness)}}, "broken", 1);
+}
+
+const Weakness* break_in_soaks(const std::vector<Soak>& soaks, const world::Rule& rule) {
+  for (const Soak& soak : soaks)
+    if (const auto broken = soak.broken_rules.find(rule.text()); broken != soak.broken_rules.end())
+      return &broken->second;
+  return nullptr;
+}
+
 Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const Design& design = examination.design();
+  // If it breaks without any fault, a run with faults would make that seem rare.
+  if (const auto& soaks = examination.known_soaks(); soaks && break_in_soaks(*soaks, rule))
+    return judge_broken_rule(design, rule, *break_in_soaks(*soaks, rule));
   const Finding found =
       search_broken_rule(examination.runner(), design, rule, examination.is_thorough());
   if (found.is_broken)
-    return missed_for(
-        {{.weakness = {Weakness::Type::broken_rule, found.store, found.sentence, found.run}}},
-        "broken", 1);
-  for (const Soak& soak : examination.soaks())
-    if (const auto broken = soak.broken_rules.find(rule.text()); broken != soak.broken_rules.end())
-      return missed_for({{.weakness = broken->second}}, "broken", 1);
+    return judge_broken_rule(design, rule,
+                             {Weakness::Type::broken_rule, found.store, found.sentence, found.run});
+  if (const Weakness* const broken = break_in_soaks(examination.soaks(), rule))
+    return judge_broken_rule(design, rule, *broken);
   const std::string keys = wording::group(rule.prefix + "*");
   const bool is_exercised = 2 * found.runs > design.assumptions.search_runs;
   std::optional<BlindSpot> spot = one_sided_branch(design.system, found.actions);
@@ -423,6 +438,8 @@ Judgment judge_rules(Examination& examination) {
   for (std::size_t i = 1; i < each.size(); ++i)
     if (each[0].verdict.status == Status::met || each[i].verdict.status != Status::met)
       each[0].verdict.sentence += " " + each[i].verdict.sentence;
+  if (each.front().verdict.status != Status::met && each.back().verdict.status == Status::met)
+    each[0].verdict.sentence += " No run breaks any other rule.";
   return each[0];
 }
 

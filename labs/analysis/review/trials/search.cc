@@ -127,7 +127,10 @@ std::string describe_faults(const Episodes& episodes, core::Duration skew, bool 
   constexpr std::size_t kMaxSuspects = 4;
   std::vector<std::string> story;
   if (skew > 0s) story.push_back("clocks were off by " + wording::time(skew));
-  for (const check::Episode& episode : episodes) story.push_back(episode.fault.words);
+  for (const check::Episode& episode : episodes) {
+    const bool is_repeated = std::ranges::count(story, episode.fault.words) > 0;
+    story.push_back(episode.fault.words + (is_repeated ? " again" : ""));
+  }
   if (story.empty()) return "It took no fault.";
   if (!is_shrunk && story.size() > kMaxSuspects)
     return "That run has " + strings::format_integer(story.size(), "fault") +
