@@ -42,6 +42,27 @@ std::optional<Experiment> approach_bound(Runner& runner, const Design& design,
   return experiment;
 }
 
+// As it will be once most of each balance is spent. Nullopt if no store starts far above that lower bound.
+std::optional<Design> with_low_balances(const Design& design, const world::Rule& rule) {
+  constexpr std::int64_t kMargin = 100;
+  if (rule.type != world::Rule::Type::at_least) return std::nullopt;
+  world::System system = design.system;
+  bool has_changed = false;
+  const auto lowered = [&](const std::string& value) {
+    std::int64_t number = 0;
+    if (!core::parse(value, number) || number - kMargin <= rule.amount) return value;
+    has_changed = true;
+    return std::to_string(rule.amount + kMargin);
+  };
+  for (world::Group& store : system.groups) {
+    if (store.preload > 0) store.preload_value = lowered(store.preload_value);
+    if (const std::string balance(store.kind->descriptor.data.balance);
+        !balance.empty() && rule.amount >= 0)
+      change_settings(store, {{balance, lowered(setting_of(store, balance))}});
+  }
+  return has_changed ? std::optional(with_system(design, system)) : std::nullopt;
+}
+
 }  // namespace
 
 Finding search_hazard(Runner& runner, const Design& design, core::Weakness hazard, bool shrinks) {
@@ -100,9 +121,15 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
       2 * young.runs > design.assumptions.search_runs)
     return young;
   const std::optional<Experiment> near_bound = approach_bound(runner, design, system_for(1));
-  if (!near_bound) return young;
-  search.past = &*near_bound;
-  return run_search(runner, search);
+  if (near_bound) {
+    search.past = &*near_bound;
+    return run_search(runner, search);
+  }
+  const std::optional<Design> spent = with_low_balances(design, rule);
+  if (!spent) return young;
+  // The real system may never get there, so a break proves nothing.
+  const Finding later = search_broken_rule(runner, *spent, rule, /*shrinks=*/false);
+  return later.is_broken ? young : later;
 }
 
 }  // namespace review
