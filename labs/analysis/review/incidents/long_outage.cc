@@ -4,6 +4,7 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/soak.h"
 #include "labs/analysis/review/trials/wear.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -85,6 +86,16 @@ Doubt bad_luck_after(const Experiment& experiment, const Design& design, const F
       if (group_of(experiment.system(), victim).name == chance.group->name)
         return gap_in_rare_failures(experiment, design, {});
   return {};
+}
+
+// The slowest tail, named after all classes of requests that miss the required latency.
+Tail tail_of_late_classes(const LoadResult& load, const Requirements& required) {
+  std::vector<std::string> names;
+  for (const auto& [name, count] : count_late(load.system, load.outcome, required))
+    if (count.share() > 1 - required.latency->share) names.push_back(name);
+  Tail tail = load.tail;
+  if (names.size() > 1) tail.name = strings::join_list(names);
+  return tail;
 }
 
 core::Duration allowed_outage(const Design& design) {
@@ -201,7 +212,7 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   if (const auto& latency = design.requirements.latency;
       latency && std::isfinite(degraded.tail.ms) && degraded.tail.is_certain &&
       degraded.tail.ms > std::max(core::to_ms(latency->limit), 1.5 * baseline.calm.tail.ms))
-    impact.slow_tail = degraded.tail;
+    impact.slow_tail = tail_of_late_classes(degraded, design.requirements);
   impact.later_risk = {gap_in_brokers(experiment.system(), gauges), degraded.point.run};
   if (is_decisive && impact.later_risk.empty())
     impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
