@@ -257,7 +257,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   if (const auto timeout = untried_timeout(design.system);
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
-  if (design.requirements.consistency != Consistency::linearizable) return doubts;
+  if (design.requirements.consistency < Consistency::linearizable) return doubts;
   for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
     if (guarantee.property == core::Property::linearizable && !guarantee.holds)
       doubts.push_back({"", guarantee.reason,
