@@ -93,7 +93,7 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
                                   load.point.run)};
   if (tail_ms <= limit_ms && !load.point.waits_grow)
     return {.verdict = verdict_of(Status::not_measured, figure,
-                                  sentence + " But so many are over the limit that a longer run "
+                                  sentence + " But that is so near the limit that a longer run "
                                              "may miss it. Give it more headroom.",
                                   load.point.run),
             .causes = {diagnose_latency(examination.runner(), examination.design(), load)},

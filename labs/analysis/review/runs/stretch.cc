@@ -80,6 +80,16 @@ std::string timed_class(const std::string& endpoint, const Latency& latency) {
                                                                            : class_name(endpoint);
 }
 
+// With too few requests to see several beyond the percentile, none of them may be late by mere luck. The
+// longest of n draws grows with log n if their tail is exponential, so this is the longest of enough.
+double longest_ms_among_enough(const outcome::Requests& requests, double share) {
+  const double count = std::max(4.0, static_cast<double>(requests.ended())),
+               enough = 5 / (1 - share), median_ms = latency_ms(requests, 0.5);
+  if (count >= enough) return 0;
+  return median_ms + (requests.percentile_ms(1).value_or(median_ms) - median_ms) *
+                         std::log(enough / 2) / std::log(count / 2);
+}
+
 Tail tail_of(const outcome::Requests& whole, const std::vector<outcome::Requests>& sections,
              const Latency& latency) {
   const auto percentile = [&](const outcome::Requests& requests) {
@@ -89,12 +99,15 @@ Tail tail_of(const outcome::Requests& whole, const std::vector<outcome::Requests
     return late_among(requests, latency) / static_cast<double>(requests.ended());
   };
   const double margin = std::abs(late_share(whole) - (1 - latency.share));
-  return {.median_ms = latency_ms(whole, 0.5),
-          .ms = latency_ms(whole, latency.share),
-          .samples = whole.ended(),
-          .relative_error =
-              standard_error(whole, sections, percentile) / std::max(percentile(whole), 1e-3),
-          .is_certain = margin >= 2.3 * standard_error(whole, sections, late_share)};
+  const bool may_be_luck = late_share(whole) == 0 && longest_ms_among_enough(whole, latency.share) >
+                                                         core::to_ms(latency.limit);
+  return {
+      .median_ms = latency_ms(whole, 0.5),
+      .ms = latency_ms(whole, latency.share),
+      .samples = whole.ended(),
+      .relative_error =
+          standard_error(whole, sections, percentile) / std::max(percentile(whole), 1e-3),
+      .is_certain = !may_be_luck && margin >= 2.3 * standard_error(whole, sections, late_share)};
 }
 
 // At exactly its capacity, a queue is a random walk that moves by about the square root of its
