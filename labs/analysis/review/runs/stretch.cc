@@ -80,6 +80,24 @@ std::string timed_class(const std::string& endpoint, const Latency& latency) {
                                                                            : class_name(endpoint);
 }
 
+// Two services may each have an endpoint of that name. These are the groups of users that have called it,
+// if they are not all connected to the same groups.
+std::vector<std::string> callers_of_namesakes(const Experiment& experiment,
+                                              const outcome::Outcome& outcome,
+                                              const std::string& endpoint) {
+  std::vector<std::string> callers;
+  std::set<std::vector<std::string>> callees;
+  if (outcome.user_groups.size() < 2) return callers;
+  for (const auto& [users, requests] : outcome.user_groups) {
+    const outcome::RequestFilter filter{.group = users, .endpoints = {endpoint}};
+    if (experiment.account().requests(outcome.from, outcome.until, filter).ended() == 0) continue;
+    callers.push_back(users);
+    callees.insert(experiment.system().find(users)->to);
+  }
+  if (callees.size() < 2) callers.clear();
+  return callers;
+}
+
 // With too few requests to see several beyond the percentile, none of them may be late by mere luck. The
 // longest of n draws grows with log n if their tail is exponential, so this is the longest of enough.
 double longest_ms_among_enough(const outcome::Requests& requests, double share) {
@@ -243,6 +261,13 @@ Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
     const bool is_pooled = !requirements.latency || outcome.endpoints.size() == 1;
     classes[is_pooled ? kAllRequests : timed_class(endpoint, latency)].endpoints.push_back(
         endpoint);
+    if (!requirements.latency) continue;
+    for (const std::string& users : callers_of_namesakes(experiment, outcome, endpoint)) {
+      outcome::RequestFilter& own =
+          classes[timed_class(endpoint, latency) + " of " + wording::group(users)];
+      own.group = users;
+      own.endpoints.push_back(endpoint);
+    }
   }
   std::vector<Tail> tails;
   for (const auto& [name, filter] : classes) {
