@@ -11,6 +11,7 @@
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/trials/rare_failures.h"
+#include "labs/analysis/review/trials/rare_harm.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -341,6 +342,16 @@ Doubt gap_in_wear(Examination& examination, Topic topic, const LoadPoint& worn) 
           worn.load_run};
 }
 
+Doubt gap_in_timeouts(Examination& examination, Topic topic, const Soak& soak) {
+  const Design& design = examination.design();
+  if (&soak != &examination.soaks().front() ||
+      (topic != Topic::load && topic != Topic::availability))
+    return {};
+  return gap_in_slow_requests(
+      design, examination.usual(), soak.load.usage.length,
+      topic == Topic::load ? kMaxFailedShare : 1 - *design.requirements.availability);
+}
+
 Doubt gap_in_soaks(Examination& examination, Topic topic) {
   for (const Soak& soak : examination.soaks()) {
     const Evidence& run = soak.load.point.load_run;
@@ -356,6 +367,7 @@ Doubt gap_in_soaks(Examination& examination, Topic topic) {
     if (topic == Topic::budget) return {gap_in_later_costs(examination, soak), run};
     if (!soak.doubt.empty())
       return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
+    if (Doubt doubt = gap_in_timeouts(examination, topic, soak); !doubt.empty()) return doubt;
     if (soak.worn)
       if (Doubt doubt = gap_in_wear(examination, topic, *soak.worn); !doubt.empty()) return doubt;
     if (const LoadPoint& peak = examination.soaks().back().load.point;

@@ -234,6 +234,21 @@ std::optional<std::size_t> CallTracer::group_index(const std::string& name) cons
   return found - groups_.begin();
 }
 
+// Those that the users' requests to this endpoint lead to, or else those of all other requests and timers.
+std::vector<const CallGraph::Visit*> visits_behind(const CallGraph& graph,
+                                                   const std::string& endpoint, bool of_others) {
+  std::vector<bool> is_reached(graph.visits.size());
+  std::vector<const CallGraph::Visit*> reached;
+  for (std::size_t i = graph.visits.size(); i-- > 0;) {
+    const CallGraph::Visit& visit = graph.visits[i];
+    const bool is_own = visit.is_from_users && visit.request == request_to(endpoint);
+    if (!is_reached[i] && !(visit.offered_rate > 0 && is_own != of_others)) continue;
+    reached.push_back(&visit);
+    for (const CallGraph::Call& call : visit.calls) is_reached[call.visit] = true;
+  }
+  return reached;
+}
+
 }  // namespace
 
 std::set<std::string> CallGraph::requests_with(bool (*test)(const Call&)) const {
@@ -257,19 +272,23 @@ CallGraph trace_calls(const world::System& system, Traffic traffic) {
 
 std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint) {
   const CallGraph graph = trace_calls(system);
-  std::vector<bool> is_reached(graph.visits.size());
   std::set<std::string> subscribers;
-  for (std::size_t i = graph.visits.size(); i-- > 0;) {
-    const CallGraph::Visit& visit = graph.visits[i];
-    if (!is_reached[i] && !(visit.is_from_users && visit.request == request_to(endpoint))) continue;
-    for (const CallGraph::Call& call : visit.calls) {
-      is_reached[call.visit] = true;
+  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+    for (const CallGraph::Call& call : visit->calls)
       if (const world::Group& callee = system.groups[graph.visits[call.visit].group];
-          world::is_subscription(system.groups[visit.group], callee))
+          world::is_subscription(system.groups[visit->group], callee))
         subscribers.insert(callee.name);
-    }
-  }
   return subscribers;
+}
+
+HandlerNames handlers_only_behind(const world::System& system, const std::string& endpoint) {
+  const CallGraph graph = trace_calls(system, Traffic::with_timers);
+  HandlerNames names;
+  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+    names.emplace(system.groups[visit->group].name, visit->request);
+  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/true))
+    names.erase({system.groups[visit->group].name, visit->request});
+  return names;
 }
 
 std::set<std::string> groups_that_users_wait_for(const world::System& system) {

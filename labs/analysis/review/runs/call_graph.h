@@ -42,6 +42,9 @@ CallGraph trace_calls(const world::System& system, Traffic traffic = Traffic::of
 
 // The groups that get messages because of this endpoint, however many steps later.
 std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint);
+// The handlers that run for this endpoint and for nothing else, each after the name of its group.
+using HandlerNames = std::set<std::pair<std::string, std::string>>;
+HandlerNames handlers_only_behind(const world::System& system, const std::string& endpoint);
 std::set<std::string> groups_that_users_wait_for(const world::System& system);
 
 }  // namespace review

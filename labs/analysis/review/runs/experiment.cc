@@ -218,6 +218,13 @@ ActionCounts Experiment::action_counts() const {
   return {};
 }
 
+void Experiment::set(const std::string& group, const std::string& setting,
+                     const std::string& value) {
+  std::string command = "set " + group + "." + setting + "=";
+  core::TextWriter(command).put(value);  // In quotes, since it may have several words.
+  give(command);
+}
+
 bool Experiment::give(const std::string& command) try {
   run_for({});  // As in a replay, what is due now comes first.
   world_.apply(command);

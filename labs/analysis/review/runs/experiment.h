@@ -65,6 +65,7 @@ class Experiment final : public check::TrialRun {
   void start_rare_jobs();
   void start_job(const Period& timer);
   void set_pace(const Pace& pace);
+  void set(const std::string& group, const std::string& setting, const std::string& value);
   bool give(const std::string& command) override;
   void run_for(core::Duration time) override;  // Throws Cancelled.
   void add_listener(record::Listener& listener) { world_.add_listener(&listener); }

@@ -1,15 +1,60 @@
 #include "labs/analysis/review/trials/rare_harm.h"
 
 #include <cmath>
+#include <numeric>
 
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
+#include "labs/text/format.h"
 
 namespace review {
 namespace {
 
 using namespace std::chrono_literals;
+
+// The requests of an endpoint whose random times lie between two quantiles.
+struct Band {
+  double from = 0, until = 1;
+  double share() const { return until - from; }
+};
+
+core::Duration mean_within(const core::Distribution& time, Band band) {
+  constexpr std::size_t kDraws = 100'000;
+  core::Rng rng(1);
+  std::vector<double> draws(kDraws);
+  for (double& draw : draws) draw = seconds(time.draw(rng));
+  std::ranges::sort(draws);
+  const auto first = std::min(static_cast<std::size_t>(band.from * kDraws), kDraws - 1),
+             last = std::max(static_cast<std::size_t>(band.until * kDraws), first + 1);
+  return from_seconds(std::reduce(draws.begin() + first, draws.begin() + last) /
+                      static_cast<double>(last - first));
+}
+
+// Fixes each long random time that only this endpoint has at its mean in that band. Nullopt if it has none.
+std::optional<Experiment> with_times_of(Band band, const Experiment& settled,
+                                        const RareEndpoint& endpoint) {
+  constexpr core::Duration kLong = 500ms;
+  const HandlerNames own = handlers_only_behind(settled.system(), endpoint.name);
+  std::optional<Experiment> experiment;
+  for (world::Group group : settled.system().groups) {
+    std::set<std::string> changed;
+    change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
+      if (!own.contains({group.name, handler}) || !action.is_work() ||
+          action.work_time().is_fixed() || mean_within(action.work_time(), {.from = 0.999}) < kLong)
+        return;
+      action.arguments = {core::text(mean_within(action.work_time(), band))};
+      changed.insert(std::string(handlers::kSettingPrefix) + handler);
+    });
+    for (const std::string& setting : changed) {
+      if (!experiment) experiment.emplace(settled);
+      experiment->set(group.name, setting, setting_of(group, setting));
+    }
+  }
+  return experiment;
+}
 
 // One request in a system without any other load, until its last message is processed.
 struct LoneRequest {
@@ -36,12 +81,25 @@ std::optional<LoneRequest> send_alone(const Experiment& settled, const Design& d
   return lone;
 }
 
+// The users must be off. It does not wait for the request's messages.
+std::optional<LoadResult> send_now(Experiment experiment, const Design& design,
+                                   const RareEndpoint& endpoint) {
+  experiment.run_for(1ms);
+  const StretchStart start(experiment);
+  if (!experiment.give(endpoint.command())) return std::nullopt;
+  experiment.run_for(outcome::kTick);
+  return measure_since(experiment, design, start);
+}
+
+double allowed_failures(const Requirements& required) {
+  return std::min(kMaxFailedShare, 1 - required.availability.value_or(0));
+}
+
 // It lasts as long as the request has taken alone, or longer if the load slows its messages down. But it
 // ends early if that is too costly.
-std::optional<LoadResult> send_under_load(const LoadResult& steady, const Design& design,
+std::optional<LoadResult> send_under_load(Experiment experiment, const Design& design,
                                           const RareEndpoint& endpoint, core::Duration length) {
-  Experiment experiment = *steady.settled;
-  const std::set<std::string> subscribers = subscribers_behind(steady.system, endpoint.name);
+  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), endpoint.name);
   const core::Duration usual_age = oldest_message_age(experiment, subscribers);
   if (!experiment.give(endpoint.command())) return std::nullopt;
   experiment.run_for(1ms);
@@ -105,13 +163,34 @@ class HarmShares {
   std::map<std::string, double> added_;
 };
 
-// One request of each kind may be harmless, while all of them together are more than a node has to spare.
-class AddedWork {
+// Adds up what the rare requests of a design do, and doubts the steady state once that is too much.
+class RareHarm {
  public:
-  explicit AddedWork(const LoadResult& steady) : steady_(steady) {}
+  RareHarm(const Design& design, const LoadResult& steady)
+      : design_(design),
+        steady_(steady),
+        failed_(count_failures(steady.outcome), /*least=*/10),
+        late_(count_late(steady.system, steady.outcome, design.requirements), /*least=*/2) {}
 
-  Doubt add(const RareEndpoint& endpoint, const LoadResult& alone) {
-    const double time_share = endpoint.rate * seconds(alone.usage.length);
+  // `rate` of them a second are like the one that this experiment would send.
+  Doubt add(const Experiment& experiment, const RareEndpoint& endpoint, double rate) {
+    const std::optional<LoneRequest> lone = send_alone(experiment, design_, endpoint);
+    if (!lone) return {};
+    // Otherwise the steady state has had its share of them.
+    if (rate * seconds(steady_.usage.length) < 0.1)
+      if (Doubt overload = add_work(endpoint, rate, lone->load); !overload.empty()) return overload;
+    if (!lone->has_ended)
+      return {"But the messages of one " + wording::group(endpoint.name) +
+                  " request are still not done after " + wording::time(lone->load.usage.length) +
+                  ". " + kAdviceOnLongMessages,
+              lone->load.point.run};
+    return add_harm(experiment, endpoint, rate, *lone);
+  }
+
+ private:
+  // One request of each kind may be harmless, while all of them together are more than a node has to spare.
+  Doubt add_work(const RareEndpoint& endpoint, double rate, const LoadResult& alone) {
+    const double time_share = rate * seconds(alone.usage.length);
     for (const world::Group& group : steady_.system.groups) {
       double& added = utilization_[group.name];
       added += time_share * busiest_in(alone.outcome, group.name).group_utilization;
@@ -125,50 +204,72 @@ class AddedWork {
     return {};
   }
 
- private:
+  Doubt add_harm(const Experiment& experiment, const RareEndpoint& endpoint, double rate,
+                 const LoneRequest& lone) {
+    const Requirements& required = design_.requirements;
+    const std::string request = wording::group(endpoint.name) + " request";
+    const core::Duration duration = lone.load.usage.length;
+    const std::optional<LoadResult> during =
+        send_under_load(experiment, design_, endpoint, duration);
+    if (!during) return {};
+    const core::Duration followed = during->usage.length;
+    const bool has_messages = !subscribers_behind(steady_.system, endpoint.name).empty();
+    const double time_share =
+        rate * seconds(has_messages ? std::max(followed, duration) : followed);
+    failed_.add(count_failures(during->outcome), time_share);
+    late_.add(count_late(steady_.system, during->outcome, required), time_share);
+    if (failed_.exceed(allowed_failures(required)) ||
+        (required.latency && late_.exceed(1 - required.latency->share)))
+      return {"But each " + request +
+                  " holds up the others, and that is too often. Give it workers of its own.",
+              during->point.run};
+    const std::string group = has_messages ? group_with_later_work(lone, followed) : "";
+    if (group.empty()) return {};
+    return {"But the messages of one " + request + " keep " + wording::group(group) +
+                " busy later than the full load was run. Raise the assumption `soak_events`.",
+            lone.load.point.run};
+  }
+
+  const Design& design_;
   const LoadResult& steady_;
-  std::map<std::string, double> utilization_;  // By group.
+  HarmShares failed_, late_;
+  std::map<std::string, double> utilization_;  // That they add to each group.
 };
 
 }  // namespace
 
 Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
   constexpr double kOften = 20;
-  const Requirements& required = design.requirements;
-  HarmShares failed(count_failures(load.outcome), /*least=*/10);
-  HarmShares late(count_late(load.system, load.outcome, required), /*least=*/2);
-  AddedWork work(load);
-  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
-    const std::string request = wording::group(endpoint.name) + " request";
-    const std::optional<LoneRequest> lone = send_alone(*load.settled, design, endpoint);
-    if (!lone) continue;
-    // Otherwise the steady state has had its share of them.
-    if (endpoint.rate * seconds(load.usage.length) < 0.1)
-      if (Doubt overload = work.add(endpoint, lone->load); !overload.empty()) return overload;
-    const core::Duration duration = lone->load.usage.length;
-    if (!lone->has_ended)
-      return {"But the messages of one " + request + " are still not done after " +
-                  wording::time(duration) + ". " + kAdviceOnLongMessages,
-              lone->load.point.run};
+  constexpr std::array<Band, 4> kBands{{{0, 0.5}, {0.5, 0.9}, {0.9, 0.99}, {0.99, 1}}};
+  RareHarm harm(design, load);
+  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length)))
+    for (const Band band : kBands) {
+      const std::optional<Experiment> fixed = with_times_of(band, *load.settled, endpoint);
+      const Doubt doubt = fixed ? harm.add(*fixed, endpoint, band.share() * endpoint.rate)
+                                : harm.add(*load.settled, endpoint, endpoint.rate);
+      if (!doubt.empty()) return doubt;
+      if (!fixed) break;
+    }
+  return {};
+}
 
-    const std::optional<LoadResult> during = send_under_load(load, design, endpoint, duration);
-    if (!during) continue;
-    const core::Duration followed = during->usage.length;
-    const bool has_messages = !subscribers_behind(load.system, endpoint.name).empty();
-    const double time_share =
-        endpoint.rate * seconds(has_messages ? std::max(followed, duration) : followed);
-    failed.add(count_failures(during->outcome), time_share);
-    late.add(count_late(load.system, during->outcome, required), time_share);
-    if (failed.exceed(std::min(kMaxFailedShare, 1 - required.availability.value_or(0))) ||
-        (required.latency && late.exceed(1 - required.latency->share)))
-      return {"But each " + request +
-                  " holds up the others, and that is too often. Give it workers of its own.",
-              during->point.run};
-    if (const std::string group = has_messages ? group_with_later_work(*lone, followed) : "";
-        !group.empty())
-      return {"But the messages of one " + request + " keep " + wording::group(group) +
-                  " busy later than the full load was run. Raise the assumption `soak_events`.",
-              lone->load.point.run};
+Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::Duration length,
+                           double allowed) {
+  // Another attempt would have other times.
+  if (std::ranges::any_of(own_settings(design.system), &OwnSetting::turns_on_retries)) return {};
+  for (const RareEndpoint& endpoint :
+       endpoints_below(*load.settled, 10 / allowed / seconds(length))) {
+    std::optional<Experiment> slow =
+        with_times_of({1 - allowed, 1 - allowed}, *load.settled, endpoint);
+    if (!slow) continue;
+    slow->give("load off");
+    if (const auto probe = send_now(*slow, design, endpoint);
+        probe && probe->outcome.all.failed > 0)
+      return {"But one " + wording::group(endpoint.name) + " request in " +
+                  strings::format_integer(static_cast<std::uint64_t>(std::round(1 / allowed))) +
+                  " takes so long that it fails, and these runs have too few to show that. Raise "
+                  "its timeouts and the users' `deadline`.",
+              probe->point.run};
   }
   return {};
 }

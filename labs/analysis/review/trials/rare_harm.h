@@ -3,7 +3,8 @@
 //
 // Each kind is sent once to an idle system, which shows how long it lasts and how much work it is. It is
 // then sent once under the full load. Whatever fails or is late there beyond the steady state is weighted
-// by the request's rate, and added up over all kinds.
+// by the request's rate, and added up over all kinds. One request is only one draw of its random times,
+// so long ones are sent in several bands, from their faster half to their slowest hundredth.
 #pragma once
 #include "labs/analysis/review/doubt.h"
 #include "labs/analysis/review/trials/load.h"
@@ -12,5 +13,8 @@ namespace review {
 
 // For the kinds of which a run of that length has only a few.
 Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length);
+// Whether more than the `allowed` share of some kind times out by itself, if that run has too few to tell.
+Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::Duration length,
+                           double allowed);
 
 }  // namespace review

@@ -164,8 +164,7 @@ LoadResult measure_misses(Experiment experiment, const Design& design, const Rar
   experiment.set_pace({.floor = rate, .ceiling = rate});
   for (const Period& ttl : cache_lifetimes(experiment.system())) {
     const core::Duration length = from_seconds(seconds(ttl.length) * endpoint.rate / rate);
-    experiment.give("set " + ttl.group + "." + ttl.setting + "=\"" +
-                    setting_with_length(experiment.system(), ttl, length) + "\"");
+    experiment.set(ttl.group, ttl.setting, setting_with_length(experiment.system(), ttl, length));
   }
   return measure_up_to(experiment, design, from_seconds(3 / tolerated_share(design) / rate),
                        2 * kEventsForRareRequests);
