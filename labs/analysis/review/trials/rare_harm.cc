@@ -135,6 +135,44 @@ std::string group_with_later_work(const LoneRequest& lone, core::Duration follow
   return "";
 }
 
+bool is_late(const LoadResult& probe, const Requirements& required) {
+  return required.latency && probe.tail.ms > core::to_ms(required.latency->limit);
+}
+
+// A job that lasts for an hour fails a twenty-fourth of the requests that cannot wait for it. The other
+// trials have too few of these to meet one.
+Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareEndpoint& endpoint,
+                     const Period& timer) {
+  const Requirements& required = design.requirements;
+  Experiment experiment = *steady.settled;
+  experiment.give("load off");
+  const core::Time began = experiment.now();
+  const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
+  const auto is_over = [&] {
+    return experiment.has_run_job(timer, began) || experiment.world().event_count() > last_event;
+  };
+  experiment.start_job(timer);
+  // Each probe stands for the time until the next, which comes twice as long after the start.
+  const double allowed = tolerated_share(design);
+  double harmed = 0;
+  for (double share = allowed / 2; share < 1; share *= 2) {
+    const core::Time due = began + from_seconds(share * seconds(timer.length));
+    while (experiment.now() < due && !is_over())
+      experiment.run_for(std::min<core::Duration>(due - experiment.now(), 5s));
+    if (is_over()) break;
+    const std::optional<LoadResult> probe = send_now(experiment, design, endpoint);
+    if (!probe || (probe->outcome.all.failed == 0 && !is_late(*probe, required))) continue;
+    harmed += share;
+    const bool fails = probe->outcome.all.failed > 0;
+    if (harmed > (fails ? allowed_failures(required) : 1 - required.latency->share))
+      return {"But the " + class_name(endpoint.name) + (fails ? " fail" : " are too slow") +
+                  " while " + wording::group(timer.group + "." + timer.setting) +
+                  " runs, and that takes too long. Give that job workers of its own.",
+              probe->point.run};
+  }
+  return {};
+}
+
 // By class of requests: the share of them that rare requests harm in the long run.
 class HarmShares {
  public:
@@ -242,7 +280,9 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
   constexpr double kOften = 20;
   constexpr std::array<Band, 4> kBands{{{0, 0.5}, {0.5, 0.9}, {0.9, 0.99}, {0.99, 1}}};
   RareHarm harm(design, load);
-  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length)))
+  for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
+    for (const Period& timer : timers_of(load.system))
+      if (Doubt doubt = gap_during_job(design, load, endpoint, timer); !doubt.empty()) return doubt;
     for (const Band band : kBands) {
       const std::optional<Experiment> fixed = with_times_of(band, *load.settled, endpoint);
       const Doubt doubt = fixed ? harm.add(*fixed, endpoint, band.share() * endpoint.rate)
@@ -250,6 +290,7 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
       if (!doubt.empty()) return doubt;
       if (!fixed) break;
     }
+  }
   return {};
 }
 
