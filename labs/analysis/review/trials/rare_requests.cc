@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 
@@ -141,11 +142,47 @@ void add_under_full_load(const Experiment& warm, const Design& design, double ne
     if (all.point.holds) add_single_requests(warm, design, endpoint, all);
 }
 
+// For how many seconds a value that nobody reads stays in that cache under the full load, at least.
+double time_until_evicted(const world::Group& cache, const LoadResult& steady) {
+  const core::DataSettings& names = cache.kind->descriptor.data;
+  double keys = 0, bytes = 1;
+  for (const world::Group& group : steady.system.groups) {
+    if (is_users(group)) keys = std::max(keys, variants_of("{key}", group));
+    if (group.preload > 0)
+      bytes = std::max(bytes, static_cast<double>(core::full_size(group.preload_value)));
+  }
+  double room = kCountless;  // Values in each node.
+  if (const double entries = number_of(cache, names.cache_entries); entries > 0) room = entries;
+  if (const double limit = number_of(cache, names.cache_bytes); limit > 0)
+    room = std::min(room, limit / bytes);
+  room *= static_cast<double>(cache.count);
+  // Each miss is a call of the cache, or another call of one of its callers.
+  std::uint64_t lookups = 0, misses = 0;
+  for (const outcome::Connection& calls : steady.outcome.connections) {
+    if (calls.callee == cache.name) lookups += calls.calls;
+    else if (calls.caller == cache.name || steady.outcome.find_connection(calls.caller, cache.name))
+      misses += calls.calls;
+  }
+  if (keys <= room || misses == 0 || lookups == 0) return kCountless;
+  return room / steady.outcome.per_second(std::min(lookups, misses));
+}
+
+// A light load evicts nothing, so values expire instead when the full load would have pushed them out.
+void expire_like_evictions(Experiment& experiment, const LoadResult& steady, double rate) {
+  for (const Period& ttl : cache_lifetimes(experiment.system()))
+    if (const world::Group& cache = *steady.system.find(ttl.group); is_cache(cache))
+      if (const double time = time_until_evicted(cache, steady);
+          time < seconds(ttl.length) && time * rate < 10)
+        experiment.set(ttl.group, ttl.setting,
+                       setting_with_length(experiment.system(), ttl, from_seconds(time)));
+}
+
 // The others are colder here than under their full load, so only this endpoint is judged.
 void add_at_real_rate(Experiment experiment, const Design& design, const RareEndpoint& endpoint,
                       double needed, LoadResult& all) {
   experiment.set_pace({.floor = std::min(pace_for_rare_requests(experiment).floor, 1 / 300.0),
                        .ceiling = std::max(1.0, endpoint.rate)});
+  if (is_cached(experiment, endpoint)) expire_like_evictions(experiment, all, endpoint.rate);
   LoadResult cold =
       measure_up_to(experiment, design, from_seconds(needed / endpoint.rate),
                     (is_cached(experiment, endpoint) ? 4 : 1) * kEventsForRareRequests);
