@@ -550,12 +550,19 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   if (topic == Topic::consistency || topic == Topic::rules) gap = gap_in_search(examination, topic);
   const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                                              &world::Rule::type) > 0;
+  const bool needs_every_message =
+      limits_lag ||
+      std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values);
+  if (gap.empty() && topic == Topic::rules && needs_every_message && examination.usual().settled)
+    gap = gap_in_dead_letter_odds(examination.usual(), design);
   if (topic == Topic::consistency || (topic == Topic::rules && !limits_lag)) return gap;
   if (gap.empty()) gap = {gap_in_first_runs(examination, topic)};
   if (gap.empty()) gap = gap_in_variants(examination.worst_cases(), topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
   if (gap.empty()) gap = gap_in_seeds(examination, topic);
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
+  if (gap.empty() && topic == Topic::rules && examination.usual().settled)
+    gap = gap_in_cold_jobs(examination.usual(), design);
   return gap;
 }
 

@@ -1,5 +1,8 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 
+#include <cmath>
+
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
@@ -8,11 +11,27 @@
 namespace review {
 namespace {
 
+using namespace std::chrono_literals;
+
+bool is_behind(const LoadResult& load, const world::Rule& rule) {
+  return load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag;
+}
+
+// If attempts fail independently, the share of lost messages is a power of the share of failed attempts. A
+// run with frequent failures shows that power. The real ones are `rarer` times as frequent.
+double weekly_losses(const outcome::Subscription& raised, double rarer, double rate) {
+  const auto failed = static_cast<double>(raised.failed), lost = static_cast<double>(raised.lost),
+             processed = static_cast<double>(raised.processed) + 1;
+  const double failed_share = failed / (failed + processed);
+  const double attempts = std::log(lost / (lost + processed)) / std::log(failed_share);
+  return std::pow(rarer * failed_share, attempts) * rate * kWeek;
+}
+
 // Empty if there is none.
 std::string lasting_harm(const Design& design, const check::Lags& usual, const LoadResult& load) {
   for (const world::Rule& rule : design.requirements.rules)
-    if (load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag &&
-        usual.contains(rule.subscriber) && usual.at(rule.subscriber) <= rule.lag)
+    if (is_behind(load, rule) && usual.contains(rule.subscriber) &&
+        usual.at(rule.subscriber) <= rule.lag)
       return wording::group(rule.subscriber) + " is " +
              wording::time(load.lags.at(rule.subscriber)) + " behind. Let it retry sooner.";
   if (load.queue.grows() && load.queue.subscription)
@@ -89,6 +108,70 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
   return {};
 }
 
+Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
+  constexpr double kOften = 0.6, kMessages = 3000;
+  Experiment experiment = *usual.settled;
+  double chance = 0;
+  std::vector<std::string> names;
+  for (const OwnSetting& setting : own_settings(design.system, core::LateEffect::chance)) {
+    const double own = number_of(*setting.group, setting.name);
+    if (own <= 0 || own >= kOften || !serves_messages(design.system, *setting.group)) continue;
+    chance = std::max(chance, own);
+    names.push_back(wording::group(setting.full_name()));
+    experiment.set(setting.group->name, setting.name, core::text(kOften));
+  }
+  if (names.empty()) return {};
+  experiment.set_pace({.factor = 0.2, .floor = 0.2, .ceiling = 20});
+  const LoadResult raised = measure_up_to(
+      experiment, design, from_seconds(kMessages / experiment.rate()), kBriefEffort.events);
+  experiment.give("load off");
+  const std::vector<outcome::Subscription> drained = drain_subscriptions(experiment);
+  for (std::size_t i = 0; i < raised.outcome.subscriptions.size(); ++i) {
+    outcome::Subscription messages = raised.outcome.subscriptions[i];
+    messages.lost = drained[i].lost;
+    const auto steady = std::ranges::find_if(usual.outcome.subscriptions, [&](const auto& other) {
+      return other.subscriber == messages.subscriber && other.topic == messages.topic;
+    });
+    if (messages.lost < 3 || messages.failed == 0 || steady == usual.outcome.subscriptions.end())
+      continue;
+    if (weekly_losses(messages, chance / kOften, usual.outcome.per_second(steady->published)) > 0.1)
+      return {"But with " + strings::join_list(names) + ", some messages for " +
+                  wording::group(messages.subscriber) +
+                  " may fail in all their attempts within a week. Let " +
+                  wording::group(messages.broker) + " try more often.",
+              raised.point.run};
+  }
+  return {};
+}
+
+Doubt gap_in_cold_jobs(const LoadResult& usual, const Design& design) {
+  const std::vector<Period> timers = timers_of(usual.system), ttls = cache_lifetimes(usual.system);
+  if (timers.empty() || ttls.empty()) return {};
+  Experiment experiment = *usual.settled;
+  experiment.set_pace({.floor = 0.2, .ceiling = 1});
+  for (const Period& ttl : ttls)
+    experiment.set(ttl.group, ttl.setting, setting_with_length(usual.system, ttl, 100ms));
+  // Values that are cached already may keep the TTL that they have.
+  for (const world::Group& cache : usual.system.groups)
+    if (is_cache(cache)) {
+      experiment.give("crash " + cache.name);
+      experiment.give("restart " + cache.name);
+    }
+  experiment.run_for(10s);
+  const LoadResult before = measure_window(experiment, design, 10s);
+  for (const Period& timer : timers) experiment.start_job(timer);
+  const LoadResult load =
+      measure_up_to(experiment, design, 10s + 2 * longest_work(usual.system), kBriefEffort.events);
+  for (const world::Rule& rule : design.requirements.rules)
+    if (is_behind(load, rule) && !is_behind(before, rule))
+      return {"But if a cached value expires while a timer runs, " +
+                  wording::group(rule.subscriber) + " is " +
+                  wording::time(load.lags.at(rule.subscriber)) +
+                  " behind. Give that job workers of its own, or allow a longer lag.",
+              load.point.run};
+  return {};
+}
+
 Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
   constexpr double kMaxDraws = 2e6, kRequests = 10'000;
   const double rate = design.requirements.load;
@@ -104,12 +187,11 @@ Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
   const LoadResult load =
       measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
                     2 * kBriefEffort.events);
-  const check::Lags& lags = load.lags;
   for (const world::Rule& rule : design.requirements.rules)
-    if (lags.contains(rule.subscriber) && lags.at(rule.subscriber) > rule.lag)
+    if (is_behind(load, rule))
       return {"But when a random time is as long as it gets in a long run, " +
                   wording::group(rule.subscriber) + " is " +
-                  wording::time(lags.at(rule.subscriber)) +
+                  wording::time(load.lags.at(rule.subscriber)) +
                   " behind. Check its timeouts and retries, or allow a longer lag.",
               load.point.run};
   return {};
