@@ -41,11 +41,26 @@ double rate_for_outages(const Requirements& required) {
   return std::max(required.load, std::min(required.peak, kCostlyPeak));
 }
 
+// A log that ignores the age of its messages keeps the last one of each key. That is enough to copy a
+// value, but not to count.
+bool loses_effects_to_compaction(const Design& design, const world::Group& broker) {
+  const auto repeats_keys = [&](const DataUse& use) {
+    return use.function == core::Function::send && use.store == &broker &&
+           !mentions(use.key, "{id}");
+  };
+  return has_any_setting(broker, broker.kind->descriptor.data.ignores_age) &&
+         std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values) &&
+         std::ranges::any_of(trace_data(design.system), repeats_keys);
+}
+
 // Empty if the broker has room for the messages of that outage, even if all go to one partition.
 std::string excess_of_messages(const Design& design, const ActionCounts& actions,
                                const std::string& broker, core::Duration outage) {
   constexpr double kBytesAroundMessage = 100;
   const world::System system = system_under_load(design, design.requirements.peak);
+  if (loses_effects_to_compaction(design, *design.system.find(broker)))
+    return "may have compacted its log, which leaves only the last message of each key. Turn "
+           "compaction off, or publish with the key `{id}`.";
   double bytes = 0;
   for (const Inflow& inflow : inflows_of(trace_data(system, actions)))
     if (inflow.home().name == broker)
