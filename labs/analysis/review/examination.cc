@@ -137,23 +137,22 @@ const AvailabilityResult& Examination::availability() {
     if (failures_per_year(design_.assumptions, type) > 0)
       for (const Trial& trial : trials(type)) singles.emplace_back(trial.fault, trial.impact);
   AvailabilityResult result = estimate_availability(runner_, baseline(), usual(), singles);
-  Examination* const busy = endless_peak();
-  if (&peak() != &usual())
-    add_peak(design_.requirements, peak(),
-             busy != nullptr ? &busy->availability().figures : nullptr, result);
-  return availability_.emplace(std::move(result));
-}
-
-Examination* Examination::endless_peak() {
-  constexpr double kNotable = 0.05;
-  if (!endless_peak_ && design_.requirements.availability && &peak() != &usual() &&
-      peak().point.holds && weight_of_peak(design_.requirements) > kNotable) {
+  if (&peak() == &usual()) return availability_.emplace(std::move(result));
+  if (design_.requirements.availability && peak().point.holds &&
+      faults_at_peak_matter(design_, peak(), result.figures)) {
     Design busy = written_;
     busy.requirements.load = busy.requirements.peak;
     busy.requirements.survival.reset();
     endless_peak_ = std::make_unique<Examination>(runner_, busy);
     endless_peak_->loads_ = {peak()};
   }
+  add_peak(design_.requirements, peak(),
+           endless_peak_ ? &endless_peak_->availability().figures : nullptr, result);
+  return availability_.emplace(std::move(result));
+}
+
+Examination* Examination::endless_peak() {
+  availability();
   return endless_peak_.get();
 }
 

@@ -29,8 +29,8 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
                                          const LoadResult& usual,
                                          const std::vector<std::pair<Fault, Impact>>& singles);
 
-// The peak counts by its share of the requests, and not of the time.
-double weight_of_peak(const Requirements& required);
+// Whether they could overturn these figures, which are for faults at the usual load.
+bool faults_at_peak_matter(const Design& design, const LoadResult& peak, const Availability& usual);
 // Adds what fails at the peak beyond that result. `always`: the estimate for a peak that never ends; may be null.
 void add_peak(const Requirements& required, const LoadResult& peak, const Availability* always,
               AvailabilityResult& result);
