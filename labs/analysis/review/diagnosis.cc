@@ -3,6 +3,7 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
@@ -353,8 +354,12 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
             .growth = point.utilization / 0.45};
   if (slow && slow->queued_share > 0.5 && !slow->shares.empty())
     return diagnose_brief_queues(load, *slow);
-  // The means of the connections say little about a rare request, so a trace comes first.
-  const world::Group* const traced = slow ? load.system.find(slow->slowest_group()) : nullptr;
+  // The means of the connections say little about a rare request, so a trace comes first, and
+  // then its own steps.
+  const world::Group* const traced =
+      load.system.find(slow ? slow->slowest_group()
+                            : group_with_longest_step(load.system, load.tail.endpoint,
+                                                      from_seconds(load.tail.ms / 1000 / 3)));
   const world::Group& hop = traced != nullptr ? *traced : slowest_hop(load, slowest_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)

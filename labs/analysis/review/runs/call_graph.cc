@@ -291,6 +291,22 @@ HandlerNames handlers_only_behind(const world::System& system, const std::string
   return names;
 }
 
+std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
+                                    core::Duration least) {
+  const CallGraph graph = trace_calls(system);
+  const std::set<std::string> awaited = groups_that_users_wait_for(system);
+  std::string slowest;
+  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+    for (const handlers::ParallelActions& step : visit->handler)
+      for (const handlers::Action& action : step)
+        if (const std::string& group = system.groups[visit->group].name;
+            awaited.contains(group) && action.is_work() && action.work_time().mean() >= least) {
+          least = action.work_time().mean();
+          slowest = group;
+        }
+  return slowest;
+}
+
 std::set<std::string> groups_that_users_wait_for(const world::System& system) {
   const CallGraph graph = trace_calls(system);
   std::vector<bool> is_awaited(graph.visits.size());

@@ -45,6 +45,9 @@ std::set<std::string> subscribers_behind(const world::System& system, const std:
 // The handlers that run for this endpoint and for nothing else, each after the name of its group.
 using HandlerNames = std::set<std::pair<std::string, std::string>>;
 HandlerNames handlers_only_behind(const world::System& system, const std::string& endpoint);
+// The group with the longest step that this endpoint can wait for, if that takes at least so long. Or else empty.
+std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
+                                    core::Duration least);
 std::set<std::string> groups_that_users_wait_for(const world::System& system);
 
 }  // namespace review

@@ -274,6 +274,7 @@ Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
     tails.push_back(tail_of(experiment.account().requests(outcome.from, outcome.until, filter),
                             sections_of(experiment, outcome, filter), latency));
     tails.back().name = name;
+    if (filter.endpoints.size() == 1) tails.back().endpoint = filter.endpoints[0];
   }
   if (tails.empty()) return {};
   Tail slowest = std::ranges::max(tails, {}, &Tail::ms);

@@ -31,6 +31,7 @@ Failures worst_failures(const outcome::Outcome& outcome);
 // The slowest class of those that the latency requirement is about. A store's gets and puts are one.
 struct Tail {
   std::string name = kAllRequests;
+  std::string endpoint{};  // If that class has only one.
   double median_ms = 0, ms = 0;
   std::uint64_t samples = 0;  // Of the rarest such class.
   double relative_error = 0;  // One standard error of `ms`.
