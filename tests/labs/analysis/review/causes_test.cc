@@ -64,6 +64,14 @@ TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   EXPECT_EQ(row.at(3).text, "rising");
 }
 
+TEST(LoadTable, SaysThatTheTimesOfARunThatFailsMayBeLonger) {
+  const Design design =
+      small_design("", api("on.view = 'work 1ms', settings.errors = 0.05"), {{"load", "200/s"}});
+  const reports::Row row =
+      reports::detail_tables({.design = design, .report = quick_review(design)}).back().rows.at(0);
+  EXPECT_TRUE(row.at(2).text.starts_with("at least ")) << row.at(2).text;
+}
+
 TEST(LoadTable, CountsARareEndpointAtItsRealRate) {
   const Report report =
       quick_review(small_design("request = { view = 5000, export = 1 }",

@@ -305,6 +305,43 @@ TEST(HiddenFlaw, ASaleIsJudgedWhileItsStockLasts) {
   EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("; wait 900ms", "30/s")));
 }
 
+TEST(HiddenFlaw, ASaleOfNumberedSeatsIsJudgedWhileSomeAreFree) {
+  for (const std::string claim :
+       {"db.create seat:{key} {user}", "db.txn expect {key} \"\" put {key} 1"}) {
+    const auto sale = [&](const std::string& payment) {
+      return small_design("keys.count = 300, keys.skew = 0",
+                          api("on.book = '" + claim + "; wait " + payment + "'") + kDatabase,
+                          {{"load", "30/s"}});
+    };
+    EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("900ms"))) << claim;
+    EXPECT_TRUE(ends_as(Status::met, "", sale("20ms"))) << claim;
+  }
+}
+
+TEST(ReviewedTransactions, ABankWithLargeBalancesGetsAVerdictOnItsBound) {
+  const auto bank = [](const std::string& transfer) {
+    return small_design(
+        "",
+        api("on.transfer = '" + transfer + "'") +
+            "{ name = 'db', kind = 'database', preload = 1000, preload_value = '100000000' }",
+        {{"load", "10/s"}, {"rules", "k* is never negative"}});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "", bank("db.txn get {key} require 5 add {key} -5")));
+  EXPECT_TRUE(ends_as(Status::not_measured, "", bank("db.get; db.add {key} -5 above 4")));
+}
+
+TEST(BusinessRule, AnEffectHappensOnceOnReplicasThatAreAllAwaited) {
+  const auto charging = [](const std::string& settings) {
+    return small_design("",
+                        api("on.pay = 'db.add charged 1'") +
+                            "{ name = 'db', kind = 'replica', count = 2, settings = { " + settings +
+                            " } }",
+                        {{"load", "10/s"}, {"rules", "each pay adds 1 to charged"}});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "", charging("mode = 'sync'")));
+  EXPECT_FALSE(quick_review(charging("mode = 'sync', on_timeout = 'async'")).passes());
+}
+
 TEST(HiddenFlaw, AFeedNeverGetsThePostWhoseMessageWasLost) {
   EXPECT_TRUE(ends_as(
       Status::missed, "may not follow its row",

@@ -8,6 +8,14 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"some-exports-are-large", "", "holds up the others"},
+    {"slow-reports-pass-the-deadline", "", "takes so long that it fails"},
+    {"tail-of-a-rare-report", "", "near the limit"},
+    {"heavy-report-meets-the-nightly-job", "", "fail while `reports.on.every-24h` runs"},
+    {"template-expires-during-the-nightly-job", "", "expires while a timer runs"},
+    {"two-services-name-it-search", "latency", "`search` requests of `staff`"},
+    {"flaky-provider-makes-dead-letters", "", "in all their attempts"},
+    {"node-dies-in-a-short-peak", "availability", "at the peak"},
     {"no-spare-in-daytime", "availability", "cannot take the load"},
     {"quorum-reads-go-back", "", "back and forth"},
     {"poller-takes-a-thousand-rows", "load", "run it more often"},

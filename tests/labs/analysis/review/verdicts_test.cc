@@ -390,14 +390,17 @@ TEST(ReviewedFix, CanBeSoughtForOneRequirementOnly) {
 
 TEST(Survival, SaysThatRequestsStaySlowUntilTheRepair) {
   const auto with_timeout = [](const std::string& time) {
-    return small_design(
-        "",
-        api("on.view = 'ads.pick or none', settings.to.ads.timeout = '" + time + "'") +
-            "{ name = 'ads', kind = 'service', count = 1, on.pick = 'work 1ms' }",
-        {{"load", "10/s"}, {"latency", "p95 < 100 ms"}, {"survive", "one node"}},
-        {{"soak_events", "0.1"}});
+    return small_design("",
+                        api("on.view = 'ads.pick or none', on.search = 'ads.pick or none', "
+                            "settings.to.ads.timeout = '" +
+                            time + "'") +
+                            "{ name = 'ads', kind = 'service', count = 1, on.pick = 'work 1ms' }",
+                        {{"load", "10/s"}, {"latency", "p95 < 100 ms"}, {"survive", "one node"}},
+                        {{"soak_events", "0.1"}});
   };
-  EXPECT_TRUE(ends_as(Status::met, "miss the required latency", with_timeout("300ms")));
+  EXPECT_TRUE(ends_as(Status::met,
+                      "`search` requests and `view` requests miss the required latency",
+                      with_timeout("300ms")));
   const Report fast = quick_review(with_timeout("15ms"));
   EXPECT_FALSE(program::has(summary_of(fast), "miss the required latency"));
   EXPECT_EQ(fast.faults.back().notice, "a fallback");
