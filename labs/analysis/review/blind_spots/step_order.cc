@@ -25,8 +25,7 @@ bool is_early_mark(const DataUses& uses, const DataUse& mark) {
   return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
          std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
            return later.request == mark.request && has_effect(later) && later.step != mark.step &&
-                  (later.service == mark.service ||
-                   std::ranges::count(mark.service->to, later.service->name) > 0) &&
+                  (later.service == mark.service || mark.precedes(later)) &&
                   (mark.function == Function::create || later.action.is_conditional() ||
                    std::ranges::count(mark.guards, mark.key) > 0);
          });
@@ -43,6 +42,20 @@ bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
                            std::none_of(&read + 1, &copy, std::mem_fn(&DataUse::reads));
                   });
          });
+}
+
+// A poller finds its work by a scan. Once it has deleted the row, nothing reminds it of the rest.
+bool deletes_own_reminder(const DataUses& uses, const DataUse& removal) {
+  const auto finds_it = [&](const DataUse& scan) {
+    return scan.searches() && scan.has_same_store(removal) && scan.precedes(removal);
+  };
+  const auto is_left_to_do = [&](const DataUse& later) {
+    return has_effect(later) && !later.is_volatile() && later.function != Function::del &&
+           removal.precedes(later);
+  };
+  return removal.function == Function::del && !removal.is_volatile() &&
+         mentions(removal.key, "{item}") && std::ranges::any_of(uses, finds_it) &&
+         std::ranges::any_of(uses, is_left_to_do);
 }
 
 // A job moves a value elsewhere, while users go on writing to its key.
@@ -115,6 +128,11 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                   "deletes " + wording::group(use.key) +
                       " before it has stored the copy, so a crash between the two loses it",
                   "Delete it last."));
+    if (deletes_own_reminder(uses, use))
+      spots.push_back(spot_at(use,
+                              "deletes a row that a scan has found before its work, so a crash "
+                              "between the two loses that work",
+                              "Delete it last."));
     if (deletes_more_than_copied(uses, use))
       spots.push_back(spot_at(use,
                               "deletes " + wording::group(use.key) +

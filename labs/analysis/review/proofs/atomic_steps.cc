@@ -166,16 +166,11 @@ bool AtomicStep::is_final() const {
 }
 
 std::size_t AtomicStep::shared_hops(const AtomicStep& other) const {
-  const auto [end, other_end] =
-      std::ranges::mismatch(use.path, other.use.path, {}, &Hop::id, &Hop::id);
-  return request == other.request ? end - use.path.begin() : 0;
+  return request == other.request ? use.shared_hops(other.use) : 0;
 }
 
 bool AtomicStep::precedes(const AtomicStep& later) const {
-  const std::size_t fork = shared_hops(later);
-  return request == later.request && fork < std::min(use.path.size(), later.use.path.size()) &&
-         use.path[fork].step < later.use.path[fork].step &&
-         std::ranges::all_of(std::span(use.path).subspan(fork), &Hop::is_awaited);
+  return request == later.request && use.precedes(later.use);
 }
 
 bool AtomicStep::always_precedes(const AtomicStep& later) const {

@@ -336,6 +336,18 @@ bool DataUse::has_new_keys() const {
              [&](std::string_view placeholder) { return mentions(key, placeholder); });
 }
 
+std::size_t DataUse::shared_hops(const DataUse& other) const {
+  const auto [end, other_end] = std::ranges::mismatch(path, other.path, {}, &Hop::id, &Hop::id);
+  return request == other.request ? end - path.begin() : 0;
+}
+
+bool DataUse::precedes(const DataUse& later) const {
+  const std::size_t fork = shared_hops(later);
+  return request == later.request && fork < std::min(path.size(), later.path.size()) &&
+         path[fork].step < later.path[fork].step &&
+         std::ranges::all_of(std::span(path).subspan(fork), &Hop::is_awaited);
+}
+
 bool DataUse::stores_count() const {
   return function == Function::put && value == kNewNumber && !has_new_keys() && !is_guarded() &&
          !action.fenced;

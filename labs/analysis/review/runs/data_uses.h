@@ -75,6 +75,10 @@ struct DataUse {
     return this == &read ||
            (reads() && is_in_transaction() && request == read.request && step == read.step);
   }
+  std::size_t shared_hops(
+      const DataUse& other) const;  // Of their paths. 0 if their requests differ.
+  bool precedes(
+      const DataUse& later) const;         // `later` waits for it, in whichever service that runs.
   bool meets(const DataUse& other) const;  // Both can touch the same key.
   bool leaves_out(
       const DataUse& write) const;  // It scans a fixed range, and that can write beyond it.

@@ -8,6 +8,9 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"poller-deletes-before-it-sends", "", "a scan has found"},
+    {"mark-before-a-call-through-a-proxy", "", "before its work"},
+    {"mark-in-a-dedupe-service", "", "before its work"},
     {"some-exports-are-large", "", "holds up the others"},
     {"slow-reports-pass-the-deadline", "", "takes so long that it fails"},
     {"tail-of-a-rare-report", "", "near the limit"},
