@@ -17,17 +17,44 @@ using namespace std::chrono_literals;
 
 using GroupNames = std::set<std::string>;
 
-// Whether a rule counts on that write, or else whether a user reads it.
-bool is_relied_on(const Design& design, Topic topic, const DataUse& write) {
+// Whether a rule counts on that write, or else whether a user reads it or what is made of it.
+bool is_relied_on(const Design& design, Topic topic, const DataUses& uses, const DataUse& write,
+                  int copies_left = 3) {
   if (topic == Topic::rules)
     return std::ranges::any_of(design.requirements.rules, [&](const world::Rule& rule) {
       return rule.needs_final_values() &&
              can_be_same_key(strings::to_lower(write.key), rule.prefix + "{item}");
     });
-  return !write.is_volatile() &&
-         std::ranges::any_of(trace_data(design.system), [&](const DataUse& read) {
-           return read.reads() && read.timing == DataUse::Timing::awaited && read.meets(write);
-         });
+  const auto is_passed_on = [&](const DataUse& read) {
+    return copies_left > 0 && std::ranges::any_of(uses, [&](const DataUse& copy) {
+             return copy.writes() && read.precedes(copy) && !copy.meets(write) &&
+                    is_relied_on(design, topic, uses, copy, copies_left - 1);
+           });
+  };
+  return !write.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& read) {
+    return read.reads() && read.meets(write) &&
+           (read.timing == DataUse::Timing::awaited || is_passed_on(read));
+  });
+}
+
+// Also if a timer has published that message.
+bool comes_by_message(const DataUse& use) {
+  return use.timing == DataUse::Timing::message || !std::ranges::all_of(use.path, &Hop::is_awaited);
+}
+
+// A cache or a token may hide the loss of a whole group until it expires, and a timer may not have been due.
+// Returns whether there is any such thing.
+bool await_late_effects(Experiment& experiment, const Fault& fault, core::Time repaired) {
+  const world::Group* const target = experiment.system().find(fault.target);
+  if (target != nullptr && fault.victims.size() < target->shard_size()) return false;
+  if (timers_of(experiment.system()).empty() && horizon_of(experiment.system()).length < 10s)
+    return false;
+  experiment.start_users();
+  for (const Period& timer : timers_of(experiment.system())) experiment.start_job(timer);
+  const core::Duration wait =
+      std::min(horizon_of(experiment.system()).length, repaired - experiment.now() - 15s);
+  if (wait > 0s) run_lightly_for(experiment, wait);
+  return true;
 }
 
 // Also the subscribers of the brokers among them.
@@ -85,17 +112,22 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                        (fault.type == FaultType::cut_off ? 1min : design.assumptions.repair_time);
   const ActionCounts actions = experiment.action_counts();
   experiment.give(fault.command);
-  if (is_quiet) {
-    experiment.run_for(1s);
-    experiment.give("load off");
-  }
   const auto is_held_up = [&](const outcome::Subscription& messages) {
     return subscribers.contains(messages.subscriber) &&
            (messages.lost > 0 || messages.oldest_age > outcome::kLongWait);
   };
-  if (std::ranges::none_of(measure_up_to(experiment, design, 15s, kEvents).outcome.subscriptions,
-                           is_held_up))
-    return std::nullopt;
+  const auto holds_any_up = [&] {
+    if (is_quiet) {
+      experiment.run_for(1s);
+      experiment.give("load off");
+    }
+    return std::ranges::any_of(
+        measure_up_to(experiment, design, 15s, kEvents).outcome.subscriptions, is_held_up);
+  };
+  if (!holds_any_up()) {
+    if (!await_late_effects(experiment, fault, repaired)) return std::nullopt;
+    if (!holds_any_up()) return std::nullopt;
+  }
   measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
   experiment.give("load off");
   measure_up_to(experiment, design, repaired - experiment.now(), kEvents);
@@ -138,13 +170,17 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
 std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Design& design,
                                                      Topic topic) {
   GroupNames writers, subscribers, needed;
-  for (const DataUse& use : trace_data(design.system))
-    if (use.timing == DataUse::Timing::message && use.writes() && is_relied_on(design, topic, use))
+  const DataUses uses = trace_data(design.system);
+  for (const DataUse& use : uses)
+    if (use.timing != DataUse::Timing::awaited && use.writes() && comes_by_message(use) &&
+        is_relied_on(design, topic, uses, use))
       writers.insert(use.service->name);
   if (writers.empty()) return std::nullopt;
   Experiment warm(runner, design, rate_for_outages(design.requirements));
   warm.set_pace({.floor = 1});
   warm_up(warm, design);
+  // A subscription is known only once it has had a message.
+  for (const Period& timer : timers_of(warm.system())) warm.start_job(timer);
   const outcome::Outcome calm = measure_window(warm, design, 2s).outcome;
   for (const outcome::Subscription& messages : calm.subscriptions) {
     GroupNames downstream;

@@ -9,6 +9,9 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"staging-hides-dead-letters", "consistency", "has given up on"},
+    {"interest-ends-as-a-dead-letter", "rules", "has given up on"},
+    {"cached-rates-hide-dead-letters", "rules", "has given up on"},
     {"six-rare-reports-fail-pages", "", "holds up the others"},
     {"campaigns-and-receipts-share-a-mailer", "", "in the long run"},
     {"studio-uses-the-same-upload", "budget", "for traffic"},
