@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/engine/world/mesh/mesh.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/store/access.h"
 
@@ -18,6 +19,18 @@ bool keeps_values(const world::Group* group) {
                               group->kind->descriptor.operations.contains(Function::statements));
 }
 
+// A sidecar retries without being told to.
+bool is_retried_by_sidecar(const world::System& system, const Hop& hop) {
+  const world::Group* const sidecar =
+      hop.caller != nullptr ? world::sidecar_of(system, *hop.caller) : nullptr;
+  if (sidecar == nullptr || hop.callee == nullptr || !world::is_called_through_sidecar(*hop.callee))
+    return false;
+  const core::SettingValues::value_type single{
+      world::connection_prefix(hop.callee->name) + kAttemptsSetting, "1"};
+  return mentions(sidecar->kind->descriptor.direct_defaults, kAttemptsSetting) &&
+         std::ranges::count(sidecar->settings, single) == 0;
+}
+
 // A store's client library has retries of its own, which the store recognizes. Those of a connection are
 // new calls.
 bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
@@ -29,11 +42,12 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
   });
 }
 
-std::vector<std::size_t> repeats_of(const std::vector<Hop>& path,
+std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path,
                                     const std::vector<OwnSetting>& settings) {
   std::vector<std::size_t> lengths;
   for (std::size_t i = 0; i < path.size(); ++i)
-    if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings))
+    if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings) ||
+        is_retried_by_sidecar(system, path[i]))
       lengths.push_back(i + 1);
   return lengths;
 }
@@ -114,7 +128,7 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
       steps.push_back({.use = use,
                        .request = first_request + use.request,
                        .checks = count_checks(use),
-                       .repeats = repeats_of(use.path, settings)});
+                       .repeats = repeats_of(system, use.path, settings)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
     add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);
   }

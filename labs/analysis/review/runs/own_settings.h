@@ -5,6 +5,8 @@
 
 namespace review {
 
+inline constexpr char kAttemptsSetting[] = "retry.attempts";  // Of every connection.
+
 struct OwnSetting {
   const world::Group* group = nullptr;
   const world::Group* callee = nullptr;  // If it belongs to a connection.
@@ -17,7 +19,7 @@ struct OwnSetting {
     return callee != nullptr && std::ranges::count(group->kind->connection_settings, declared->name,
                                                    &core::SettingInfo::name) == 0;
   }
-  bool turns_on_retries() const { return declared->name == "retry.attempts" && value != "1"; }
+  bool turns_on_retries() const { return declared->name == kAttemptsSetting && value != "1"; }
   // Of a range, the upper end. 0 if it is no time.
   core::Duration time() const;
   core::Duration default_time() const;

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"sidecar-retries-a-sale", "", "`tickets`"},
     {"poller-deletes-before-it-sends", "", "a scan has found"},
     {"mark-before-a-call-through-a-proxy", "", "before its work"},
     {"mark-in-a-dedupe-service", "", "before its work"},
