@@ -170,6 +170,17 @@ bool adds_up(const std::vector<Contribution>& all, std::size_t request, const Am
   return total == wanted || (!by_store.empty() && std::ranges::all_of(by_store, has_whole_count));
 }
 
+std::optional<BlindSpot> find_loss_in_failover(const AtomicStep& step) {
+  const DataUse& use = step.use;
+  if (use.store == nullptr || use.store->copies() <= 1 ||
+      guarantees(*use.store, core::Property::durable))
+    return std::nullopt;
+  return spot_at(use,
+                 "counts in " + wording::group(use.store->name) +
+                     ", which does not promise to keep a write in a failover",
+                 "Count in a store that agrees on each write.");
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_constant_sum(const AtomicSteps& steps, const world::Rule& rule) {
@@ -191,6 +202,9 @@ std::optional<BlindSpot> gap_in_constant_sum(const AtomicSteps& steps, const wor
                    "changes " + wording::group(own->change->key.pattern) +
                        ", and nothing makes sure that the opposite change happens too",
                    "Make both in one transaction, or publish the second `via outbox`.");
+  // A transaction is lost as a whole. Of two steps, one can be lost alone.
+  for (const Contribution& own : all)
+    if (auto gap = find_loss_in_failover(*own.step)) return gap;
   return std::nullopt;
 }
 
@@ -217,12 +231,8 @@ std::optional<BlindSpot> gap_in_exactly_once(const AtomicSteps& steps, const wor
           "has steps for " + wording::group(rule.endpoint) + " that do not add up to " + amount,
           "Add that amount in one step.");
   for (const Contribution& own : all)
-    if (const DataUse& use = own.step->use; use.store != nullptr && use.store->copies() > 1 &&
-                                            !guarantees(*use.store, core::Property::durable))
-      return spot_at(use,
-                     "counts in " + wording::group(use.store->name) +
-                         ", which does not promise to keep a write in a failover",
-                     "Count in a store that agrees on each write.");
+    for (const AtomicStep* const step : {own.step, &first_cause(steps, *own.step)})
+      if (auto gap = find_loss_in_failover(*step)) return gap;
   return std::nullopt;
 }
 
