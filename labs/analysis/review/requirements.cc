@@ -326,20 +326,30 @@ bool take_term_of_survival(Phrase& phrase, Requirements::Survival& survival,
 Requirements::Survival parse_disaster(Phrase& phrase) {
   constexpr std::string_view kFailure =
       "loss|losing|lose|lost|failure|failures|failing|fails|failed|outage|outages|crash|crashes|"
-      "crashing|crashed|dying|dies|dead|going|goes|down|offline|simultaneous|simultaneously|"
-      "concurrent|at once|at the same time|at a time";
+      "crashing|crashed|dying|dies|dead|going|goes|down|offline|at a time";
+  // These say that more than one node is lost, and not how many.
+  bool is_together = false, is_whole = false;
+  const auto skip = [&](const std::string& words) {
+    for (phrase.skip_words(words);; phrase.skip_words(words)) {
+      if (phrase.take("simultaneous|simultaneously|concurrent|at once|at the same time"))
+        is_together = true;
+      else if (phrase.take("whole|entire|full|complete")) is_whole = true;
+      else break;
+    }
+  };
   Requirements::Survival survival;
   if (phrase.take("n+1 redundancy|n+1|n + 1")) return {.disaster = Disaster::node};
   if (phrase.take("n+2 redundancy|n+2|n + 2"))
     return {.disaster = Disaster::node, .is_of_two_nodes = true};
-  phrase.skip_words(std::string(kFailure) +
-                    "|the|of|any|every|a|an|one|1|single|whole|entire|full|complete|-|must|survive|"
-                    "tolerate|up to|aws|cloud");
+  skip(std::string(kFailure) +
+       "|the|of|any|every|a|an|one|1|single|-|must|survive|tolerate|up to|aws|cloud");
   const bool is_multi =
       phrase.take("multi");  // By itself, `multi-AZ` says how a system is deployed.
   phrase.take("-");
   survival.is_of_two_nodes = phrase.take("two|2");
-  phrase.skip_words(kFailure);
+  skip(std::string(kFailure));
+  if (is_whole && phrase.has_next("restart|restarts|reboot|reboots"))
+    phrase.refuse("one node restarts at a time, so write \"a restart\"");
   survival.disaster = phrase.choice<Disaster>(
       {"restart|restarts|reboot|reboots",
        "node|nodes|server|servers|machine|machines|host|hosts|instance|instances|no single point "
@@ -355,7 +365,9 @@ Requirements::Survival parse_disaster(Phrase& phrase) {
     phrase.refuse("one zone or region is lost at a time, or at most two nodes");
   if (survival.is_of_two_nodes && survival.disaster != Disaster::node)
     phrase.refuse("only nodes can be lost two at a time");
-  phrase.skip_words(kFailure);
+  skip(std::string(kFailure));
+  if (is_together && !survival.is_of_two_nodes)
+    phrase.refuse("say how many fail together, as in \"two nodes\"");
   return survival;
 }
 

@@ -84,7 +84,11 @@ bool Phrase::take_limit() {
 }
 
 bool Phrase::skip_word_of_remark() {
-  return !begins_clause() && !has_next("per|each|for|reads|writes") && take_word();
+  constexpr std::string_view kMultiples =
+      "double|doubles|doubling|twice|triple|triples|tripling|thrice|quadruple|quadruples|"
+      "fivefold|tenfold|three times|four times|five times|ten times";
+  return !begins_clause() && !has_next("per|each|for|reads|writes") && !has_next(kMultiples) &&
+         take_word();
 }
 
 double Phrase::digits() {
