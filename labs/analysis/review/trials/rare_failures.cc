@@ -17,14 +17,22 @@ bool is_behind(const LoadResult& load, const world::Rule& rule) {
   return load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag;
 }
 
-// If attempts fail independently, the share of lost messages is a power of the share of failed attempts. A
-// run with frequent failures shows that power. The real ones are `rarer` times as frequent.
-double weekly_losses(const outcome::Subscription& raised, double rarer, double rate) {
-  const auto failed = static_cast<double>(raised.failed), lost = static_cast<double>(raised.lost),
-             processed = static_cast<double>(raised.processed) + 1;
-  const double failed_share = failed / (failed + processed);
-  const double attempts = std::log(lost / (lost + processed)) / std::log(failed_share);
-  return std::pow(rarer * failed_share, attempts) * rate * kWeek;
+constexpr double kOften = 0.8;  // A raised chance.
+
+// The share of lost messages is a power of the chance: 1 if a message fails in every attempt, and else
+// the number of attempts. A run with frequent failures shows that power. If it has lost hardly any, the
+// rule of three gives a bound.
+double share_of_dead_letters(const outcome::Subscription& raised, double chance) {
+  const auto failed = static_cast<double>(raised.failed),
+             all = static_cast<double>(raised.published);
+  if (failed == 0 || (raised.lost < 3 && all < 30)) return 0;
+  const double lost_share = std::min(1.0, std::max(3.0, static_cast<double>(raised.lost)) / all);
+  // An attempt may have several calls that can fail.
+  const double calls =
+      std::max(1.0, std::log(1 - failed / (failed + static_cast<double>(raised.processed) + 1)) /
+                        std::log(1 - kOften));
+  return std::pow(std::min(1.0, calls * chance),
+                  std::max(1.0, std::log(lost_share) / std::log(kOften)));
 }
 
 // Empty if there is none.
@@ -109,7 +117,7 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
 }
 
 Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
-  constexpr double kOften = 0.6, kMessages = 3000;
+  constexpr double kMessages = 3000;
   Experiment experiment = *usual.settled;
   double chance = 0;
   std::vector<std::string> names;
@@ -126,19 +134,20 @@ Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
       experiment, design, from_seconds(kMessages / experiment.rate()), kBriefEffort.events);
   experiment.give("load off");
   const std::vector<outcome::Subscription> drained = drain_subscriptions(experiment);
-  for (std::size_t i = 0; i < raised.outcome.subscriptions.size(); ++i) {
-    outcome::Subscription messages = raised.outcome.subscriptions[i];
-    messages.lost = drained[i].lost;
-    const auto steady = std::ranges::find_if(usual.outcome.subscriptions, [&](const auto& other) {
-      return other.subscriber == messages.subscriber && other.topic == messages.topic;
-    });
-    if (messages.lost < 3 || messages.failed == 0 || steady == usual.outcome.subscriptions.end())
-      continue;
-    if (weekly_losses(messages, chance / kOften, usual.outcome.per_second(steady->published)) > 0.1)
+  for (outcome::Subscription messages : raised.outcome.subscriptions) {
+    const auto is_same = [&](const outcome::Subscription& other) {
+      return std::tie(other.broker, other.topic, other.subscriber) ==
+             std::tie(messages.broker, messages.topic, messages.subscriber);
+    };
+    const auto steady = std::ranges::find_if(usual.outcome.subscriptions, is_same);
+    if (steady == usual.outcome.subscriptions.end()) continue;
+    messages.lost = std::ranges::find_if(drained, is_same)->lost;
+    const double in_week = usual.outcome.per_second(steady->published) * kWeek;
+    if (share_of_dead_letters(messages, chance) * in_week > 0.1)
       return {"But with " + strings::join_list(names) + ", some messages for " +
                   wording::group(messages.subscriber) +
-                  " may fail in all their attempts within a week. Let " +
-                  wording::group(messages.broker) + " try more often.",
+                  " may fail in all their attempts within a week. Allow more attempts in " +
+                  wording::group(messages.broker) + ", or make failures rarer.",
               raised.point.run};
   }
   return {};
