@@ -50,10 +50,10 @@ bool await_late_effects(Experiment& experiment, const Fault& fault, core::Time r
   if (timers_of(experiment.system()).empty() && horizon_of(experiment.system()).length < 10s)
     return false;
   experiment.start_users();
-  for (const Period& timer : timers_of(experiment.system())) experiment.start_job(timer);
   const core::Duration wait =
       std::min(horizon_of(experiment.system()).length, repaired - experiment.now() - 15s);
   if (wait > 0s) run_lightly_for(experiment, wait);
+  for (const Period& timer : timers_of(experiment.system())) experiment.start_job(timer);
   return true;
 }
 
@@ -121,8 +121,9 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
       experiment.run_for(1s);
       experiment.give("load off");
     }
-    return std::ranges::any_of(
-        measure_up_to(experiment, design, 15s, kEvents).outcome.subscriptions, is_held_up);
+    measure_up_to(experiment, design, 15s, kEvents);
+    return std::ranges::any_of(experiment.account().subscriptions(began, experiment.now()),
+                               is_held_up);
   };
   if (!holds_any_up()) {
     if (!await_late_effects(experiment, fault, repaired)) return std::nullopt;

@@ -175,6 +175,11 @@ std::optional<BlindSpot> find_loss_in_failover(const AtomicStep& step) {
   if (use.store == nullptr || use.store->copies() <= 1 ||
       guarantees(*use.store, core::Property::durable))
     return std::nullopt;
+  if (use.function == core::Function::send)
+    return spot_at(use,
+                   "publishes to " + wording::group(use.store->name) +
+                       ", which does not promise to keep a message in a failover",
+                   "Use a broker that does.");
   return spot_at(use,
                  "counts in " + wording::group(use.store->name) +
                      ", which does not promise to keep a write in a failover",
