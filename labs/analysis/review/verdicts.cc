@@ -376,11 +376,11 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                                       ". " + spot->advice,
                                   found.run)};
   if (is_exercised)
-    return {.verdict =
-                verdict_of(Status::met, "kept",
-                           "The rule \"" + rule.text() + "\" holds in " +
-                               strings::format_integer(found.runs, "run") + " with random faults.",
-                           found.run)};
+    return {.verdict = verdict_of(Status::met, "kept",
+                                  "The rule \"" + rule.text() + "\" holds in " +
+                                      strings::format_integer(found.runs, "run") +
+                                      " with random faults." + found.sentence,
+                                  found.run)};
   const std::string gap =
       !rule.needs_final_values()
           ? "Not all values of " + keys + " came near " + std::to_string(rule.amount) +

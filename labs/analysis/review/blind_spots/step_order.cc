@@ -130,7 +130,7 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                   "Delete it last."));
     if (deletes_own_reminder(uses, use))
       spots.push_back(spot_at(use,
-                              "deletes a row that a scan has found before its work, so a crash "
+                              "deletes a scanned row before processing it, so a crash "
                               "between the two loses that work",
                               "Delete it last."));
     if (deletes_more_than_copied(uses, use))

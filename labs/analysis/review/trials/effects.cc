@@ -128,7 +128,8 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
   const std::optional<Design> spent = with_low_balances(design, rule);
   if (!spent) return young;
   // The real system may never get there, so a break proves nothing.
-  const Finding later = search_broken_rule(runner, *spent, rule, /*shrinks=*/false);
+  Finding later = search_broken_rule(runner, *spent, rule, /*shrinks=*/false);
+  later.sentence = " Those runs start with lower balances, so that they reach the bound.";
   return later.is_broken ? young : later;
 }
 

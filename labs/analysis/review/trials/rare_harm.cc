@@ -34,8 +34,11 @@ core::Duration mean_within(const core::Distribution& time, Band band) {
 }
 
 // Fixes each long random time that only this endpoint has at its mean in that band. Nullopt if it has none.
+// `only`: the number of the one time that this is done to, from 0.
 std::optional<Experiment> with_times_of(Band band, const Experiment& settled,
-                                        const RareEndpoint& endpoint) {
+                                        const RareEndpoint& endpoint,
+                                        std::optional<int> only = std::nullopt) {
+  int number = 0;
   constexpr core::Duration kLong = 500ms;
   const HandlerNames own = handlers_only_behind(settled.system(), endpoint.name);
   std::optional<Experiment> experiment;
@@ -45,6 +48,7 @@ std::optional<Experiment> with_times_of(Band band, const Experiment& settled,
       if (!own.contains({group.name, handler}) || !action.is_work() ||
           action.work_time().is_fixed() || mean_within(action.work_time(), {.from = 0.999}) < kLong)
         return;
+      if (only && number++ != only) return;
       action.arguments = {core::text(mean_within(action.work_time(), band))};
       changed.insert(std::string(handlers::kSettingPrefix) + handler);
     });
@@ -89,6 +93,17 @@ std::optional<LoadResult> send_now(Experiment experiment, const Design& design,
   if (!experiment.give(endpoint.command())) return std::nullopt;
   experiment.run_for(outcome::kTick);
   return measure_since(experiment, design, start);
+}
+
+bool is_retried_on_its_way(const world::System& system, const RareEndpoint& endpoint) {
+  const HandlerNames own = handlers_only_behind(system, endpoint.name);
+  const auto is_on_way = [&](const world::Group* group) {
+    return group == nullptr ||
+           std::ranges::count(own, group->name, &HandlerNames::value_type::first) > 0;
+  };
+  return std::ranges::any_of(own_settings(system), [&](const OwnSetting& setting) {
+    return setting.turns_on_retries() && is_on_way(setting.group) && is_on_way(setting.callee);
+  });
 }
 
 double allowed_failures(const Requirements& required) {
@@ -159,9 +174,10 @@ Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareE
     const core::Time due = began + from_seconds(share * seconds(timer.length));
     while (experiment.now() < due && !is_over())
       experiment.run_for(std::min<core::Duration>(due - experiment.now(), 5s));
-    if (is_over()) break;
+    if (experiment.has_run_job(timer, began)) break;
     const std::optional<LoadResult> probe = send_now(experiment, design, endpoint);
     if (!probe || (probe->outcome.all.failed == 0 && !is_late(*probe, required))) continue;
+    // If the job is too costly to follow, it is taken to go on like this.
     harmed += share;
     const bool fails = probe->outcome.all.failed > 0;
     if (harmed > (fails ? allowed_failures(required) : 1 - required.latency->share))
@@ -258,9 +274,9 @@ class RareHarm {
     late_.add(count_late(steady_.system, during->outcome, required), time_share);
     if (failed_.exceed(allowed_failures(required)) ||
         (required.latency && late_.exceed(1 - required.latency->share)))
-      return {"But each " + request +
-                  " holds up the others, and that is too often. Give it workers of its own.",
-              during->point.run};
+      return {
+          "But each " + request + " delays too many other requests. Give it workers of its own.",
+          during->point.run};
     const std::string group = has_messages ? group_with_later_work(lone, followed) : "";
     if (group.empty()) return {};
     return {"But the messages of one " + request + " keep " + wording::group(group) +
@@ -296,21 +312,23 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
 
 Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::Duration length,
                            double allowed) {
-  // Another attempt would have other times.
-  if (std::ranges::any_of(own_settings(design.system), &OwnSetting::turns_on_retries)) return {};
   for (const RareEndpoint& endpoint :
        endpoints_below(*load.settled, 10 / allowed / seconds(length))) {
-    std::optional<Experiment> slow =
-        with_times_of({1 - allowed, 1 - allowed}, *load.settled, endpoint);
-    if (!slow) continue;
-    slow->give("load off");
-    if (const auto probe = send_now(*slow, design, endpoint);
-        probe && probe->outcome.all.failed > 0)
-      return {"But one " + wording::group(endpoint.name) + " request in " +
-                  strings::format_integer(static_cast<std::uint64_t>(std::round(1 / allowed))) +
-                  " takes so long that it fails, and these runs have too few to show that. Raise "
-                  "its timeouts and the users' `deadline`.",
-              probe->point.run};
+    // Another attempt would have other times.
+    if (is_retried_on_its_way(design.system, endpoint)) continue;
+    for (int time = 0;; ++time) {
+      std::optional<Experiment> slow =
+          with_times_of({1 - allowed, 1 - allowed}, *load.settled, endpoint, time);
+      if (!slow) break;
+      slow->give("load off");
+      const std::optional<LoadResult> probe = send_now(*slow, design, endpoint);
+      if (probe && probe->outcome.all.failed > 0)
+        return {"But one " + wording::group(endpoint.name) + " request in " +
+                    strings::format_integer(static_cast<std::uint64_t>(std::round(1 / allowed))) +
+                    " takes so long that it fails, and these runs have too few to show that. Raise "
+                    "its timeouts and the users' `deadline`.",
+                probe->point.run};
+    }
   }
   return {};
 }

@@ -9,10 +9,10 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"sidecar-retries-a-sale", "", "`tickets`"},
-    {"poller-deletes-before-it-sends", "", "a scan has found"},
+    {"poller-deletes-before-it-sends", "", "a scanned row"},
     {"mark-before-a-call-through-a-proxy", "", "before its work"},
     {"mark-in-a-dedupe-service", "", "before its work"},
-    {"some-exports-are-large", "", "holds up the others"},
+    {"some-exports-are-large", "", "delays too many other"},
     {"slow-reports-pass-the-deadline", "", "takes so long that it fails"},
     {"tail-of-a-rare-report", "", "near the limit"},
     {"heavy-report-meets-the-nightly-job", "", "fail while `reports.on.every-24h` runs"},
