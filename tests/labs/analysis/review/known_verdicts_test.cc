@@ -342,7 +342,7 @@ const KnownDesign kKnownDesigns[] = {
 
     {"timer-renews-one-page", "", "keeps a copy"},
     {"pages-of-one-price", "", "keeps a copy"},
-    {"peak-meets-the-hourly-job", "load", "in a peak of"},
+    {"peak-meets-the-hourly-job", "load latency", "in a peak of"},
 
     {"mark-before-the-mail", "", "before its work"},
     {"archiver-drops-new-rows", "", "since it made the copy"},
