@@ -98,12 +98,15 @@ class LoadPlotPainter {
     for (const review::LoadPoint& point : curve.points) {
       if (point.rate > rates_.axis.greatest) break;
       const bool is_unsettled = point.waits_grow && !point.holds;
-      const bool is_off = is_unsettled || point.tail_ms > latencies_.axis.greatest;
+      // A run that fails ends early, and would otherwise seem faster than one with less load.
+      const bool is_cut_short = !point.holds && previous && y(point.tail_ms) > previous->y;
+      const bool is_off = is_unsettled || is_cut_short || point.tail_ms > latencies_.axis.greatest;
       const charts::Vertex at{x(point.rate), is_off ? box_.top : y(point.tail_ms)};
       if (previous && !(is_off && previous->y == at.y))
         p_.line(*previous, at, color, p_.px(2), dash);
       p_.circle(at, p_.px(3.5f), color, 12, is_off || !point.holds ? p_.px(1.3f) : 0);
-      points_.push_back({at, figure(wording::rate(point.rate) + ": " +
+      points_.push_back({at, figure(wording::rate(point.rate) +
+                                        (is_cut_short && !is_unsettled ? ": at least " : ": ") +
                                         (is_unsettled ? "the queue grows"
                                                       : wording::milliseconds(point.tail_ms)) +
                                         (point.holds ? "" : ", does not hold"),
