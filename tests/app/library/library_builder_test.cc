@@ -77,7 +77,7 @@ TEST_F(BackgroundBuilderTest, AMissingCommandIsAFailure) {
 }
 
 TEST_F(BackgroundBuilderTest, DestructionStopsTheWholeProcessGroup) {
-  start("(trap 'touch stopped; exit' TERM; touch started; sleep 60 & wait) &\nwait", {"a", "b"});
+  start("(trap 'touch stopped; exit' TERM; sleep 60 & : >started; wait) &\nwait", {"a", "b"});
   ASSERT_TRUE(eventually([&] { return std::filesystem::exists(folder_ / "started"); }));
   builder_.reset();
   EXPECT_TRUE(eventually([&] { return std::filesystem::exists(folder_ / "stopped"); }));
