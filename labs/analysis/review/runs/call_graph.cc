@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/outcome/outcome.h"
 #include "labs/engine/world/wiring.h"
@@ -234,15 +233,14 @@ std::optional<std::size_t> CallTracer::group_index(const std::string& name) cons
   return found - groups_.begin();
 }
 
-// Those that the users' requests to this endpoint lead to, or else those of all other requests and timers.
-std::vector<const CallGraph::Visit*> visits_behind(const CallGraph& graph,
-                                                   const std::string& endpoint, bool of_others) {
+std::vector<const CallGraph::Visit*> visits_behind(const world::System& system,
+                                                   const CallGraph& graph, const Starts& starts) {
   std::vector<bool> is_reached(graph.visits.size());
   std::vector<const CallGraph::Visit*> reached;
   for (std::size_t i = graph.visits.size(); i-- > 0;) {
     const CallGraph::Visit& visit = graph.visits[i];
-    const bool is_own = visit.is_from_users && visit.request == request_to(endpoint);
-    if (!is_reached[i] && !(visit.offered_rate > 0 && is_own != of_others)) continue;
+    const bool is_start = visit.is_from_users || visit.offered_rate > 0;
+    if (!is_reached[i] && !(is_start && starts(system.groups[visit.group], visit))) continue;
     reached.push_back(&visit);
     for (const CallGraph::Call& call : visit.calls) is_reached[call.visit] = true;
   }
@@ -270,10 +268,27 @@ CallGraph trace_calls(const world::System& system, Traffic traffic) {
   return tracer.take();
 }
 
-std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint) {
-  const CallGraph graph = trace_calls(system);
+Starts requests_to(const std::string& endpoint) {
+  return [request = request_to(endpoint)](const world::Group&, const CallGraph::Visit& visit) {
+    return visit.is_from_users && visit.request == request;
+  };
+}
+
+Starts jobs_of(const Period& timer) {
+  return [timer](const world::Group& group, const CallGraph::Visit& visit) {
+    return group.name == timer.group &&
+           std::string(handlers::kSettingPrefix) + visit.request == timer.setting;
+  };
+}
+
+Starts all_jobs() {
+  return [](const world::Group&, const CallGraph::Visit& visit) { return !visit.is_from_users; };
+}
+
+std::set<std::string> subscribers_behind(const world::System& system, const Starts& starts) {
+  const CallGraph graph = trace_calls(system, Traffic::with_timers);
   std::set<std::string> subscribers;
-  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+  for (const CallGraph::Visit* const visit : visits_behind(system, graph, starts))
     for (const CallGraph::Call& call : visit->calls)
       if (const world::Group& callee = system.groups[graph.visits[call.visit].group];
           world::is_subscription(system.groups[visit->group], callee))
@@ -281,13 +296,17 @@ std::set<std::string> subscribers_behind(const world::System& system, const std:
   return subscribers;
 }
 
-HandlerNames handlers_only_behind(const world::System& system, const std::string& endpoint) {
+HandlerNames handlers_behind(const world::System& system, const Starts& starts) {
   const CallGraph graph = trace_calls(system, Traffic::with_timers);
   HandlerNames names;
-  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+  for (const CallGraph::Visit* const visit : visits_behind(system, graph, starts))
     names.emplace(system.groups[visit->group].name, visit->request);
-  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/true))
-    names.erase({system.groups[visit->group].name, visit->request});
+  return names;
+}
+
+HandlerNames handlers_only_behind(const world::System& system, const Starts& starts) {
+  HandlerNames names = handlers_behind(system, starts);
+  for (const auto& shared : handlers_behind(system, std::not_fn(starts))) names.erase(shared);
   return names;
 }
 
@@ -296,7 +315,7 @@ std::string group_with_longest_step(const world::System& system, const std::stri
   const CallGraph graph = trace_calls(system);
   const std::set<std::string> awaited = groups_that_users_wait_for(system);
   std::string slowest;
-  for (const CallGraph::Visit* const visit : visits_behind(graph, endpoint, /*of_others=*/false))
+  for (const CallGraph::Visit* const visit : visits_behind(system, graph, requests_to(endpoint)))
     for (const handlers::ParallelActions& step : visit->handler)
       for (const handlers::Action& action : step)
         if (const std::string& group = system.groups[visit->group].name;

@@ -1,11 +1,13 @@
 // Where each kind of request goes, without running the system: by the users' weights, the routes of
 // proxies, the handlers of services, and the subscriptions to topics.
 #pragma once
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/system.h"
 #include "mechanisms/interfaces/endpoint/handler.h"
 
@@ -40,11 +42,17 @@ struct CallGraph {
 enum class Traffic : std::uint8_t { of_users, with_timers, with_undos };
 CallGraph trace_calls(const world::System& system, Traffic traffic = Traffic::of_users);
 
-// The groups that get messages because of this endpoint, however many steps later.
-std::set<std::string> subscribers_behind(const world::System& system, const std::string& endpoint);
-// The handlers that run for this endpoint and for nothing else, each after the name of its group.
-using HandlerNames = std::set<std::pair<std::string, std::string>>;
-HandlerNames handlers_only_behind(const world::System& system, const std::string& endpoint);
+// Picks some of the visits with which a request or a job begins. It gets the group that is visited.
+using Starts = std::function<bool(const world::Group&, const CallGraph::Visit&)>;
+Starts requests_to(const std::string& endpoint);
+Starts jobs_of(const Period& timer);
+Starts all_jobs();
+
+// The groups that get messages because of those, however many steps later.
+std::set<std::string> subscribers_behind(const world::System& system, const Starts& starts);
+using HandlerNames = std::set<std::pair<std::string, std::string>>;  // Each after its group's name.
+HandlerNames handlers_behind(const world::System& system, const Starts& starts);
+HandlerNames handlers_only_behind(const world::System& system, const Starts& starts);
 // The group with the longest step that this endpoint can wait for, if that takes at least so long. Or else empty.
 std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
                                     core::Duration least);

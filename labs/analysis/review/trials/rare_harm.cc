@@ -40,7 +40,7 @@ std::optional<Experiment> with_times_of(Band band, const Experiment& settled,
                                         std::optional<int> only = std::nullopt) {
   int number = 0;
   constexpr core::Duration kLong = 500ms;
-  const HandlerNames own = handlers_only_behind(settled.system(), endpoint.name);
+  const HandlerNames own = handlers_only_behind(settled.system(), requests_to(endpoint.name));
   std::optional<Experiment> experiment;
   for (world::Group group : settled.system().groups) {
     std::set<std::string> changed;
@@ -70,7 +70,8 @@ struct LoneRequest {
 // Nullopt if the users cannot be told to send it.
 std::optional<LoneRequest> send_alone(const Experiment& settled, const Design& design,
                                       const RareEndpoint& endpoint) {
-  const std::set<std::string> subscribers = subscribers_behind(settled.system(), endpoint.name);
+  const std::set<std::string> subscribers =
+      subscribers_behind(settled.system(), requests_to(endpoint.name));
   LoneRequest lone{settled};
   Experiment& experiment = lone.experiment;
   experiment.give("load off");
@@ -96,7 +97,7 @@ std::optional<LoadResult> send_now(Experiment experiment, const Design& design,
 }
 
 bool is_retried_on_its_way(const world::System& system, const RareEndpoint& endpoint) {
-  const HandlerNames own = handlers_only_behind(system, endpoint.name);
+  const HandlerNames own = handlers_only_behind(system, requests_to(endpoint.name));
   const auto is_on_way = [&](const world::Group* group) {
     return group == nullptr ||
            std::ranges::count(own, group->name, &HandlerNames::value_type::first) > 0;
@@ -114,7 +115,8 @@ double allowed_failures(const Requirements& required) {
 // ends early if that is too costly.
 std::optional<LoadResult> send_under_load(Experiment experiment, const Design& design,
                                           const RareEndpoint& endpoint, core::Duration length) {
-  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), endpoint.name);
+  const std::set<std::string> subscribers =
+      subscribers_behind(experiment.system(), requests_to(endpoint.name));
   const core::Duration usual_age = oldest_message_age(experiment, subscribers);
   if (!experiment.give(endpoint.command())) return std::nullopt;
   experiment.run_for(1ms);
@@ -267,7 +269,8 @@ class RareHarm {
         send_under_load(experiment, design_, endpoint, duration);
     if (!during) return {};
     const core::Duration followed = during->usage.length;
-    const bool has_messages = !subscribers_behind(steady_.system, endpoint.name).empty();
+    const bool has_messages =
+        !subscribers_behind(steady_.system, requests_to(endpoint.name)).empty();
     const double time_share =
         rate * seconds(has_messages ? std::max(followed, duration) : followed);
     failed_.add(count_failures(during->outcome), time_share);

@@ -25,7 +25,8 @@ double rate_for_sample(const world::System& system, const std::string& endpoint,
 // those of all their messages are among them.
 bool add_traffic_of(Experiment experiment, const Design& design, const world::Group& users,
                     const std::string& endpoint, double rate, double requests, Usage& usage) {
-  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), endpoint);
+  const std::set<std::string> subscribers =
+      subscribers_behind(experiment.system(), requests_to(endpoint));
   experiment.give("load off");
   experiment.run_for(2s);
   await_messages(experiment, design, subscribers);

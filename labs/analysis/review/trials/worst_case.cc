@@ -165,21 +165,9 @@ core::Duration length_as_met(const core::Distribution& time) {
   return from_seconds(sum > 0 ? squares / sum : 0);
 }
 
-// Those that only timers run, directly or through calls and messages.
-std::set<std::pair<std::string, std::string>> handlers_of_jobs(const world::System& system) {
-  std::set<std::pair<std::string, std::string>> found;
-  const CallGraph graph = trace_calls(system, Traffic::with_timers);
-  for (const CallGraph::Visit& visit : graph.visits)
-    found.emplace(system.groups[visit.group].name, visit.request);
-  for (const CallGraph::Visit& visit : graph.visits)
-    if (is_users(system.groups[visit.origin]))
-      found.erase({system.groups[visit.group].name, visit.request});
-  return found;
-}
-
 std::string lengthen_jobs(world::System& system) {
   constexpr core::Duration kNoticeable = std::chrono::milliseconds(500);
-  const auto jobs = handlers_of_jobs(system);
+  const HandlerNames jobs = handlers_only_behind(system, all_jobs());
   std::string gap;
   for (world::Group& group : system.groups)
     change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
@@ -419,7 +407,6 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                    hasten_deferred_work(busier),
                    spend_reserves(design, busier),
                    lengthen_jobs(busier),
-
                    spread_over_data(design, busier),
                    crowd_caches(design, usual, busier),
                    remove_unwritten_keys(design, busier)};
