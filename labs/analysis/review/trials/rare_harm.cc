@@ -1,10 +1,9 @@
 #include "labs/analysis/review/trials/rare_harm.h"
 
 #include <cmath>
-#include <numeric>
 
-#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/random_times.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -15,49 +14,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The requests of an endpoint whose random times lie between two quantiles.
-struct Band {
-  double from = 0, until = 1;
-  double share() const { return until - from; }
-};
-
-core::Duration mean_within(const core::Distribution& time, Band band) {
-  constexpr std::size_t kDraws = 100'000;
-  core::Rng rng(1);
-  std::vector<double> draws(kDraws);
-  for (double& draw : draws) draw = seconds(time.draw(rng));
-  std::ranges::sort(draws);
-  const auto first = std::min(static_cast<std::size_t>(band.from * kDraws), kDraws - 1),
-             last = std::max(static_cast<std::size_t>(band.until * kDraws), first + 1);
-  return from_seconds(std::reduce(draws.begin() + first, draws.begin() + last) /
-                      static_cast<double>(last - first));
-}
-
-// Fixes each long random time that only this endpoint has at its mean in that band. Nullopt if it has none.
-// `only`: the number of the one time that this is done to, from 0.
-std::optional<Experiment> with_times_of(Band band, const Experiment& settled,
-                                        const RareEndpoint& endpoint,
-                                        std::optional<int> only = std::nullopt) {
-  int number = 0;
-  constexpr core::Duration kLong = 500ms;
-  const HandlerNames own = handlers_only_behind(settled.system(), requests_to(endpoint.name));
-  std::optional<Experiment> experiment;
-  for (world::Group group : settled.system().groups) {
-    std::set<std::string> changed;
-    change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
-      if (!own.contains({group.name, handler}) || !action.is_work() ||
-          action.work_time().is_fixed() || mean_within(action.work_time(), {.from = 0.999}) < kLong)
-        return;
-      if (only && number++ != only) return;
-      action.arguments = {core::text(mean_within(action.work_time(), band))};
-      changed.insert(std::string(handlers::kSettingPrefix) + handler);
-    });
-    for (const std::string& setting : changed) {
-      if (!experiment) experiment.emplace(settled);
-      experiment->set(group.name, setting, setting_of(group, setting));
-    }
-  }
-  return experiment;
+RandomTimes longer_than(core::Duration least, double quantile, RandomTimes times) {
+  std::erase_if(times, [&](const RandomTime& random) {
+    return draws_within({random}, {quantile, quantile})[0] < least;
+  });
+  return times;
 }
 
 // One request in a system without any other load, until its last message is processed.
@@ -96,15 +57,17 @@ std::optional<LoadResult> send_now(Experiment experiment, const Design& design,
   return measure_since(experiment, design, start);
 }
 
-bool is_retried_on_its_way(const world::System& system, const RareEndpoint& endpoint) {
-  const HandlerNames own = handlers_only_behind(system, requests_to(endpoint.name));
+// How many attempts a request gets, with the retries of all connections on its way.
+double attempts_on_way(const world::System& system, const HandlerNames& way) {
   const auto is_on_way = [&](const world::Group* group) {
     return group == nullptr ||
-           std::ranges::count(own, group->name, &HandlerNames::value_type::first) > 0;
+           std::ranges::count(way, group->name, &HandlerNames::value_type::first) > 0;
   };
-  return std::ranges::any_of(own_settings(system), [&](const OwnSetting& setting) {
-    return setting.turns_on_retries() && is_on_way(setting.group) && is_on_way(setting.callee);
-  });
+  double attempts = 1;
+  for (const OwnSetting& setting : own_settings(system))
+    if (setting.turns_on_retries() && is_on_way(setting.group) && is_on_way(setting.callee))
+      attempts *= number_of(*setting.group, setting.name);
+  return attempts;
 }
 
 double allowed_failures(const Requirements& required) {
@@ -156,39 +119,59 @@ bool is_late(const LoadResult& probe, const Requirements& required) {
   return required.latency && probe.tail.ms > core::to_ms(required.latency->limit);
 }
 
-// A job that lasts for an hour fails a twenty-fourth of the requests that cannot wait for it. The other
-// trials have too few of these to meet one.
-Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareEndpoint& endpoint,
-                     const Period& timer) {
-  const Requirements& required = design.requirements;
-  Experiment experiment = *steady.settled;
-  experiment.give("load off");
+bool share_a_group(const world::System& system, const Starts& one, const Starts& other) {
+  const HandlerNames first = handlers_behind(system, one), second = handlers_behind(system, other);
+  return std::ranges::find_first_of(first, second, {}, &HandlerNames::value_type::first,
+                                    &HandlerNames::value_type::first) != first.end();
+}
+
+// Starts that job, and runs until its last message is processed. False if that is too costly.
+bool run_whole_job(Experiment& experiment, const Design& design, const Period& timer) {
+  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), jobs_of(timer));
+  const core::Duration usual_age = oldest_message_age(experiment, subscribers);
   const core::Time began = experiment.now();
   const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
-  const auto is_over = [&] {
-    return experiment.has_run_job(timer, began) || experiment.world().event_count() > last_event;
-  };
   experiment.start_job(timer);
-  // Each probe stands for the time until the next, which comes twice as long after the start.
-  const double allowed = tolerated_share(design);
+  while (!experiment.has_run_job(timer, began) && experiment.now() < began + timer.length) {
+    if (experiment.world().event_count() > last_event) return false;
+    experiment.run_for(std::min<core::Duration>(1s, timer.length / 100));
+  }
+  return await_messages(experiment, design, subscribers, usual_age);
+}
+
+// A job that lasts for an hour fails a twenty-fourth of the requests that cannot wait for it. The other
+// trials have too few of these to meet one, so they are sent at even steps through all its phases.
+Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareEndpoint& endpoint,
+                     const Period& timer) {
+  constexpr double kMaxProbes = 50;
+  if (!share_a_group(steady.system, requests_to(endpoint.name), jobs_of(timer))) return {};
+  const Requirements& required = design.requirements;
+  const std::string job = wording::group(timer.group + "." + timer.setting);
+  Experiment experiment = *steady.settled;
+  experiment.give("load off");
+  Experiment ahead = experiment;
+  const bool has_ended = run_whole_job(ahead, design, timer);
+  const core::Duration length = std::min(ahead.now() - experiment.now(), timer.length);
+  const double share = seconds(length) / seconds(timer.length);
+  const int probes = static_cast<int>(std::min(kMaxProbes, 2 * share / tolerated_share(design)));
+  experiment.start_job(timer);
   double harmed = 0;
-  for (double share = allowed / 2; share < 1; share *= 2) {
-    const core::Time due = began + from_seconds(share * seconds(timer.length));
-    while (experiment.now() < due && !is_over())
-      experiment.run_for(std::min<core::Duration>(due - experiment.now(), 5s));
-    if (experiment.has_run_job(timer, began)) break;
+  for (int i = 0; i < probes; ++i) {
+    experiment.run_for(length / probes / (i == 0 ? 2 : 1));
     const std::optional<LoadResult> probe = send_now(experiment, design, endpoint);
     if (!probe || (probe->outcome.all.failed == 0 && !is_late(*probe, required))) continue;
-    // If the job is too costly to follow, it is taken to go on like this.
-    harmed += share;
+    harmed += share / probes;
     const bool fails = probe->outcome.all.failed > 0;
     if (harmed > (fails ? allowed_failures(required) : 1 - required.latency->share))
       return {"But the " + class_name(endpoint.name) + (fails ? " fail" : " are too slow") +
-                  " while " + wording::group(timer.group + "." + timer.setting) +
+                  " while " + job +
                   " runs, and that takes too long. Give that job workers of its own.",
               probe->point.run};
   }
-  return {};
+  if (has_ended) return {};
+  return {"But the " + class_name(endpoint.name) + " have met only the first " +
+              wording::time(length) + " of " + job + " and its messages. " + kAdviceOnLongMessages,
+          ahead.evidence("A long job", ahead.now())};
 }
 
 // By class of requests: the share of them that rare requests harm in the long run.
@@ -297,18 +280,19 @@ class RareHarm {
 
 Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
   constexpr double kOften = 20;
-  constexpr std::array<Band, 4> kBands{{{0, 0.5}, {0.5, 0.9}, {0.9, 0.99}, {0.99, 1}}};
+  const std::vector<Band> bands{{0, 0.5}, {0.5, 0.9}, {0.9, 0.99}, {0.99, 1}};
   RareHarm harm(design, load);
   for (const RareEndpoint& endpoint : endpoints_below(*load.settled, kOften / seconds(length))) {
     for (const Period& timer : timers_of(load.system))
       if (Doubt doubt = gap_during_job(design, load, endpoint, timer); !doubt.empty()) return doubt;
-    for (const Band band : kBands) {
-      const std::optional<Experiment> fixed = with_times_of(band, *load.settled, endpoint);
-      const Doubt doubt = fixed ? harm.add(*fixed, endpoint, band.share() * endpoint.rate)
-                                : harm.add(*load.settled, endpoint, endpoint.rate);
-      if (!doubt.empty()) return doubt;
-      if (!fixed) break;
-    }
+    const RandomTimes times = longer_than(
+        500ms, 0.999,
+        times_of_steps(load.system, handlers_only_behind(load.system, requests_to(endpoint.name))));
+    for (const Band band : times.empty() ? std::vector{Band{}} : bands)
+      if (Doubt doubt = harm.add(with_draws(*load.settled, times, draws_within(times, band)),
+                                 endpoint, band.share() * endpoint.rate);
+          !doubt.empty())
+        return doubt;
   }
   return {};
 }
@@ -317,14 +301,18 @@ Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::D
                            double allowed) {
   for (const RareEndpoint& endpoint :
        endpoints_below(*load.settled, 10 / allowed / seconds(length))) {
-    // Another attempt would have other times.
-    if (is_retried_on_its_way(design.system, endpoint)) continue;
-    for (int time = 0;; ++time) {
-      std::optional<Experiment> slow =
-          with_times_of({1 - allowed, 1 - allowed}, *load.settled, endpoint, time);
-      if (!slow) break;
-      slow->give("load off");
-      const std::optional<LoadResult> probe = send_now(*slow, design, endpoint);
+    const HandlerNames way = handlers_behind(load.system, requests_to(endpoint.name));
+    // Each attempt draws its times anew, and all of them must be slow.
+    const double quantile = 1 - std::pow(allowed, 1 / attempts_on_way(design.system, way));
+    const RandomTimes all = longer_than(50ms, quantile, times_on_way(load.system, way));
+    // Each time may pass a timeout of its own, and their sum may pass one that they share.
+    std::vector<RandomTimes> suspects;
+    for (const RandomTime& random : all) suspects.push_back({random});
+    if (all.size() > 1) suspects.push_back(all);
+    for (const RandomTimes& times : suspects) {
+      Experiment slow = with_draws(*load.settled, times, draws_within(times, {quantile, quantile}));
+      slow.give("load off");
+      const std::optional<LoadResult> probe = send_now(slow, design, endpoint);
       if (probe && probe->outcome.all.failed > 0)
         return {"But one " + wording::group(endpoint.name) + " request in " +
                     strings::format_integer(static_cast<std::uint64_t>(std::round(1 / allowed))) +

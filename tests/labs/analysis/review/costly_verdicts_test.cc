@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"messages-of-a-job-block-a-report", "", "fail while `cron.on.every-2h` runs"},
+    {"late-phase-of-a-job-blocks-a-report", "", "fail while `cron.on.every-2h` runs"},
     {"outbox-of-a-semi-sync-store", "", "does not promise to keep"},
     {"staging-hides-dead-letters", "consistency", "has given up on"},
     {"interest-ends-as-a-dead-letter", "rules", "has given up on"},
