@@ -25,7 +25,7 @@ constexpr double kOften = 0.8;  // A raised chance.
 double share_of_dead_letters(const outcome::Subscription& raised, double chance) {
   const auto failed = static_cast<double>(raised.failed),
              all = static_cast<double>(raised.published);
-  if (failed == 0 || (raised.lost < 3 && all < 30)) return 0;
+  if (failed == 0) return 0;
   const double lost_share = std::min(1.0, std::max(3.0, static_cast<double>(raised.lost)) / all);
   // An attempt may have several calls that can fail.
   const double calls =
@@ -33,6 +33,33 @@ double share_of_dead_letters(const outcome::Subscription& raised, double chance)
                         std::log(1 - kOften));
   return std::pow(std::min(1.0, calls * chance),
                   std::max(1.0, std::log(lost_share) / std::log(kOften)));
+}
+
+// The steady state may have met none of a rare request or a timer, so the handlers are asked too.
+double messages_per_second(const LoadResult& usual, const outcome::Subscription& of) {
+  double measured = 0, computed = 0;
+  for (const outcome::Subscription& messages : usual.outcome.subscriptions)
+    if (messages.broker == of.broker && messages.topic == of.topic)
+      measured = std::max(measured, usual.outcome.per_second(messages.published));
+  for (const DataUse& use : trace_data(usual.system, usual.actions))
+    if (use.function == core::Function::send && use.store != nullptr &&
+        use.store->name == of.broker &&
+        (use.store->contract.offer.has_one_topic ||
+         std::ranges::count(use.action.arguments, of.topic) > 0))
+      computed += use.rate * use.reach;
+  return std::max(measured, computed);
+}
+
+// Starts each timer that often, as far as that is affordable.
+void repeat_jobs(Experiment& experiment, int times) {
+  const std::vector<Period> timers = timers_of(experiment.system());
+  const std::uint64_t last_event = experiment.world().event_count() + kBriefEffort.events;
+  experiment.set_pace({.ceiling = 0.2});
+  for (int i = 0; i < times && !timers.empty() && experiment.world().event_count() < last_event;
+       ++i) {
+    for (const Period& timer : timers) experiment.start_job(timer);
+    experiment.run_for(1s + longest_work(experiment.system()));
+  }
 }
 
 // Empty if there is none.
@@ -118,20 +145,26 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
 
 Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
   constexpr double kMessages = 3000;
+  constexpr int kMessagesOfEachSource = 100;
   Experiment experiment = *usual.settled;
   double chance = 0;
   std::vector<std::string> names;
   for (const OwnSetting& setting : own_settings(design.system, core::LateEffect::chance)) {
     const double own = number_of(*setting.group, setting.name);
     if (own <= 0 || own >= kOften || !serves_messages(design.system, *setting.group)) continue;
-    chance = std::max(chance, own);
+    chance += own;
     names.push_back(wording::group(setting.full_name()));
     experiment.set(setting.group->name, setting.name, core::text(kOften));
   }
   if (names.empty()) return {};
   experiment.set_pace({.factor = 0.2, .floor = 0.2, .ceiling = 20});
-  const LoadResult raised = measure_up_to(
-      experiment, design, from_seconds(kMessages / experiment.rate()), kBriefEffort.events);
+  const StretchStart start(experiment);
+  measure_up_to(experiment, design,
+                from_seconds(std::max(kMessages / experiment.rate(),
+                                      kMessagesOfEachSource / experiment.rarest_rate())),
+                kBriefEffort.events);
+  repeat_jobs(experiment, kMessagesOfEachSource);
+  const LoadResult raised = measure_since(experiment, design, start);
   experiment.give("load off");
   const std::vector<outcome::Subscription> drained = drain_subscriptions(experiment);
   for (outcome::Subscription messages : raised.outcome.subscriptions) {
@@ -139,10 +172,8 @@ Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
       return std::tie(other.broker, other.topic, other.subscriber) ==
              std::tie(messages.broker, messages.topic, messages.subscriber);
     };
-    const auto steady = std::ranges::find_if(usual.outcome.subscriptions, is_same);
-    if (steady == usual.outcome.subscriptions.end()) continue;
     messages.lost = std::ranges::find_if(drained, is_same)->lost;
-    const double in_week = usual.outcome.per_second(steady->published) * kWeek;
+    const double in_week = messages_per_second(usual, messages) * kWeek;
     if (share_of_dead_letters(messages, chance) * in_week > 0.1)
       return {"But with " + strings::join_list(names) + ", some messages for " +
                   wording::group(messages.subscriber) +

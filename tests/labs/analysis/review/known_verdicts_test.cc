@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"hourly-message-ends-as-a-dead-letter", "", "may fail in all their attempts"},
     {"sidecar-retries-a-sale", "", "`tickets`"},
     {"poller-deletes-before-it-sends", "", "a scanned row"},
     {"mark-before-a-call-through-a-proxy", "", "before its work"},
