@@ -150,13 +150,16 @@ std::string gap_in_stampedes(const LoadResult& load) {
          "fetch the value, or make a miss faster.";
 }
 
+std::string gap_in_bill(const std::string& messages) {
+  return "But the messages " + messages + " were not all billed, since they outlast the run. " +
+         kAdviceOnLongMessages;
+}
+
 // What is not run is not billed.
 std::string gap_in_cost(const Design& design, const LoadResult& usual) {
   if (!usual.point.holds && !timers_of(usual.system).empty())
     return "But the run has ended before all timers were billed. Make it hold the load first.";
-  if (!usual.unbilled_endpoint.empty())
-    return "But the messages of the " + class_name(usual.unbilled_endpoint) +
-           " were not all billed, since they outlast the run. " + kAdviceOnLongMessages;
+  if (!usual.unbilled.empty()) return gap_in_bill(usual.unbilled);
   const std::vector<Period> timers = awaited_timers(usual.system);
   std::string gap = timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions);
   if (gap.empty()) gap = gap_in_reach(usual);
@@ -299,6 +302,7 @@ double price_of_peaks(Examination& examination) {
 
 // These are upper bounds, and so they are not on the bill.
 std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
+  if (!soak.unbilled.empty()) return gap_in_bill(soak.unbilled);
   const Design& design = examination.design();
   const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
   const double peaks = price_of_peaks(examination);

@@ -425,7 +425,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;
-  all.unbilled_endpoint = unbilled;
+  all.unbilled = unbilled;
   all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);
   return all;

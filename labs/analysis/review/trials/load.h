@@ -29,7 +29,7 @@ struct LoadResult {
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
   std::optional<Period> slow_expiry{};  // A TTL at whose end too many requests are slow.
-  std::string unbilled_endpoint{};      // A rare one, whose messages have outlasted the run.
+  std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".
   ActionCounts actions{};
   KeySkew key_skew{};
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.

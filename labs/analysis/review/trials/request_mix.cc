@@ -146,7 +146,7 @@ std::string correct_rare_traffic(const Experiment& warm, const Design& design,
       if (!add_traffic_of(warm, design, users, endpoint,
                           rate_for_sample(warm.system(), endpoint, rate),
                           expected - static_cast<double>(seen.ended()), usage))
-        unbilled = endpoint;
+        unbilled = "of the " + class_name(endpoint);
     }
   }
   return unbilled;

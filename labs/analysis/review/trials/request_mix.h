@@ -16,7 +16,7 @@ struct KeySkew {
 // It matters only if a value can grow, and is not measured otherwise.
 KeySkew measure_key_skew(const Experiment& warm);
 // A window has a few rare requests more or fewer than their rate says. This adds or takes off their bytes.
-// Returns an endpoint whose messages take too long for that, if there is one.
+// Returns the messages that take too long for that, as in LoadResult::unbilled.
 std::string correct_rare_traffic(const Experiment& warm, const Design& design,
                                  const outcome::Outcome& window, Usage& usage);
 

@@ -357,13 +357,20 @@ void bill_worn_state(Experiment experiment, const Design& design, LoadResult wor
       subscribers.insert(messages.subscriber);
     await_messages(experiment, design, subscribers);
     worn = measure_window(experiment, design, worn.usage.length);
-    if (std::ranges::any_of(worn.outcome.subscriptions, is_draining)) return;
+    if (const auto rest = std::ranges::find_if(worn.outcome.subscriptions, is_draining);
+        rest != worn.outcome.subscriptions.end()) {
+      soak.unbilled = "for " + wording::group(rest->subscriber);
+      return;
+    }
   }
   for (const Period& timer : awaited_timers(design.system))
     if (const core::Duration length = worn.usage.length;
         timer.length > length / 4 && experiment.has_run_job(timer, worn.outcome.from))
       worn = measure_window(experiment, design, timer.length < 3 * length ? timer.length : length);
-  correct_rare_traffic(experiment, design, worn.outcome, worn.usage);
+  if (const std::string unbilled =
+          correct_rare_traffic(experiment, design, worn.outcome, worn.usage);
+      !unbilled.empty())
+    soak.unbilled = unbilled;
   keep_higher_traffic(worn.usage, soak.load.usage);
 }
 
@@ -404,7 +411,8 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
     for (const Period& ttl : cache_lifetimes(system))
       if (ttl.length > length)
         add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
-    if (is_billed) correct_rare_traffic(experiment, design, soak.load.outcome, soak.load.usage);
+    if (is_billed)
+      soak.unbilled = correct_rare_traffic(experiment, design, soak.load.outcome, soak.load.usage);
     if (could_fill_a_node(system, inflows_of(uses)) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     add_growth(design, census, length - window, soak);

@@ -15,6 +15,7 @@ struct Soak {
   double new_bytes = 0;             // That all stores gain in a second, with their copies.
   double dead_bytes = 0;            // Likewise, of dead letters. It is an upper bound.
   double further_dollars = 0;       // A month, if its traffic goes on growing.
+  std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
   std::optional<LoadPoint> worn{};  // After many more writes, if it is then far busier.
   Doubt doubt{};                    // What has not settled, and what to do.
