@@ -270,6 +270,12 @@ TEST(Advise, TransactionsUnderAModestLoadGetAReplicatedDatabase) {
   EXPECT_TRUE(given.candidates[0].title.starts_with("A relational database")) << summary_of(given);
 }
 
+TEST(Advise, StrongConsistencyUnderAModestLoadBeginsWithSynchronousStandbys) {
+  const Advice given = unreviewed_advice(
+      {{"load", "500/s"}, {"consistency", "linearizable"}, {"survive", "one node"}});
+  EXPECT_EQ(given.candidates.at(0).title, "A relational database with synchronous standbys");
+}
+
 TEST(Advise, DataIsShardedOrTooMuchForOneSystem) {
   for (const Candidate& candidate :
        unreviewed_advice({{"load", "10/s"}, {"data", "200 TB"}}).candidates) {
