@@ -25,10 +25,36 @@ bool can_be_overtaken(const AtomicStep& step) {
 }
 
 // Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
-bool can_commit_in_part(const AtomicStep& step) {
-  const world::Group* const store = step.use.store;
-  return step.changes.size() > 1 && store != nullptr && store->count > 1 &&
-         has_any_setting(*store, store->kind->descriptor.consistency.split_commits);
+bool can_commit_in_part(const world::Group& store) {
+  return store.count > 1 &&
+         has_any_setting(store, store.kind->descriptor.consistency.split_commits);
+}
+
+BlindSpot explain_overtaking(const DataUse& use) {
+  return spot_at(use,
+                 "relies on what a transaction has read in " + wording::group(use.store->name) +
+                     ", where another one can change that before the commit",
+                 "Use a store with snapshot isolation or better.");
+}
+
+BlindSpot explain_partial_commit(const DataUse& use) {
+  return spot_at(use,
+                 "relies on a transaction that the nodes of " + wording::group(use.store->name) +
+                     " may decide differently",
+                 "Use two-phase commit.");
+}
+
+// Users who call a store send the same few kinds of requests all the time, and a search meets them all.
+// But their transactions are only as sound as the store, and one bad commit may take a rare fault.
+std::optional<BlindSpot> gap_in_stores(const AtomicSteps& steps) {
+  for (const AtomicStep& step : steps) {
+    const world::Group* const store = step.use.store;
+    if (store == nullptr) continue;
+    if (has_any_setting(*store, store->kind->descriptor.consistency.without_snapshots))
+      return explain_overtaking(step.use);
+    if (can_commit_in_part(*store)) return explain_partial_commit(step.use);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -42,24 +68,17 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
       return spot_at(use,
                      "counts in " + wording::group(use.action.group) + ", where no rule is checked",
                      "Count in a store.");
-  // Users who call a store send the same few kinds of requests all the time, and a search meets them all.
   const auto is_up_to_handler = [&](const AtomicStep& step) {
     return step.is_of_handler() && std::ranges::any_of(step.changes, [&](const Change& change) {
              return may_cover(rule, change.key.pattern);
            });
   };
-  if (std::ranges::none_of(steps, is_up_to_handler)) return std::nullopt;
+  if (std::ranges::none_of(steps, is_up_to_handler)) return gap_in_stores(steps);
   if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
-    return spot_at(step->use,
-                   "relies on what a transaction has read in " +
-                       wording::group(step->use.store->name) +
-                       ", where another one can change that before the commit",
-                   "Use a store with snapshot isolation or better.");
-  if (const auto step = std::ranges::find_if(steps, can_commit_in_part); step != steps.end())
-    return spot_at(step->use,
-                   "relies on a transaction that the nodes of " +
-                       wording::group(step->use.store->name) + " may decide differently",
-                   "Use two-phase commit.");
+    return explain_overtaking(step->use);
+  for (const AtomicStep& step : steps)
+    if (step.changes.size() > 1 && can_commit_in_part(*step.use.store))
+      return explain_partial_commit(step.use);
   if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
   if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
   return gap_in_bound(steps, rule);

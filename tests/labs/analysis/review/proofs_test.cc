@@ -36,6 +36,21 @@ void expect_outcomes(const std::vector<ProofCase>& cases) {
   }
 }
 
+TEST(RuleProof, TheUsersOwnTransfersNeedASoundStore) {
+  const auto outcome = [](const std::string& settings) {
+    const Design design = small_design(
+        "txn.transfers = 1",
+        "{ name = 'api', kind = 'database', count = 3, settings = { " + settings + " } }",
+        {{"rules", "the sum of a* is constant"}});
+    const auto gap = gap_in_proof({&design.system}, design.requirements.rules.at(0));
+    return gap ? gap->clause : "proved";
+  };
+  EXPECT_EQ(outcome(""), "proved");
+  EXPECT_TRUE(program::has(outcome("isolation = 'read-committed'"), "before the commit"));
+  EXPECT_TRUE(
+      program::has(outcome("protocol = 'three-phase', control = 'locking'"), "decide differently"));
+}
+
 TEST(RuleProof, ABoundFollowsFromAnyStockThatPaysForIt) {
   const std::string take = "db.txn get k0 require 1 add k0 -1; ";
   expect_outcomes({
