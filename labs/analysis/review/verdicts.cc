@@ -3,7 +3,6 @@
 #include <cmath>
 #include <utility>
 
-#include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
@@ -13,6 +12,7 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/survival.h"
+#include "labs/analysis/review/trials/consistency.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
@@ -258,10 +258,9 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;
-  for (const core::Guarantee& guarantee : check::user_guarantees(design.system))
-    if (guarantee.property == core::Property::linearizable && !guarantee.holds)
-      doubts.push_back({"", guarantee.reason,
-                        "Change that, or raise the assumption `search_runs` to see an anomaly."});
+  for (const std::string& reason : doubts_about_linearizability(design.system))
+    doubts.push_back(
+        {"", reason, "Change that, or raise the assumption `search_runs` to see an anomaly."});
   return doubts;
 }
 

@@ -19,11 +19,13 @@ core::Guarantee declared_guarantee(const Group& group, Property property) {
   const bool too_small = property == Property::available &&
                          group.shard_size() < std::min<std::size_t>(descriptor.nodes, 3);
   const bool holds = descriptor.properties.contains(property) && !too_small;
+  const std::string reason = holds       ? ": " + std::string(descriptor.title)
+                             : too_small ? " has too few nodes"
+                                         : " makes no such promise";
   return {.endpoint = std::string(core::kStoreRequests),
           .property = property,
           .holds = holds,
-          .reason = "`" + group.name +
-                    "`: " + (too_small ? "too few nodes" : std::string(descriptor.title))};
+          .reason = "`" + group.name + "`" + reason};
 }
 
 core::Offer declared_offer(const Group& group) {

@@ -229,6 +229,7 @@ check::History history_of(const Accesses& accesses, std::optional<std::uint64_t>
   check::History history;
   history.empty_is_absent = true;                     // A transaction cannot tell them apart.
   std::map<std::uint64_t, std::uint64_t> busy_until;  // By process.
+  std::map<std::uint64_t, std::uint64_t> numbers;     // Small ones, since a checker quotes them.
   for (const auto& [event, access] : events) {
     if (quiet && event > *quiet && !history.quiescent_since()) history.mark_quiescent();
     if (event != access->first_event) {
@@ -242,6 +243,7 @@ check::History history_of(const Accesses& accesses, std::optional<std::uint64_t>
     // A process does one thing at a time, but a handler may do several.
     if (busy_until[call.process] > event) call.process = call.id;
     busy_until[call.process] = access->last_event;
+    call.process = numbers.emplace(call.process, numbers.size() + 1).first->second;
     history.begin(call);
   }
   return history;

@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/consistency.h"
 
 #include "labs/analysis/check/promise.h"
+#include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/registers.h"
@@ -321,6 +322,14 @@ Finding try_crowd(Runner& runner, const Design& design, const Search& search) {
 
 }  // namespace
 
+std::vector<std::string> doubts_about_linearizability(const world::System& system) {
+  std::vector<std::string> reasons;
+  for (const core::Guarantee& guarantee : check::user_guarantees(system))
+    if (guarantee.property == core::Property::linearizable && !guarantee.holds)
+      reasons.push_back(guarantee.reason);
+  return reasons;
+}
+
 Finding search_consistency(Runner& runner, const Design& design, std::size_t runs,
                            bool shrinks) try {
   Promise promise = kPromises[static_cast<std::size_t>(*design.requirements.consistency)];
@@ -342,7 +351,16 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       .shrinks = shrinks,
       .design = design};
   const Finding found = run_search(runner, search);
-  if (found.is_broken || design.assumptions.soak_events == 0) return found;
+  if (found.is_broken) return found;
+  // A transaction passes by a cache or a replica that answers a single get. That is a transaction too.
+  if (promise == Promise::serializable && !has_named_endpoints(design.system) &&
+      !doubts_about_linearizability(design.system).empty()) {
+    Design single = design;
+    single.requirements.consistency = Consistency::linearizable;
+    if (Finding stale = search_consistency(runner, single, runs, shrinks); stale.is_broken)
+      return stale;
+  }
+  if (design.assumptions.soak_events == 0) return found;
   // So many transactions are too much for their checker. But named endpoints must also be linearizable.
   if (promise == Promise::serializable) {
     if (!has_named_endpoints(design.system)) return found;
