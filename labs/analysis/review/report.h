@@ -17,12 +17,18 @@ struct LoadPoint {
   // counts as if it had taken for ever, so it can be infinite.
   double median_ms = 0, tail_ms = 0;
   bool holds = false;
-  bool waits_grow = false;  // So the figures above depend on how long it has run.
-  std::string busiest{};    // The group of the busiest node,
-  double utilization = 0;   // and how busy that is, from 0 to 1.
-  std::string behind{};     // A subscriber or a relay whose backlog grows.
-  Evidence run{};           // For the latencies,
-  Evidence load_run{};      // and for the rest. They differ if rare requests had to be timed.
+  bool waits_grow = false;     // So the figures above depend on how long it has run.
+  bool is_over_limit = false;  // They will grow once the burst of a rate limit is used up.
+  std::string busiest{};       // The group of the busiest node,
+  double utilization = 0;      // and how busy that is, from 0 to 1.
+  std::string behind{};        // A subscriber or a relay whose backlog grows.
+  Evidence run{};              // For the latencies,
+  Evidence load_run{};         // and for the rest. They differ if rare requests had to be timed.
+
+  // Why its figures would not last, in a few words. Empty if they would.
+  std::string unsettled() const {
+    return holds || !waits_grow ? "" : is_over_limit ? "above a rate limit" : "the queue grows";
+  }
 };
 
 struct LoadTest {

@@ -97,7 +97,7 @@ class LoadPlotPainter {
     bool is_estimate = false;
     for (const review::LoadPoint& point : curve.points) {
       if (point.rate > rates_.axis.greatest) break;
-      const bool is_unsettled = point.waits_grow && !point.holds;
+      const bool is_unsettled = !point.unsettled().empty();
       // A run that fails ends early, and would otherwise seem faster than one with less load.
       const bool is_cut_short = !point.holds && previous && y(point.tail_ms) > previous->y;
       const bool is_off = is_unsettled || is_cut_short || point.tail_ms > latencies_.axis.greatest;
@@ -107,7 +107,7 @@ class LoadPlotPainter {
       p_.circle(at, p_.px(3.5f), color, 12, is_off || !point.holds ? p_.px(1.3f) : 0);
       points_.push_back({at, figure(wording::rate(point.rate) +
                                         (is_cut_short && !is_unsettled ? ": at least " : ": ") +
-                                        (is_unsettled ? "the queue grows"
+                                        (is_unsettled ? point.unsettled()
                                                       : wording::milliseconds(point.tail_ms)) +
                                         (point.holds ? "" : ", does not hold"),
                                     point.run)});

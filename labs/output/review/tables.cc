@@ -129,8 +129,8 @@ Table load_table(const Reviewed& reviewed) {
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
     const std::string busiest =
         "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0);
-    const bool is_unsettled = point.waits_grow && !point.holds;
-    const std::string problem = is_unsettled ? "the queue grows" : "does not hold";
+    const bool is_unsettled = !point.unsettled().empty();
+    const std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     const auto latency = [&](double ms) {
       // A run that fails ends early, before its timers and rare requests.
       const std::string bound = point.holds || !std::isfinite(ms) ? "" : "at least ";

@@ -304,6 +304,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
                !load.queue.rises(),
       .waits_grow = !load.over_limit.empty() ||
                     (load.queue.rises() && !load.queue.subscription && load.queue.relay.empty()),
+      .is_over_limit = !load.over_limit.empty(),
       .busiest = load.busiest.group,
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};

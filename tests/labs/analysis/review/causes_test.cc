@@ -64,6 +64,16 @@ TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   EXPECT_EQ(row.at(3).text, "rising");
 }
 
+TEST(LoadTable, TellsARateLimitFromAQueueThatGrows) {
+  const Design design = small_design("",
+                                     api("on.view = 'work 1ms', settings = { rate_limit = true, "
+                                         "limit = { limit = 20, burst = 1000000 } }"),
+                                     {});
+  const reports::Row row =
+      reports::detail_tables({.design = design, .report = quick_review(design)}).back().rows.at(0);
+  EXPECT_EQ(row.back().text, "above a rate limit");
+}
+
 TEST(LoadTable, SaysThatTheTimesOfARunThatFailsMayBeLonger) {
   const Design design =
       small_design("", api("on.view = 'work 1ms', settings.errors = 0.05"), {{"load", "200/s"}});
