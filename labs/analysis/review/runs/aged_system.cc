@@ -1,6 +1,7 @@
 #include "labs/analysis/review/runs/aged_system.h"
 
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/core/containers/sized_value.h"
@@ -90,10 +91,11 @@ void drain_token_buckets(world::Group& group) {
 // No run could outlast such a period. A shorter one only makes for more misses, renewals or backups.
 void shorten_long_periods(world::Group& group, core::Duration longest_run) {
   constexpr core::Duration kShort = std::chrono::minutes(30);
+  if (horizon_of({.groups = {group}}).length <= longest_run) return;
   for (const core::SettingInfo& setting : group.kind->settings)
     if (core::Duration own{}; setting.late_effect == core::LateEffect::period &&
                               core::parse(setting_of(group, setting.name), own) &&
-                              own > std::max(longest_run, kShort))
+                              own > std::max(longest_run / 2, kShort))
       change_settings(group, {{setting.name, core::text(kShort)}});
 }
 

@@ -49,8 +49,9 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
         group.kind->has_local_store && imbalance > 1 &&
         imbalance * bytes_per_node(group, inflows, kWeek) > room)
       return "But one node of " + wording::group(group.name) +
-             " gets more than its share of the keys, and may be full within a week. Give each zone "
-             "the same number of nodes, or use larger disks.";
+             " gets more than its share of the keys, and may be full within a week. " +
+             (group.place.empty() ? "Use" : "Give each zone the same number of nodes, or use") +
+             " larger disks.";
   }
   return "";
 }

@@ -346,10 +346,20 @@ bool remove_stock_checks(handlers::Action& action) {
   return std::exchange(action.arguments, rest) != rest;
 }
 
+// Such as a key that serves as a lock. It is in short supply only because others hold it for a moment.
+bool is_given_back(const DataUses& uses, const ActionId& claim) {
+  const auto taken = std::ranges::find(uses, claim, &DataUse::step);
+  return taken != uses.end() && std::ranges::any_of(uses, [&](const DataUse& use) {
+           return use.function == core::Function::del && use.key == taken->key &&
+                  !use.is_conditional && taken->precedes(use);
+         });
+}
+
 // A stock may be gone before the first measurement, and "sold out" is a cheap answer.
 void add_endless_stock(const Design& design, const ActionCounts& measured,
                        std::vector<WorstCase>& cases) {
   world::System system = design.system;
+  const DataUses uses = trace_data(design.system);
   std::string gap;
   for (world::Group& group : system.groups)
     change_actions(group,
@@ -357,7 +367,8 @@ void add_endless_stock(const Design& design, const ActionCounts& measured,
                      const ActionId where{group.name, handler, position};
                      const double runs = measured.of({group.name, handler, 1}).reached;
                      const std::string step = describe_action(where, action);
-                     if (measured.of(where).stopped > 0.1 * runs && remove_stock_checks(action))
+                     if (measured.of(where).stopped > 0.1 * runs && !is_given_back(uses, where) &&
+                         remove_stock_checks(action))
                        gap = "But many requests were declined at " + step +
                              ". While they all pass it, this is no longer met. Give it a larger "
                              "stock to see why.";

@@ -18,6 +18,17 @@ TEST_P(EveryTemplate, GetsAVerdictOnEveryRequirement) {
   EXPECT_EQ(report.count(Status::met) + report.count(Status::missed), kEveryRequirement.size())
       << summary_of(report);
 }
+
+TEST_P(EveryTemplate, GetsAVerdictOnEveryConsistencyModel) {
+  const world::System system = catalog::system_from_template(catalog::templates()[GetParam()]);
+  for (const char* const model :
+       {"eventual", "monotonic reads", "causal", "linearizable", "serializable"}) {
+    const Report report = quick_review(
+        with_system(design_of(kOneServer, {{"load", "20/s"}, {"consistency", model}}), system));
+    EXPECT_NE(report.verdicts.back().status, Status::not_measured) << model << "\n"
+                                                                   << summary_of(report);
+  }
+}
 INSTANTIATE_TEST_SUITE_P(, EveryTemplate,
                          testing::Range(std::size_t{0}, catalog::templates().size()));
 
@@ -63,6 +74,15 @@ TEST(ReviewedTransactions, KnowTheAccountsThatADatabaseOpensItself) {
   const Report report = quick_review(
       bank_on("kind = 'database'", required, "db.txn add a1 -5 add a2 5", "db.get a1"));
   EXPECT_TRUE(report.passes()) << summary_of(report);
+}
+
+TEST(ReviewedTransactions, DoNotHideAStaleGetBesideThem) {
+  const Design cached =
+      small_design("",
+                   api("to = ['hot', 'db']") +
+                       "{ name = 'hot', kind = 'cache' }, { name = 'db', kind = 'raft' }",
+                   {{"consistency", "serializable"}});
+  EXPECT_TRUE(ends_as(Status::missed, "read an old", cached));
 }
 
 TEST(ReviewedTransactions, AreReadBackAfterAFailover) {
@@ -316,6 +336,24 @@ TEST(HiddenFlaw, ASaleOfNumberedSeatsIsJudgedWhileSomeAreFree) {
     EXPECT_TRUE(ends_as(Status::not_measured, "While they all pass", sale("900ms"))) << claim;
     EXPECT_TRUE(ends_as(Status::met, "", sale("20ms"))) << claim;
   }
+}
+
+TEST(HiddenFlaw, AKeyThatServesAsALockIsNoStock) {
+  EXPECT_TRUE(ends_as(
+      Status::met, "",
+      small_design(
+          "keys.count = 1",
+          api("on.edit = 'db.create lock:{key}; wait 900ms; db.delete lock:{key}'") + kDatabase,
+          {{"load", "30/s"}})));
+}
+
+TEST(HiddenFlaw, ATtlAsLongAsTheLongestRunIsOutlasted) {
+  EXPECT_TRUE(ends_as(Status::met, "",
+                      small_design("",
+                                   api("on.view = 'db.get via hot'") + kDatabase +
+                                       ", { name = 'hot', kind = 'cache', settings.ttl = '2h', "
+                                       "settings.stale_if_error = '1m' }",
+                                   {{"load", "5/s"}})));
 }
 
 TEST(ReviewedTransactions, ABankWithLargeBalancesGetsAVerdictOnItsBound) {
