@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -16,10 +17,13 @@ std::vector<FaultType> faults_to_survive(const Design& design) {
   const Requirements::Survival& required = *design.requirements.survival;
   const Disaster disaster = required.disaster;
   if (disaster == Disaster::restart) return {FaultType::restart};
-  if (disaster == Disaster::partition) return {FaultType::node_dies, FaultType::partition};
   std::vector<FaultType> types{FaultType::node_dies};
   if (std::ranges::any_of(design.system.groups, world::is_cache))
     types.push_back(FaultType::restart);
+  if (disaster == Disaster::partition) {
+    types.push_back(FaultType::partition);
+    return types;
+  }
   if (required.is_of_two_nodes) types.push_back(FaultType::two_nodes_die);
   if (disaster >= Disaster::zone) types.push_back(FaultType::zone_lost);
   if (disaster == Disaster::region) types.push_back(FaultType::region_lost);
@@ -120,23 +124,13 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                 slowest.run)};
 }
 
-// No fault is likely to hit the moment after a rare message. So the broker's own remedy for lost
-// writes must be in place.
-std::string doubt_about_rare_messages(const world::System& system) {
-  const std::vector<OwnSetting> settings = own_settings(system);
+// No fault is likely to hit the moment after a rare message.
+std::optional<BlindSpot> loss_of_rare_message(const world::System& system, Outage outage) {
   const DataUses uses = trace_data(system);
-  for (const DataUse& use : uses) {
-    if (use.function != core::Function::send || !is_seldom_under_way(uses, use)) continue;
-    for (const core::Remedy& remedy : use.store->kind->descriptor.remedies)
-      for (const OwnSetting& own : settings)
-        if (const std::string name = own.declared->name + "=";
-            remedy.cures.contains(core::Weakness::lost_writes) && own.group == use.service &&
-            own.callee == use.store && mentions(remedy.callers, name) &&
-            !mentions(remedy.callers, name + own.value))
-          return "a crash just after " + describe_action(use.step, use.action) +
-                 " may lose that message. Remove " + wording::group(own.full_name()) + ".";
-  }
-  return "";
+  for (const DataUse& use : uses)
+    if (use.function == core::Function::send && is_seldom_under_way(uses, use))
+      if (auto loss = loss_in_failover(system, use.path.back(), outage)) return loss;
+  return std::nullopt;
 }
 
 // A store without a leader may keep a write across a restart, and yet have it on one disk only.
@@ -235,10 +229,13 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
   if (design.requirements.survival->may_lose_writes) return "";
-  const std::string doubt = doubt_about_rare_messages(design.system);
-  return doubt.empty() && types.front() != FaultType::restart
-             ? doubt_about_rare_writes(design.system)
-             : doubt;
+  const Outage outage = types.back() == FaultType::node_dies || types.back() == FaultType::restart
+                            ? Outage::of_one_node
+                            : Outage::any;
+  for (const auto find : {loss_of_rare_message, loss_in_other_shards})
+    if (const std::optional<BlindSpot> loss = find(design.system, outage))
+      return loss->clause + ". " + loss->advice;
+  return types.front() != FaultType::restart ? doubt_about_rare_writes(design.system) : "";
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/gaps.h"
@@ -245,7 +246,7 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
-  for (const auto find : {stale_copy, store_without_sessions, unchanging_keys})
+  for (const auto find : {stale_copy, store_without_sessions, unchanging_keys, loss_before_read})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))
@@ -258,6 +259,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;
+  if (const auto split = split_commit(design.system)) doubts.push_back(*split);
   for (const std::string& reason : doubts_about_linearizability(design.system))
     doubts.push_back(
         {"", reason, "Change that, or raise the assumption `search_runs` to see an anomaly."});

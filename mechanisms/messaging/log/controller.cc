@@ -5,6 +5,18 @@
 #include "mechanisms/core/text.h"
 
 namespace messaging {
+
+core::Contract Controller::Settings::contract(const core::GroupContext& group) const {
+  core::Contract result{.offer = group.declared};
+  if (own.unclean_election)
+    result.offer.guarantees.push_back({.endpoint = "failovers",
+                                       .property = core::Property::durable,
+                                       .reason = "`" + group.name +
+                                                 "` may elect a broker that lacks a confirmed "
+                                                 "message, since it has `unclean_election`"});
+  return result;
+}
+
 Controller::Controller(const core::Roster& roster, const Settings& settings, Durable durable)
     : brokers_(roster.servers()), names_(roster.names), settings_(settings.own) {
   if (!roster.upstream.empty()) topics_in_use_ = roster.upstream.front().offer.topics;

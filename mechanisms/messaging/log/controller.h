@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "mechanisms/consensus/any_server.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/parts.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/messaging/log/messages.h"
@@ -84,6 +85,7 @@ class Controller {
     consensus::AnySettings log;
     FIELDS(Settings, own, log)
     static constexpr std::array<core::Setting, 0> kDeclared{};
+    core::Contract contract(const core::GroupContext& group) const;
   };
   struct Insides {
     std::uint64_t term{};

@@ -8,6 +8,28 @@
 
 namespace single_leader {
 
+// A write that has a second copy is in one of the compared logs if at most one node is left out.
+core::Contract MonitorSettings::contract(const core::GroupContext& group) const {
+  core::Contract result{.offer = group.declared};
+  for (const core::Connection& store : group.connections) {
+    if (!store.offer.is_store()) continue;
+    const std::size_t nodes = store.nodes.size() / store.offer.shards / store.cells;
+    const bool all_have_it =
+        std::ranges::any_of(store.offer.guarantees, [](const core::Guarantee& guarantee) {
+          return guarantee.property == core::Property::durable && guarantee.holds;
+        });
+    if (!active || all_have_it || std::max<std::size_t>(quorum, 1) + 1 >= nodes) continue;
+    result.offer.guarantees.push_back(
+        {.endpoint = "failovers",
+         .property = core::Property::durable,
+         .reason =
+             "`" + group.name +
+             "` may promote a replica that lacks a confirmed write, since its `quorum` is below " +
+             std::to_string(nodes - 1)});
+  }
+  return result;
+}
+
 Monitor::Monitor(const core::Roster& roster, const Settings& settings, Durable durable)
     : swim_(roster, std::move(durable.swim)),
       nodes_(roster.servers()),

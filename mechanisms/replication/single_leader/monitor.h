@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "mechanisms/consensus/raft/invariants.h"
+#include "mechanisms/core/contract.h"
 #include "mechanisms/core/picture.h"
 #include "mechanisms/core/settings.h"
 #include "mechanisms/core/step.h"
@@ -87,6 +88,7 @@ struct MonitorSettings {
           "With several monitors: one that hears from no leader for a random time in this "
           "range stands for election.",
           "1s..2s"}};
+  core::Contract contract(const core::GroupContext& group) const;
   raft::Settings election_settings() const {
     raft::Settings settings;
     settings.election_timeout = election_timeout;

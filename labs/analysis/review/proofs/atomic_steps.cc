@@ -1,6 +1,6 @@
 #include "labs/analysis/review/proofs/atomic_steps.h"
 
-#include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/engine/world/mesh/mesh.h"
 #include "labs/text/strings.h"
@@ -128,7 +128,8 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
       steps.push_back({.use = use,
                        .request = first_request + use.request,
                        .checks = count_checks(use),
-                       .repeats = repeats_of(system, use.path, settings)});
+                       .repeats = repeats_of(system, use.path, settings),
+                       .lost_message = loss_in_brokers(system, use)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
     add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);
   }

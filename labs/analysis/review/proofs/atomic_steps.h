@@ -1,7 +1,7 @@
 // A system as its proofs see it: a list of steps that each happen at once or not at all, and what is known
 // about their order.
 #pragma once
-#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/engine/world/groups/groups.h"
 
 namespace review {
@@ -54,6 +54,8 @@ struct AtomicStep {
   // The lengths of those beginnings of its path that can be repeated: by a retry, by a second delivery, or
   // by a fan-out. All that lies behind such a hop runs any number of times, and may stop anywhere.
   std::vector<std::size_t> repeats{};
+  std::optional<BlindSpot>
+      lost_message{};  // If a broker on its path may lose the one that starts it.
 
   bool is_of_handler() const;
   bool is_final()

@@ -1,5 +1,6 @@
 #include "labs/analysis/review/proofs/rule_proof.h"
 
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/proofs/bounds.h"
 #include "labs/analysis/review/proofs/totals.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -24,24 +25,11 @@ bool can_be_overtaken(const AtomicStep& step) {
          std::ranges::any_of(step.changes, &Change::writes) && !isolates_transactions(*use.store);
 }
 
-// Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
-bool can_commit_in_part(const world::Group& store) {
-  return store.count > 1 &&
-         has_any_setting(store, store.kind->descriptor.consistency.split_commits);
-}
-
 BlindSpot explain_overtaking(const DataUse& use) {
   return spot_at(use,
                  "relies on what a transaction has read in " + wording::group(use.store->name) +
                      ", where another one can change that before the commit",
                  "Use a store with snapshot isolation or better.");
-}
-
-BlindSpot explain_partial_commit(const DataUse& use) {
-  return spot_at(use,
-                 "relies on a transaction that the nodes of " + wording::group(use.store->name) +
-                     " may decide differently",
-                 "Use two-phase commit.");
 }
 
 // Users who call a store send the same few kinds of requests all the time, and a search meets them all.
@@ -52,7 +40,7 @@ std::optional<BlindSpot> gap_in_stores(const AtomicSteps& steps) {
     if (store == nullptr) continue;
     if (has_any_setting(*store, store->kind->descriptor.consistency.without_snapshots))
       return explain_overtaking(step.use);
-    if (can_commit_in_part(*store)) return explain_partial_commit(step.use);
+    if (auto split = split_commit(*store)) return split;
   }
   return std::nullopt;
 }
@@ -77,8 +65,8 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
   if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
     return explain_overtaking(step->use);
   for (const AtomicStep& step : steps)
-    if (step.changes.size() > 1 && can_commit_in_part(*step.use.store))
-      return explain_partial_commit(step.use);
+    if (step.changes.size() > 1)
+      if (auto split = split_commit(*step.use.store)) return split;
   if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
   if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
   return gap_in_bound(steps, rule);

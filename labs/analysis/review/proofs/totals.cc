@@ -172,14 +172,10 @@ bool adds_up(const std::vector<Contribution>& all, std::size_t request, const Am
 
 std::optional<BlindSpot> find_loss_in_failover(const AtomicStep& step) {
   const DataUse& use = step.use;
-  if (use.store == nullptr || use.store->copies() <= 1 ||
+  if (step.lost_message) return step.lost_message;
+  if (use.store == nullptr || use.store->copies() <= 1 || use.function == core::Function::send ||
       guarantees(*use.store, core::Property::durable))
     return std::nullopt;
-  if (use.function == core::Function::send)
-    return spot_at(use,
-                   "publishes to " + wording::group(use.store->name) +
-                       ", which does not promise to keep a message in a failover",
-                   "Use a broker that does.");
   return spot_at(use,
                  "counts in " + wording::group(use.store->name) +
                      ", which does not promise to keep a write in a failover",

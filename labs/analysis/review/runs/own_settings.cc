@@ -70,4 +70,10 @@ bool has_any_setting(const world::Group& group, std::string_view list) {
   });
 }
 
+bool has_all_settings(const world::Group& group, std::string_view list) {
+  return std::ranges::all_of(core::split_words(list), [&](const std::string& assignment) {
+    return has_any_setting(group, assignment);
+  });
+}
+
 }  // namespace review

@@ -9,6 +9,10 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"view-behind-an-unclean-log", "", "`unclean_election`"},
+    {"semi-sync-falls-back", "", "mode=semi_sync on_timeout=wait"},
+    {"outbox-to-an-unclean-log", "", "`unclean_election`"},
+    {"setting-on-a-later-shard", "", "does not promise to keep in a failover"},
     {"messages-of-a-job-block-a-report", "", "fail while `cron.on.every-2h` runs"},
     {"late-phase-of-a-job-blocks-a-report", "", "fail while `cron.on.every-2h` runs"},
     {"outbox-of-a-semi-sync-store", "", "does not promise to keep"},

@@ -1,0 +1,28 @@
+// What a failover may take back. It takes a bad moment, often a second fault, and the very shard that has
+// the key, so a search that has lost nothing proves nothing. The kinds declare it instead: a group by its
+// guarantees and its remedies for lost writes, and its companion by whom it may promote.
+#pragma once
+#include "labs/analysis/review/blind_spots/blind_spots.h"
+
+namespace review {
+
+// A companion's care matters only if it can miss a second node when it promotes one.
+enum class Outage : std::uint8_t { of_one_node, any };
+
+// Whether the store or the broker at the end of that hop may lose what it has acknowledged.
+std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop& hop,
+                                          Outage outage = Outage::any);
+// Likewise for each broker on the way to that use.
+std::optional<BlindSpot> loss_in_brokers(const world::System& system, const DataUse& use);
+
+// A session that has written or seen a value may not lose it. Copies that only have to converge may,
+// unless a message has taken that value elsewhere.
+std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required);
+// In a group that divides its keys, of which the trials have met only some.
+std::optional<BlindSpot> loss_in_other_shards(const world::System& system, Outage outage);
+
+// Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
+std::optional<BlindSpot> split_commit(const world::Group& store);
+std::optional<BlindSpot> split_commit(const world::System& system);  // In any of its stores.
+
+}  // namespace review
