@@ -31,19 +31,25 @@ class BoundProof {
     // Prices only rise, and they go on rising if stocks refill each other at a profit.
     for (std::size_t round = 0; const std::optional<Debt> debt = find_debt(); ++round)
       if (round > 10 * steps_.size() || !raise_price(*debt)) return explain(*debt);
-    double potential = start_;
-    for (const Account& account : accounts_)
-      if (account.price > 0) potential += account.price * account.total;
-    if (std::floor(potential + kRounding) <= bound_) return std::nullopt;
+    if (extreme() <= bound_) return std::nullopt;
     const std::string name = wording::group(key_.pattern);
     if (cells_ > 1)
       return spot_at(writer_->use, "counts " + name + " separately in each cell",
                      "Count it in a store that all cells share.");
     return spot_at(writer_->use,
                    "has checks that may let " + name + " reach " +
-                       std::to_string(std::llround(direction_ * std::floor(potential + kRounding))),
+                       std::to_string(std::llround(direction_ * extreme())),
                    "Make those checks stricter.");
   }
+
+  // How far the key can get, once no debt is left.
+  double extreme() const {
+    double potential = start_;
+    for (const Account& account : accounts_)
+      if (account.price > 0) potential += account.price * account.total;
+    return std::floor(potential + kRounding);
+  }
+  const AtomicStep& writer() const { return *writer_; }
 
  private:
   // A stock as far as it can pay for this key.
@@ -228,14 +234,37 @@ class BoundProof {
   std::vector<Account> accounts_;
 };
 
+// Otherwise one is a copy of the other.
+bool count_apart(const AtomicStep& one, const AtomicStep& other) {
+  const std::size_t fork = one.shared_hops(other);
+  const auto is_chosen = [&](const AtomicStep& step) {
+    return fork < step.use.path.size() && step.use.path[fork].is_optional;
+  };
+  return one.request != other.request || (is_chosen(one) && is_chosen(other));
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rule& rule) {
   std::set<StoredKey> keys;
   for (const AtomicStep& step : steps)
     for (const Change* const change : changes_under(rule, step)) keys.insert(change->key);
-  for (const StoredKey& key : keys)
-    if (auto gap = BoundProof(steps, rule, key).find_gap()) return gap;
+  std::map<std::string, std::pair<const AtomicStep*, double>> totals;  // By pattern, with a writer.
+  for (const StoredKey& key : keys) {
+    BoundProof proof(steps, rule, key);
+    if (auto gap = proof.find_gap()) return gap;
+    if (rule.type != world::Rule::Type::at_most || proof.extreme() <= 0 ||
+        mentions(key.pattern, "{id}"))
+      continue;
+    auto& [first, total] = totals.try_emplace(key.pattern, &proof.writer(), 0).first->second;
+    if (first == &proof.writer() || count_apart(*first, proof.writer())) total += proof.extreme();
+    if (total > static_cast<double>(rule.amount))
+      return spot_at(proof.writer().use,
+                     "counts " + wording::group(key.pattern) + " in " + wording::group(key.store) +
+                         " apart from " + wording::group(first->use.store->name) +
+                         ", and together they may reach " + std::to_string(std::llround(total)),
+                     "Count it in one store, or give each its share.");
+  }
   return std::nullopt;
 }
 
