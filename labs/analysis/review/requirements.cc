@@ -230,13 +230,18 @@ void parse_latency(Phrase& phrase, Requirements& into) {
   }
 }
 
+void refuse_short_window(Phrase& phrase, double seconds) {
+  constexpr double kFourWeeks = 28 * 86'400;
+  if (seconds < kFourWeeks)
+    phrase.refuse("it is a mean over many months, so limit a single outage under `survive`");
+}
+
 // `an hour of downtime a month`
 double parse_downtime(Phrase& phrase) {
   const double down = phrase.seconds();
   phrase.skip_words("of|downtime|down|outage|/|per|an|a|each|every");
   const double period = phrase.period();
-  if (period < Phrase::kSecondsInMonth)
-    phrase.refuse("it is a mean over many months, so limit a single outage under `survive`");
+  refuse_short_window(phrase, period);
   phrase.skip_words("of|downtime");
   return down / period;
 }
@@ -260,8 +265,8 @@ void parse_availability(Phrase& phrase, Requirements& into) {
   phrase.skip_words(
       "%|percent|+|or better|or more|minimum|uptime|availability|available|of the time|of "
       "requests|sla|slo|is fine|is enough|monthly|yearly|annually");
-  if (phrase.take("over")) phrase.seconds();
-  else if (phrase.take("per|a")) phrase.period();
+  if (phrase.take("over")) refuse_short_window(phrase, phrase.seconds());
+  else if (phrase.take("per|a")) refuse_short_window(phrase, phrase.period());
   if (into.availability >= 1.0) phrase.refuse("no system of parts that fail reaches 100 %");
   if (into.availability < 0.5) phrase.refuse("it is the share of requests that succeed, from 50 %");
 }

@@ -184,6 +184,8 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "5 hundred a second"},
       {"load", "100/s, 80-95 % reads"},
       {"availability", "5 minutes of downtime a day"},
+      {"availability", "99.5 % per day"},
+      {"availability", "99.9 % over 7 days"},
       {"load", "100/s per region"},
       {"load", "100 orders/s, 500 views/s"},
       {"load", "10/s, peaks of 50/s for 8 days"},
