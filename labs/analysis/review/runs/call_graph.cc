@@ -268,9 +268,11 @@ CallGraph trace_calls(const world::System& system, Traffic traffic) {
   return tracer.take();
 }
 
-Starts requests_to(const std::string& endpoint) {
-  return [request = request_to(endpoint)](const world::Group&, const CallGraph::Visit& visit) {
-    return visit.is_from_users && visit.request == request;
+Starts requests_to(const std::string& endpoint, const std::string& users) {
+  return [users, request = request_to(endpoint)](const world::Group& group,
+                                                 const CallGraph::Visit& visit) {
+    return visit.is_from_users && visit.request == request &&
+           (users.empty() || group.name == users);
   };
 }
 

@@ -44,7 +44,7 @@ CallGraph trace_calls(const world::System& system, Traffic traffic = Traffic::of
 
 // Picks some of the visits with which a request or a job begins. It gets the group that is visited.
 using Starts = std::function<bool(const world::Group&, const CallGraph::Visit&)>;
-Starts requests_to(const std::string& endpoint);
+Starts requests_to(const std::string& endpoint, const std::string& users = "");  // Empty: any.
 Starts jobs_of(const Period& timer);
 Starts all_jobs();
 

@@ -81,18 +81,20 @@ std::string timed_class(const std::string& endpoint, const Latency& latency) {
 }
 
 // Two services may each have an endpoint of that name. These are the groups of users that have called it,
-// if they are not all connected to the same groups.
+// if it does not lead all of them to the same handlers.
 std::vector<std::string> callers_of_namesakes(const Experiment& experiment,
                                               const outcome::Outcome& outcome,
                                               const std::string& endpoint) {
   std::vector<std::string> callers;
-  std::set<std::vector<std::string>> callees;
+  std::set<HandlerNames> callees;
   if (outcome.user_groups.size() < 2) return callers;
   for (const auto& [users, requests] : outcome.user_groups) {
     const outcome::RequestFilter filter{.group = users, .endpoints = {endpoint}};
     if (experiment.account().requests(outcome.from, outcome.until, filter).ended() == 0) continue;
     callers.push_back(users);
-    callees.insert(experiment.system().find(users)->to);
+    HandlerNames way = handlers_behind(experiment.system(), requests_to(endpoint, users));
+    std::erase_if(way, [&](const auto& handler) { return handler.first == filter.group; });
+    callees.insert(way);
   }
   if (callees.size() < 2) callers.clear();
   return callers;
