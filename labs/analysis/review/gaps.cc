@@ -1,6 +1,7 @@
 #include "labs/analysis/review/gaps.h"
 
 #include "labs/analysis/review/incidents/long_outage.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
@@ -150,6 +151,25 @@ std::string gap_in_stampedes(const LoadResult& load) {
          "fetch the value, or make a miss faster.";
 }
 
+// An endpoint that touches no store counts as a read, but may stand for a write somewhere else.
+std::string gap_in_writes(const Design& design, const LoadResult& load) {
+  const Requirements::Latency& required = *design.requirements.latency;
+  if (required.of != Requirements::Latency::Of::writes) return "";
+  const CallGraph graph = trace_calls(load.system, Traffic::with_timers);
+  const DataUses uses = trace_data(load.system);
+  for (const auto& [endpoint, requests] : load.outcome.endpoints) {
+    const auto touches_store = [&, &name = endpoint](const DataUse& use) {
+      return (use.reads() || use.writes()) && graph.visits[use.request].request == name;
+    };
+    if (!outcome::is_store_request(endpoint) && requests.ended() > 0 &&
+        latency_ms(requests, required.share) > core::to_ms(required.limit) &&
+        std::ranges::none_of(uses, touches_store))
+      return "But the " + class_name(endpoint) +
+             " are slower, and no step tells whether they write. Name the endpoints that you mean.";
+  }
+  return "";
+}
+
 std::string gap_in_bill(const std::string& messages) {
   return "But the messages " + messages + " were not all billed, since they outlast the run. " +
          kAdviceOnLongMessages;
@@ -224,7 +244,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (topic == Topic::latency) {
-    const std::string gap = gap_in_expiry(design, examination.usual());
+    std::string gap = gap_in_writes(design, load);
+    if (gap.empty()) gap = gap_in_expiry(design, examination.usual());
     return gap.empty() ? gap_in_stampedes(load.slow_expiry ? load : examination.usual()) : gap;
   }
   if (!is_at_peak &&

@@ -63,15 +63,18 @@ Judgment judge_load(Examination& examination) {
                                 point.load_run)};
 }
 
-// A person may think of a request as a read, although it also publishes or stores something.
+// A person may think of a request as a read although it stores something, or as a write although it only calls
+// a bank.
 std::string scope_of_latency(const LoadResult& load, const Requirements::Latency& required) {
-  std::vector<std::string> writers;
+  using Of = Requirements::Latency::Of;
+  std::vector<std::string> others;
   for (const auto& [endpoint, requests] : load.outcome.endpoints)
-    if (required.of == Requirements::Latency::Of::reads && !outcome::is_store_request(endpoint) &&
+    if (required.of != Of::requests && !outcome::is_store_request(endpoint) &&
         !is_timed(load.system, endpoint, required))
-      writers.push_back(wording::group(endpoint));
-  return writers.empty() ? ""
-                         : " The " + strings::join_list(writers) + " requests count as writes.";
+      others.push_back(wording::group(endpoint));
+  if (others.empty()) return "";
+  return " The " + strings::join_list(others) + " requests count as " +
+         (required.of == Of::reads ? "writes." : "reads.");
 }
 
 Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
