@@ -1,12 +1,12 @@
 #include "labs/analysis/review/gaps.h"
 
+#include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/other_seeds.h"
@@ -170,11 +170,6 @@ std::string gap_in_writes(const Design& design, const LoadResult& load) {
   return "";
 }
 
-std::string gap_in_bill(const std::string& messages) {
-  return "But the messages " + messages + " were not all billed, since they outlast the run. " +
-         kAdviceOnLongMessages;
-}
-
 // What is not run is not billed.
 std::string gap_in_cost(const Design& design, const LoadResult& usual) {
   if (!usual.point.holds && !timers_of(usual.system).empty())
@@ -303,46 +298,6 @@ std::string gap_in_outage_quotas(Examination& examination) {
     }
   }
   return "";
-}
-
-// What the peak of each week adds to a month's traffic and storage.
-double price_of_peaks(Examination& examination) {
-  if (&examination.peak() == &examination.usual()) return 0;
-  Design busy = examination.design();
-  busy.requirements.load = busy.requirements.peak;
-  const std::vector<Soak>& soaks = examination.soaks();
-  const Cost always = cost_of(busy, examination.peak(), soaks.size() > 1 ? &soaks.back() : nullptr);
-  const Cost usual = examination.cost();
-  const double share = busy.requirements.peak_seconds / kWeek;
-  // A peak that never ended would soon only overwrite its keys, so each hour of it would seem cheap.
-  busy.requirements.load = mean_load(examination.design().requirements);
-  const double storage = cost_of(busy, examination.usual()).storage - usual.storage;
-  return std::max(0.0, share * (always.traffic - usual.traffic) +
-                           std::max(storage, share * (always.storage - usual.storage)));
-}
-
-// These are upper bounds, and so they are not on the bill.
-std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
-  if (!soak.unbilled.empty()) return gap_in_bill(soak.unbilled);
-  const Design& design = examination.design();
-  const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
-  const double peaks = price_of_peaks(examination);
-  if (examination.cost().total() + soak.further_dollars + dead_letters + peaks <=
-      design.requirements.budget)
-    return "";
-  std::vector<std::string> doubts;
-  if (soak.further_dollars > 0)
-    doubts.push_back("the traffic keeps growing, and may cost " +
-                     wording::dollars(soak.further_dollars) +
-                     " more after a week. Look for messages or answers that grow with the data.");
-  if (dead_letters > 0)
-    doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
-                     " more. Keep large values out of messages, or raise the budget.");
-  if (peaks > 0)
-    doubts.push_back(wording::time(from_seconds(design.requirements.peak_seconds)) +
-                     " of the peak in each week may cost " + wording::dollars(peaks) +
-                     " more. Raise the budget.");
-  return "But " + strings::join(doubts, " Also, ");
 }
 
 // The peak and the faults have met a young system. They are taken to add the same share of work to a worn one.
@@ -595,14 +550,6 @@ std::string premises_of_load(Examination& examination) {
   const Design& design = examination.design();
   return premise_of_answers(examination.peak().outcome) + premise_of_keys(design) +
          premise_of_peak(design);
-}
-
-std::string premises_of_budget(Examination& examination) {
-  const double peaks = price_of_peaks(examination);
-  if (peaks < 1) return "";
-  return " The peak adds at most " + wording::dollars(peaks) + " a month, if it lasts " +
-         wording::time(from_seconds(examination.design().requirements.peak_seconds)) +
-         " in each week.";
 }
 
 }  // namespace review

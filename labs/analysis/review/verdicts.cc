@@ -7,6 +7,7 @@
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/proofs/rule_proof.h"
@@ -458,20 +459,6 @@ Judgment judge_errors_and_waits(Examination& examination, const Judgment& before
   Examination waits(examination.runner(), timed);
   const Judgment second = judge_survival(waits, 0);
   return second.verdict.status == Status::met ? first : second;
-}
-
-Judgment judge_budget(Examination& examination) {
-  const Cost cost = examination.cost();
-  const double excess = cost.total() - *examination.design().requirements.budget;
-  const std::string storage =
-      cost.storage > 0 ? ", " + wording::dollars(cost.storage) + " for storage" : "";
-  return {.verdict = verdict_of(
-              excess > 0 ? Status::missed : Status::met, wording::dollars(cost.total()),
-              wording::dollars(cost.total()) + " a month: " +
-                  strings::format_integer(servers_of(examination.design().system).size(), "node") +
-                  storage + ", and " + wording::dollars(cost.traffic) + " for traffic.",
-              cost.run),
-          .shortfall = std::max(0.0, excess)};
 }
 
 Judgment judge_runs(Examination& examination, Topic topic, const Judgment& before) {
