@@ -52,7 +52,10 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   const Design& design = examination.design();
   const double dead_letters = soak.dead_bytes * kMonth / 1e9 * design.assumptions.storage_price;
   const double peaks = price_of_peaks(examination);
-  if (examination.cost().total() + soak.further_dollars + dead_letters + peaks <=
+  // Logs and old versions, beside the rows that are billed.
+  const double logs = std::max(0.0, soak.disk_bytes - (soak.new_bytes + soak.dead_bytes) * kMonth) /
+                      1e9 * design.assumptions.storage_price;
+  if (examination.cost().total() + soak.further_dollars + dead_letters + peaks + logs <=
       design.requirements.budget)
     return "";
   std::vector<std::string> doubts;
@@ -63,6 +66,9 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");
+  if (logs > 0)
+    doubts.push_back("the disks keep filling with more than their rows, which may cost " +
+                     wording::dollars(logs) + " more. Compact logs sooner, or raise the budget.");
   if (peaks > 0)
     doubts.push_back(wording::time(from_seconds(design.requirements.peak_seconds)) +
                      " of the peak in each week may cost " + wording::dollars(peaks) +

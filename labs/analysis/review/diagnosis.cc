@@ -16,6 +16,7 @@ namespace {
 using Type = Weakness::Type;
 
 constexpr double kComfortable = 0.6;  // Utilization.
+constexpr double kFullDisk = 0.995;
 
 // Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
 // But once one call has taken much of a request's time, the next may fail only because none is left.
@@ -289,6 +290,13 @@ Cause diagnose_overload(const LoadResult& load) {
                 at + wording::group(load.refusing_broker) +
                     " refuses messages, and their relay drops them. Check its limit on their size.",
                 run}};
+  for (const auto& [node, share] : load.disks)
+    if (const std::string& group = group_of(load.system, node).name; fails && share > kFullDisk)
+      return {.weakness = {Type::too_much_data, group,
+                           at + "a disk of " + wording::group(group) + " is full, and " +
+                               load.failures.clause() + ".",
+                           run},
+              .growth = 4};
   if (!load.over_limit.empty())
     return {.weakness = {Type::errors, load.over_limit,
                          at + wording::group(load.over_limit) + " is over its rate limit.", run}};

@@ -96,6 +96,7 @@ Experiment::Experiment(const Experiment& other)
       jobs_(other.jobs_),
       unpublished_(other.unpublished_),
       lock_waits_(other.lock_waits_),
+      disks_(other.disks_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
       job_starts_(other.job_starts_),
@@ -106,6 +107,7 @@ Experiment::Experiment(const Experiment& other)
 void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
+  world_.add_listener(&disks_);
   for (MetricEvents* events : {&jobs_, &unpublished_, &lock_waits_})
     if (events->has_metrics()) world_.add_listener(events);
   if (system().judge) world_.add_listener(&reports_);

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/evidence.h"
 #include "labs/analysis/review/requirements.h"
 #include "labs/analysis/review/runs/action_tally.h"
+#include "labs/analysis/review/runs/disk_space.h"
 #include "labs/analysis/review/runs/kept_events.h"
 #include "labs/analysis/review/runs/metric_events.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -94,6 +95,7 @@ class Experiment final : public check::TrialRun {
   const MetricEvents& unpublished() const { return unpublished_; }
   // A store in which a transaction has just waited long for a row. Empty if there is none.
   std::string contended_store(core::Time since) const;
+  const DiskShares& disk_shares() const { return disks_.shares(); }
   ActionCounts action_counts() const;
   Usage usage() const { return account_.usage(); }
   outcome::Requests requests(core::Time from, core::Time until) const {
@@ -112,6 +114,7 @@ class Experiment final : public check::TrialRun {
   world::SimulatedWorld world_;
   outcome::Account account_;
   MetricEvents detections_, jobs_, unpublished_, lock_waits_;
+  DiskSpace disks_;
   KeptEvents reports_, early_calls_;
   std::map<std::pair<std::string, std::string>, std::int64_t> job_starts_;  // By group and timer.
   bool has_users_ = false;

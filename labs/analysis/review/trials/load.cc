@@ -291,6 +291,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.busiest = busiest_of(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
+  load.disks = experiment.disk_shares();
   load.actions = experiment.action_counts().since(start.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);

@@ -148,7 +148,15 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
   return gap_in_retries(windows);
 }
 
-// In dollars a month. Traffic that grows as fast at the end of the soak as at its start is taken to go on for a week.
+// A figure that grows as fast at the end of the soak as at its start is taken to go on like that. This is
+// its growth in each window, or else 0.
+double lasting_growth(const std::vector<double>& figures) {
+  const double last_step = figures.back() - figures.end()[-2];
+  return std::ranges::is_sorted(figures) && last_step >= (figures[1] - figures[0]) / 2 ? last_step
+                                                                                       : 0;
+}
+
+// In dollars a month, after a week.
 double price_of_growing_traffic(const Assumptions& prices, const std::vector<LoadResult>& windows) {
   std::vector<double> dollars;
   for (const LoadResult& window : windows)
@@ -156,11 +164,26 @@ double price_of_growing_traffic(const Assumptions& prices, const std::vector<Loa
                        window.usage.region_bytes * prices.region_traffic_price +
                        window.usage.user_bytes * prices.user_traffic_price) /
                       1e9 * kMonth / seconds(window.usage.length));
-  const double last_step = dollars.back() - dollars.end()[-2];
-  if (!std::ranges::is_sorted(dollars) || dollars.back() < 1.25 * dollars[0] ||
-      last_step < (dollars[1] - dollars[0]) / 2)
-    return 0;
-  return last_step * kWeek / seconds(windows[0].usage.length);
+  if (dollars.back() < 1.25 * dollars[0]) return 0;
+  return lasting_growth(dollars) * kWeek / seconds(windows[0].usage.length);
+}
+
+// A log that drops old messages is billed by its retention instead.
+double bytes_that_disks_gain_in_month(const std::vector<LoadResult>& windows) {
+  constexpr double kTelling = 0.0035;  // A machine reports in steps of a thousandth.
+  const world::System& system = windows[0].system;
+  const double watched = seconds(windows.back().outcome.until - windows[0].outcome.until);
+  double bytes = 0;
+  for (const auto& [node, first] : windows[0].disks) {
+    const world::Group& group = group_of(system, node);
+    std::vector<double> shares;
+    for (const LoadResult& window : windows) shares.push_back(window.disks.at(node));
+    if (const double gain = shares.back() - first;
+        gain > kTelling && lasting_growth(shares) > 0 && !age_limit(group))
+      bytes += std::min(1 - first, gain * kMonth / watched) *
+               static_cast<double>(system.machine_of(group).disk);
+  }
+  return bytes;
 }
 
 double stored_bytes_in(const Census& census, const world::System& system, const Inflows& inflows) {
@@ -227,6 +250,7 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
     return *broken;
   }
   soak.further_dollars = price_of_growing_traffic(design.assumptions, windows);
+  soak.disk_bytes = bytes_that_disks_gain_in_month(windows);
   LoadResult whole = measure_since(experiment, design, start);
   whole.occasion += ", over " + wording::time(whole.usage.length);
   whole.point.holds = !whole.queue.grows();

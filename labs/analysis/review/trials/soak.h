@@ -14,6 +14,7 @@ struct Soak {
   std::map<std::string, Weakness> broken_rules{};  // By their text.
   double new_bytes = 0;             // That all stores gain in a second, with their copies.
   double dead_bytes = 0;            // Likewise, of dead letters. It is an upper bound.
+  double disk_bytes = 0;            // That all disks gain in a month, if nothing is ever compacted.
   double further_dollars = 0;       // A month, if its traffic goes on growing.
   std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
