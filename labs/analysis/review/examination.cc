@@ -107,7 +107,9 @@ const std::vector<Trial>& Examination::trials(FaultType type) {
     return trial;
   };
   std::vector<Fault> faults = faults_to_try(start, type);
-  if (design_.requirements.survival) add_worst_victims(runner_, start, type, faults);
+  if (design_.requirements.survival ||
+      (design_.requirements.availability && type == FaultType::node_dies))
+    add_worst_victims(runner_, start, type, faults);
   std::vector<Trial> tried = runner_.map(faults, run_trial);
   if (design_.requirements.survival &&
       (type == FaultType::zone_lost || type == FaultType::region_lost))

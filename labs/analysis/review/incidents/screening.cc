@@ -5,8 +5,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
+using Harm = HarmCounts;  // Also by subscriber.
+
 struct FirstSeconds {
-  std::uint64_t harm = 0;  // Requests and messages that have failed or still wait.
+  Harm harm{};  // What has failed or still waits.
   std::uint64_t events = 0;
 };
 
@@ -16,13 +18,22 @@ FirstSeconds watch_first_seconds(const Baseline& baseline, const Fault& fault) {
   const core::Time began = experiment.now();
   experiment.give(fault.command);
   experiment.run_for(3s);
-  const outcome::Requests requests = experiment.requests(began, began + 2s);
-  FirstSeconds seen{requests.failed + requests.open,
-                    experiment.world().event_count() - baseline.warm->world().event_count()};
+  FirstSeconds seen{.events =
+                        experiment.world().event_count() - baseline.warm->world().event_count()};
+  for (const auto& [name, requests] :
+       request_classes(experiment.account().between(began, began + 2s)))
+    seen.harm[name] = {.all = static_cast<double>(requests.offered()),
+                       .harmed = static_cast<double>(requests.failed + requests.open)};
   for (const outcome::Subscription& messages :
        experiment.account().subscriptions(began, experiment.now()))
-    seen.harm += messages.waiting + messages.lost;
+    seen.harm[messages.subscriber].harmed += static_cast<double>(messages.waiting + messages.lost);
   return seen;
+}
+
+std::vector<Harm> first_harms(Runner& runner, const Baseline& baseline,
+                              const std::vector<Fault>& faults) {
+  return runner.map(faults,
+                    [&](const Fault& fault) { return watch_first_seconds(baseline, fault).harm; });
 }
 
 }  // namespace
@@ -45,23 +56,45 @@ void add_worst_victims(Runner& runner, const Baseline& baseline, FaultType type,
   const auto affordable =
       static_cast<std::size_t>(events) / (1000 + watch_first_seconds(baseline, others[0]).events);
   others.resize(std::min(others.size(), affordable));
-  const auto harm_of = [&](const Fault& fault) {
-    return watch_first_seconds(baseline, fault).harm;
-  };
-  const std::vector<std::uint64_t> harms = runner.map(others, harm_of);
+  std::vector<Harm> harms = first_harms(runner, baseline, others);
 
-  std::map<std::string, std::size_t> worst;  // By title.
+  // Each class has its own worst victim, so that the harm to a frequent one hides none.
+  std::map<std::pair<std::string, std::string>, std::size_t> worst;  // By title and class.
   for (std::size_t i = 0; i < others.size(); ++i)
-    if (harms[i] > (worst.contains(others[i].title) ? harms[worst[others[i].title]] : 0))
-      worst[others[i].title] = i;
-  for (const auto& entry : worst) {
-    const auto is_as_bad = [&](const Fault& listed) {
-      return listed.title == entry.first && 2 * harm_of(listed) >= harms[entry.second];
+    for (const auto& [name, count] : harms[i]) {
+      if (count.harmed == 0) continue;
+      std::size_t& known = worst.try_emplace({others[i].title, name}, i).first->second;
+      if (count.harmed > harms[known][name].harmed) known = i;
+    }
+  std::map<std::string, Harm> of_listed;  // By command.
+  for (const auto& [which, index] : worst) {
+    const auto is_as_bad = [&, &which = which, index = index](const Fault& listed) {
+      if (listed.title != which.first) return false;
+      if (!of_listed.contains(listed.command))
+        of_listed[listed.command] = watch_first_seconds(baseline, listed).harm;
+      return 2 * of_listed[listed.command][which.second].harmed >=
+             harms[index][which.second].harmed;
     };
     if (std::ranges::none_of(faults, is_as_bad))
-      faults.insert(std::ranges::find(faults, entry.first, &Fault::title) + 1,
-                    others[entry.second]);
+      faults.insert(std::ranges::find(faults, which.first, &Fault::title) + 1, others[index]);
   }
+}
+
+std::map<std::string, double> mean_first_harm(Runner& runner, const Baseline& baseline,
+                                              const Fault& fault) {
+  constexpr std::uint64_t kEvents = 5'000'000;
+  // Slow requests are still open without any fault.
+  FirstSeconds calm = watch_first_seconds(baseline, {.command = "mark no fault"});
+  const std::size_t step = 1 + fault.alike.size() * calm.events / kEvents;
+  std::vector<Fault> faults;
+  for (std::size_t i = 0; i < fault.alike.size(); i += step)
+    faults.push_back(with_victim(baseline.warm->world(), fault, fault.alike[i]));
+  std::map<std::string, double> shares;
+  for (const Harm& harm : first_harms(runner, baseline, faults))
+    for (const auto& [name, count] : harm)
+      shares[name] +=
+          (count.share() - calm.harm[name].share()) / static_cast<double>(faults.size());
+  return shares;
 }
 
 }  // namespace review

@@ -9,4 +9,9 @@ namespace review {
 void add_worst_victims(Runner& runner, const Baseline& baseline, FaultType type,
                        std::vector<Fault>& faults);
 
+// By class of requests: the share that fails in those seconds, as a mean over all nodes that are like that
+// fault's victim. Of very many, it takes a sample.
+std::map<std::string, double> mean_first_harm(Runner& runner, const Baseline& baseline,
+                                              const Fault& fault);
+
 }  // namespace review
