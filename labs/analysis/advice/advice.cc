@@ -3,7 +3,7 @@
 #include "labs/analysis/advice/conflicts.h"
 #include "labs/analysis/advice/selection.h"
 #include "labs/analysis/advice/sizing.h"
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"
 

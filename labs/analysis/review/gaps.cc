@@ -1,11 +1,11 @@
 #include "labs/analysis/review/gaps.h"
 
 #include "labs/analysis/review/budget.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/trials/growth.h"

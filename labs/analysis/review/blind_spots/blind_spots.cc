@@ -1,10 +1,10 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 
 #include "labs/analysis/review/blind_spots/step_order.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"

@@ -1,7 +1,7 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {

@@ -1,10 +1,10 @@
 #include "labs/analysis/review/incidents/lost_writes.h"
 
 #include "labs/analysis/check/durability.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/runs/workload.h"
 

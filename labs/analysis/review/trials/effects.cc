@@ -1,6 +1,6 @@
 #include "labs/analysis/review/trials/effects.h"
 
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/engine/world/effects/hazard_checks.h"
 
 namespace review {

@@ -2,8 +2,8 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"

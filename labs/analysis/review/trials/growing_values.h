@@ -2,7 +2,7 @@
 // seen, and a sum does not tell. But if a value only grows, a user must never see less than before.
 #pragma once
 #include "labs/analysis/check/promise.h"
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 namespace review {
 

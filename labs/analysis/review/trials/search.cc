@@ -4,8 +4,8 @@
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/trials/rare_failures.h"

@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/wording.h"

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/registers.h"
+#include "labs/analysis/review/histories/registers.h"
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/engine/world/groups/groups.h"

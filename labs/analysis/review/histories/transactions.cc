@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/transactions.h"
+#include "labs/analysis/review/histories/transactions.h"
 
 #include "labs/analysis/check/transaction.h"
 

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/user_view.h"
+#include "labs/analysis/review/histories/user_view.h"
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"

@@ -1,7 +1,7 @@
 // No checker has a model of a scan. But a scan is also a read of each key in its range: it has found that key,
 // or it has not. As such reads, a list that lacks a user's new comment breaks the same promises as a get.
 #pragma once
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 namespace review {
 

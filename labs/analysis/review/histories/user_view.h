@@ -1,7 +1,7 @@
 // Users see answers, and not stores. An answer may come from a cache of whole answers, from a fallback,
 // or from a second store that holds a copy. These make reads of the original key of all that.
 #pragma once
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 namespace review {
 

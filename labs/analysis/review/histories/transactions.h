@@ -1,6 +1,6 @@
 // From transactions to single keys, and from single keys to whole requests.
 #pragma once
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 namespace review {
 

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/runs/scans.h"
+#include "labs/analysis/review/histories/scans.h"
 
 #include "mechanisms/interfaces/store/scan.h"
 

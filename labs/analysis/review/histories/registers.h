@@ -4,7 +4,7 @@
 // If one endpoint saves the user's value and another answers with it, then together they are a register for
 // each of the users' keys, whatever lies between them.
 #pragma once
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 namespace review {
 

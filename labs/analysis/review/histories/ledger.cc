@@ -1,8 +1,8 @@
-#include "labs/analysis/review/runs/ledger.h"
+#include "labs/analysis/review/histories/ledger.h"
 
 #include <utility>
 
-#include "labs/analysis/review/runs/transactions.h"
+#include "labs/analysis/review/histories/transactions.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/audit.h"
