@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -34,6 +35,25 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                     .turn = seed - 2 - seed / 5,
                                     .prefers_stores = prefers_stores},
                                    rng);
+}
+
+// A search that is spread over many groups and shards seldom strikes the one leader that has the key. So all
+// leaders that may confirm a write by themselves lose their peers at once, and die with what they have then.
+Episodes lose_leaders(const world::World& world) {
+  Nodes nodes;
+  for (const world::Group& group : world.system().groups)
+    if (loss_in_failover(world.system(), {.callee = &group}, Outage::of_one_node))
+      std::ranges::copy(nodes_of(world.system(), group.name), std::back_inserter(nodes));
+  const Nodes leaders = leaders_among(world, nodes);
+  if (leaders.empty()) return {};
+  const std::string names = selector_of(world, leaders),
+                    who = leaders.size() == 1 ? names : "the leaders";
+  const core::Duration length = search_length(world.system());
+  return {{length / 20,
+           length * 2 / 5,
+           {check::cut_from_peers_command(world, leaders), "heal",
+            "the peers of " + who + " were out of reach"}},
+          {length * 2 / 5, length, {"crash " + names, "restart " + names, who + " crashed"}}};
 }
 
 // Those of the users' keys that a handler, a route or another setting spells out, such as `k500`.
@@ -160,7 +180,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     found.actions = experiment.action_counts();
     return found;
   };
-  Episodes episodes = draw_episodes(start.world(), seed, search.prefers_stores);
+  Episodes episodes = search.aims_at_leaders
+                          ? lose_leaders(start.world())
+                          : draw_episodes(start.world(), seed, search.prefers_stores);
   if (search.reaction > 0s && !episodes.empty())
     await_reactions(episodes, search.reaction, search_length(start.system()));
   else if (const core::Duration patience = longest_patience(start.system());
@@ -240,6 +262,12 @@ Finding run_search(Runner& runner, const Search& search) {
   Search patient = search;
   patient.reaction = reaction_time(ready, servers_of(ready.system()));
   patient.has_long_outages = false;
+  if (!lose_leaders(ready.world()).empty()) {
+    Search aimed = patient;
+    aimed.aims_at_leaders = true;
+    aimed.runs = 3;
+    if (Finding lost = try_seeds(runner, aimed, {}); lost.is_broken) return lost;
+  }
   if (patient.reaction <= search_length(ready.system()) / 5) return brief;
   Finding all = try_seeds(runner, patient, brief);
   // Callers compare the runs with the number that they have asked for, and quote the reads of those runs.

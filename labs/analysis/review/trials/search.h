@@ -30,6 +30,7 @@ struct Search {
   const Design& design;
   // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.
   core::Duration reaction{};
+  bool aims_at_leaders = false;  // In place of random faults. run_search() sets it too.
   const Experiment* past =
       nullptr;  // If given, all runs go on from this one, instead of a new `system`.
 };
