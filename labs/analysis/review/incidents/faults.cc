@@ -5,6 +5,7 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
@@ -309,6 +310,9 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
       std::max(design.requirements.load, std::min(load.point.rate, kCostlyPeak));
   rate = std::min(required, design.assumptions.simulated_rate);
   surge = std::max(1.0, load.point.rate / rate);
+  double chance = 0;  // That a request fails without any fault, as the design declares.
+  for (const OwnSetting& own : own_settings(design.system, core::LateEffect::chance))
+    chance += number_of(*own.group, own.name);
   core::Time users_began;
   for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
     warm.emplace(runner, design, required);
@@ -321,9 +325,18 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     const bool has_scaled_out = surge == 1 && load.settled && has_adapted(*warm, *load.settled) &&
                                 std::ranges::none_of(warm->system().groups, takes_locks);
     const bool is_faithful =
-        calm.point.holds && !has_scaled_out && !is_worse(calm.outcome, load.outcome) &&
+        calm.point.holds && !has_scaled_out &&
+        (calm.failures.requests.failed_share() < 3 * chance ||
+         !is_worse(calm.outcome, load.outcome)) &&
         calm.point.utilization <= std::max(0.2, load.point.utilization / surge + 0.05);
     if (is_real_mix || is_faithful) break;
+  }
+  // Otherwise the first such failure would be blamed on a fault.
+  if (chance > 0 && calm.outcome.all.failed == 0) {
+    Experiment ahead = *warm;
+    LoadResult longer = measure_up_to(ahead, design, from_seconds(5 / chance / warm->rarest_rate()),
+                                      kBriefEffort.events / 2);
+    if (longer.outcome.all.failed > 0) calm = std::move(longer);
   }
   write_rate = warm->write_rate();
   shortest_window = shortest_window_for(design, surge * warm->rate());

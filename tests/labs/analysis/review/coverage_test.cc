@@ -338,6 +338,17 @@ TEST(HiddenFlaw, ASaleOfNumberedSeatsIsJudgedWhileSomeAreFree) {
   }
 }
 
+TEST(HiddenFlaw, AnErrorByChanceIsNoPartOfAnOutage) {
+  EXPECT_TRUE(ends_as(
+      Status::met, "resumes after 5.",
+      small_design("request = { browse = 50, checkout = 1 }",
+                   api("on.browse = 'db.get', on.checkout = 'psp.charge; db.put order:{id}'") +
+                       "{ name = 'db', kind = 'database', count = 3, replicated = true }, "
+                       "{ name = 'psp', kind = 'service', count = 2, settings.errors = 0.005, "
+                       "on.charge = 'wait 50ms' }",
+                   {{"load", "50/s"}, {"survive", "one node within 8 s"}})));
+}
+
 TEST(HiddenFlaw, AKeyThatServesAsALockIsNoStock) {
   EXPECT_TRUE(ends_as(
       Status::met, "",
