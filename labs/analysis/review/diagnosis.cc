@@ -332,12 +332,16 @@ Cause diagnose_overload(const LoadResult& load) {
                              ", while the group is " + wording::percent(busiest.group_utilization) +
                              " busy.",
                          run}};
-  Cause cause{.weakness = {Type::bottleneck, busiest.group,
-                           at + full_resource(busiest, name) +
-                               (fails ? ", and " + load.failures.clause() : "") + "." +
-                               describe_held_workers(load),
-                           run},
-              .suspects = other_saturated_groups(load)};
+  // It takes a reason why users fail who do not wait for that group, such as a queue that is full.
+  const bool is_awaited = groups_that_users_wait_for(load.system).contains(busiest.group);
+  Cause cause{
+      .weakness = {Type::bottleneck, busiest.group,
+                   at + full_resource(busiest, name) +
+                       (fails ? ", and " + load.failures.clause() : "") +
+                       wording::because(fails && !is_awaited ? load.failures.requests.reason : "") +
+                       describe_held_workers(load),
+                   run},
+      .suspects = other_saturated_groups(load)};
   for (const std::string& other : cause.suspects)
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
   return cause;
@@ -350,11 +354,13 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   if (is_overloaded || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
   const LoadPoint& point = load.point;
   std::optional<SlowRequest> slow = trace_slow_request(runner, design, load);
-  const std::string example = slow ? " One slow request takes " + slow->breakdown + "." : "";
+  const bool is_too_slow =
+      slow && slow->took > design.requirements.latency.value_or(Requirements::Latency{}).limit;
+  const std::string example = is_too_slow ? " One slow request takes " + slow->breakdown + "." : "";
   // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
   if (load.busiest.resource != core::Resource::inbox &&
       point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
-      (!slow || slow->shares[point.busiest] > 0.1))
+      (!slow || (slow->shares[point.busiest] > 0.1 && slow->queued_share > 0.15)))
     return {.weakness = {Type::bottleneck, point.busiest,
                          "Requests queue at " + wording::group(point.busiest) + ", which is " +
                              wording::percent(point.utilization) + " busy." + example,

@@ -84,10 +84,17 @@ bool can_lose_writes(const world::System& system, const Fault& fault) {
   return endangers_data(system, fault);
 }
 
+std::string target_of(const world::System& system, const Fault& fault) {
+  if (fault.type != FaultType::two_nodes_die) return fault.target;
+  const std::string &first = group_of(system, fault.victims.front()).name,
+                    &second = group_of(system, fault.victims.back()).name;
+  return first == second ? first : first + " and " + second;
+}
+
 FaultResult result_of(const LoadResult& calm, const Trial& trial) {
   const auto [harm, notice] = notice_of(calm, trial);
   FaultResult result{.type = trial.fault.type,
-                     .target = trial.fault.target,
+                     .target = target_of(calm.system, trial.fault),
                      .harm = harm,
                      .notice = notice,
                      .detection = trial.impact.detection,

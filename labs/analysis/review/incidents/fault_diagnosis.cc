@@ -109,6 +109,20 @@ std::string describe_shortened_period(const Baseline& baseline, const Impact& im
          ", so it may really take up to " + wording::time(drawn.length) + ".";
 }
 
+// Empty unless some nodes of the group are left, and are of no help.
+std::string describe_survivors(const world::System& system, const Trial& trial) {
+  const world::Group& group = *system.find(trial.fault.target);
+  const double lost = share_lost(system, group, trial.fault.victims),
+               failed = worst_failures(trial.impact.outcome).requests.failed_share();
+  if (holds_data(group))
+    return group.shard_size() == 2 && trial.fault.victims.size() == 1
+               ? " Its other node does not carry on alone."
+               : "";
+  return lost < 1 && std::abs(failed - lost) < lost / 5
+             ? " Its callers go on sending requests to dead nodes."
+             : "";
+}
+
 Cause diagnose_lost_place(const Baseline& baseline, const Trial& trial) {
   const world::System& system = baseline.warm->system();
   const Fault& fault = trial.fault;
@@ -200,10 +214,7 @@ Cause diagnose_outage(const Baseline& baseline, const Trial& trial) {
   return {.weakness = {
               fault.victims.size() == 1 ? Type::single_point : Type::double_failure, fault.target,
               fault.title + ", and " + describe_harm(impact) + " until the repair." +
-                  (holds_data(*system.find(fault.target)) &&
-                           system.find(fault.target)->shard_size() == 2 && fault.victims.size() == 1
-                       ? " Its other node does not carry on alone."
-                       : "") +
+                  describe_survivors(system, trial) +
                   (impact.late_seconds.empty() ? "" : " Requests then fail while it catches up.") +
                   describe_shortened_period(baseline, impact),
               impact.run}};

@@ -46,7 +46,7 @@ std::optional<SlowRequest> trace_next_requests(Experiment experiment, const Load
   timeline::Timeline line(recording);
   while (!line.catch_up(std::chrono::seconds(1))) {}
   const requests::Trace trace = requests::trace_request(line, *closest);
-  SlowRequest slow{trace.sentence};
+  SlowRequest slow{trace.sentence, closest->took};
   for (const auto& [node, time] : trace.waits) {
     const double share = seconds(time) / seconds(closest->took);
     if (node == core::kNobody) slow.network_share = share;

@@ -290,6 +290,39 @@ TEST(NamedCause, IsTheResourceWhereTheTimeWent) {
   EXPECT_TRUE(ends_as(Status::missed, "a link", narrow));
 }
 
+TEST(NamedCause, IsNoQueueIfTheTimeIsTheCalleesOwn) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "wait for `fraud`",
+      small_design("",
+                   api("on.pay = 'fraud.check'") + "{ name = 'fraud', kind = 'service', count = 2, "
+                                                   "on.check = 'wait lognormal(80ms,0.7)' }",
+                   {{"latency", "99 % under 250 ms"}})));
+}
+
+TEST(NamedCause, SaysWhyASlowSubscriberFailsRequests) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "`q` is full",
+      small_design(
+          "",
+          api("on.upload = 'q.publish job'") +
+              "{ name = 'q', kind = 'queue', settings.capacity = 50 }, { name = 'worker', kind = "
+              "'service', count = 1, settings.workers = 2, on.'q.job' = 'work 25ms' }",
+          {})));
+}
+
+TEST(NamedCause, IsAPoolInPanicIfItsSurvivorIsIdle) {
+  const Report report =
+      quick_review(small_design("",
+                                "{ name = 'api', kind = 'service', count = 3, on.view = 'work 1ms' "
+                                "}, { name = 'db', kind = 'raft', count = 5 }",
+                                {{"load", "30/s"}, {"survive", "two nodes"}}),
+                   /*tries_fixes=*/true);
+  EXPECT_TRUE(
+      program::has(summary_of(report), "to dead nodes. Fix: Call only healthy nodes of `api`"))
+      << summary_of(report);
+  EXPECT_EQ(std::ranges::count(report.faults, "api and db", &FaultResult::target), 1);
+}
+
 TEST(ReviewedScan, MustListWhatItsUserHasJustAdded) {
   const auto comments_in = [](const std::string& store) {
     return small_design("",
