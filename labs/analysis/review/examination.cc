@@ -221,7 +221,7 @@ Cost Examination::cost() {
   Cost cost = cost_of(design_, usual());
   if (cost.total() <= design_.requirements.budget && !soaks().empty())
     cost = cost_of(design_, usual(), &soaks().front());
-  if (availability_) cost.outages = cost_of_outages(cost, availability_->figures.estimate);
+  if (availability_) cost.outages = cost_of_outages(cost, availability_->figures.of_all);
   return cost;
 }
 

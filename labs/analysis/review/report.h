@@ -84,6 +84,7 @@ struct Availability {
   };
   std::string requests{};  // The class of requests that is served least: "`checkout` requests".
   double estimate = 0, low = 0, high = 0;  // With 95 % confidence.
+  double of_all = 0;                       // The estimate for all requests together.
   std::vector<Cause> causes{};             // The worst first.
 };
 

@@ -239,6 +239,13 @@ class AvailabilitySurvey {
       low = std::min(low, own.low);
     }
     worst.low = low;
+    // The runs have more rare requests than the users send.
+    const world::System system = system_under_load(baseline_.design, /*rate=*/1);
+    for (const world::Group& users : system.groups)
+      for (const auto& [endpoint, share] : request_rates(users))
+        if (const std::string name = class_name(endpoint); is_active(users))
+          worst.of_all +=
+              share * (classes.contains(name) ? interval_of(name, classes[name]) : worst).estimate;
     return worst;
   }
 
@@ -325,7 +332,7 @@ void add_peak(const Requirements& required, const LoadResult& peak, const Availa
   else if (peak.point.waits_grow && !peak.point.holds) failed = 1;
   const double before = figures.estimate;
   for (double Availability::*share :
-       {&Availability::estimate, &Availability::low, &Availability::high}) {
+       {&Availability::estimate, &Availability::low, &Availability::high, &Availability::of_all}) {
     const double worse = always != nullptr ? figures.*share - always->*share : failed;
     figures.*share -= std::clamp(worse * weight_of_peak(required), 0.0, figures.*share);
   }

@@ -56,6 +56,17 @@ TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
 }
 
 // Every request of the first second is served. A few seconds later, most of them time out.
+TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
+  const Report report = quick_review(
+      small_design("request = { view = 99, pay = 1 }",
+                   api("on.view = 'work 1ms', on.pay = 'bank.charge'") +
+                       "{ name = 'bank', kind = 'service', count = 1, on.charge = 'work 1ms' }",
+                   {{"availability", "99.99 %"}}, {{"zone_failures", "0"}, {"region_failures", "0"}}));
+  // `bank` is down for half an hour a month, in which a hundredth of the requests fail.
+  EXPECT_LT(report.cost->outages.value(), report.cost->outage_hour / 20);
+  EXPECT_GT(report.cost->outages.value(), report.cost->outage_hour / 200);
+}
+
 TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   const Design design = small_design("", api("on.view = 'work 7ms'"), {{"load", "2,400/s"}});
   const reports::Row row =
