@@ -206,26 +206,38 @@ Fix review_fix(Examination& original, const Attempt& best, const std::vector<Top
   return fix;
 }
 
+struct Thrift {
+  std::size_t fewest = 0;  // Nodes in each group or shard.
+  bool takes_small_machines = false;
+};
+
 // One step smaller, with the factor by which that makes the rest busier. 0: it cannot be.
-double shrink_group(const world::System& system, world::Group& group, std::size_t fewest) {
+double shrink_group(const world::System& system, world::Group& group, Thrift thrift) {
   const std::uint32_t usual = machine_to_buy(system.machine).cores;
-  if (const std::uint32_t cores = system.machine_of(group).cores; cores > usual) {
-    const std::uint32_t fewer = std::max(usual, cores * 3 / 4);
+  if (const std::uint32_t own = system.machine_of(group).cores; own > usual) {
+    const std::uint32_t fewer = std::max(usual, own * 3 / 4);
     group.change_machine("cores", std::to_string(fewer));
-    return static_cast<double>(cores) / fewer;
+    return static_cast<double>(own) / fewer;
+  }
+  const std::uint32_t cores = machine_to_buy(system.machine_of(group)).cores,
+                      small = world::MachineSpec::of_size(world::MachineSize::small).cores;
+  if (thrift.takes_small_machines && cores > small && group.owner.empty()) {
+    group.change_machine("size", "small");
+    group.change_machine("cores", std::to_string(small));
+    return static_cast<double>(cores) / small;
   }
   const std::size_t before = group.count, size = group.shard_size();
   const bool has_copies = !group.kind->calls_interfaces();
   // Two copies have no majority when one is lost.
   const std::size_t smaller = has_copies && size == 3 ? 1 : size - 1;
-  if (smaller >= fewest) group.count = smaller * group.cluster_count();
+  if (smaller >= thrift.fewest) group.count = smaller * group.cluster_count();
   else if (group.shards > 1) group.count = size * --group.shards * group.cells;
   else return 0;
   return static_cast<double>(before) / static_cast<double>(group.count);
 }
 
 // Again and again, shrinks the group that is then least busy at the peak.
-world::System cheaper_system(Examination& original, std::size_t fewest) {
+world::System cheaper_system(Examination& original, Thrift thrift) {
   const Design& design = original.written_design();
   const LoadResult& peak = original.peak();
   world::System system = design.system;
@@ -233,14 +245,14 @@ world::System cheaper_system(Examination& original, std::size_t fewest) {
   for (const world::Group& group : system.groups)
     busy[group.name] = busiest_in(peak.outcome, group.name).utilization;
   const auto busy_if_shrunk = [&](world::Group group) {
-    const double factor = is_users(group) ? 0 : shrink_group(system, group, fewest);
+    const double factor = is_users(group) ? 0 : shrink_group(system, group, thrift);
     return factor == 0 ? 1 : busy[group.name] * factor;
   };
   for (double excess = original.cost().total() - *design.requirements.budget; excess > 0;) {
     world::Group& group = *std::ranges::min_element(system.groups, {}, busy_if_shrunk);
     if (busy_if_shrunk(group) > 0.8) break;
     excess -= price_of_nodes(system, group, design.assumptions);
-    busy[group.name] *= shrink_group(system, group, fewest);
+    busy[group.name] *= shrink_group(system, group, thrift);
     excess += price_of_nodes(system, group, design.assumptions);
   }
   return system;
@@ -258,6 +270,30 @@ std::vector<std::string> describe_savings(const world::System& before, const wor
                        (group.machine != old.machine ? cores : ""));
   }
   return titles;
+}
+
+// With ever fewer nodes, until it is enough or breaks another requirement.
+std::optional<Fix> scale_down(Examination& original, const std::vector<Topic>& kept,
+                              bool takes_small_machines) {
+  std::optional<Fix> fix;
+  for (std::size_t fewest = 3; fewest >= 1 && !(fix && fix->is_enough); --fewest) try {
+      const world::System system = cheaper_system(original, {fewest, takes_small_machines});
+      const std::vector<std::string> titles =
+          describe_savings(original.written_design().system, system);
+      if (titles.empty() || (fix && fix->changes == titles)) continue;
+      const auto smaller = std::make_shared<Examination>(
+          original.runner(), with_system(original.written_design(), system));
+      const Attempt saving{.changes = {},
+                           .titles = titles,
+                           .examination = smaller,
+                           .judgment = judge(*smaller, Topic::budget)};
+      const Fix reviewed = review_fix(original, saving, kept);
+      if (reviewed.breaks_another) break;
+      fix = reviewed;
+    } catch (const guide::BadLab&) {
+      break;  // A group is too small for its settings.
+    }
+  return fix;
 }
 
 }  // namespace
@@ -299,25 +335,10 @@ std::optional<Fix> find_fix(Examination& original, const Judgment& missed,
 }
 
 std::optional<Fix> find_saving(Examination& original, const std::vector<Topic>& kept) {
-  std::optional<Fix> fix;
-  for (std::size_t fewest = 3; fewest >= 1 && !(fix && fix->is_enough); --fewest) try {
-      const world::System system = cheaper_system(original, fewest);
-      const std::vector<std::string> titles =
-          describe_savings(original.written_design().system, system);
-      if (titles.empty() || (fix && fix->changes == titles)) continue;
-      const auto smaller = std::make_shared<Examination>(
-          original.runner(), with_system(original.written_design(), system));
-      const Attempt saving{.changes = {},
-                           .titles = titles,
-                           .examination = smaller,
-                           .judgment = judge(*smaller, Topic::budget)};
-      const Fix reviewed = review_fix(original, saving, kept);
-      if (reviewed.breaks_another) break;
-      fix = reviewed;
-    } catch (const guide::BadLab&) {
-      break;  // A group is too small for its settings.
-    }
-  return fix;
+  const std::optional<Fix> fewer = scale_down(original, kept, /*takes_small_machines=*/false);
+  if (fewer && fewer->is_enough) return fewer;
+  const std::optional<Fix> smaller = scale_down(original, kept, /*takes_small_machines=*/true);
+  return smaller && (!fewer || smaller->dollars < fewer->dollars) ? smaller : fewer;
 }
 
 }  // namespace review

@@ -301,6 +301,17 @@ TEST(Advise, StartsFromADrawnSystem) {
   EXPECT_EQ(system_in(given.candidates[0]).find("orders")->count, 3u);
 }
 
+TEST(Advise, StartsFromADrawnSystemAndFindsSmallerMachinesForItsBudget) {
+  const Advice given =
+      advice::advise({{"load", "30/s"}, {"survive", "one node"}, {"budget", "$450"}},
+                     {{"soak_events", "0"}}, {}, R"(group = [
+    { name = "users", kind = "users", to = ["api"] },
+    { name = "api", kind = "service", count = 2, on.view = "db.get", on.edit = "db.put" },
+    { name = "db", kind = "database", count = 1 }])");
+  EXPECT_TRUE(given.conflicts.empty() && given.candidates.at(0).report.passes())
+      << summary_of(given);
+}
+
 TEST(Advise, RefusesIncompleteRequirements) {
   EXPECT_THROW(unreviewed_advice({{"latency", "99 % under 1 s"}}), review::BadRequirement);
 }
