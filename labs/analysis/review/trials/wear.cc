@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/wear.h"
 
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
 
@@ -102,6 +103,34 @@ std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& des
   worn.point.holds = !fails_for_certain(worn);
   worn.lags = {};
   return worn;
+}
+
+std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
+                                   core::Duration length) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, actions);
+  core::Duration noticeable = 100ms;
+  if (design.requirements.latency)
+    noticeable = std::min(noticeable, design.requirements.latency->limit / 2);
+  for (const OwnSetting& own : own_settings(system, core::LateEffect::none)) {
+    if (own.declared->unit != "bytes" || !own.group->kind->has_local_store ||
+        own.name == own.group->kind->descriptor.data.max_bytes)
+      continue;
+    double rate = 0, usual = 0;  // The first is in bytes a second, for each node.
+    for (const DataUse& use : uses)
+      if (use.store == own.group && use.writes())
+        rate += use.rate * (value_bytes(uses, use) + static_cast<double>(use.key.size())) *
+                own.group->copies() / static_cast<double>(own.group->count);
+    core::parse(own.declared->initial, usual);
+    const double bytes = number_of(*own.group, own.name),
+                 bandwidth = static_cast<double>(system.machine_of(*own.group).disk_bandwidth);
+    if (usual > 0 && bytes > usual && bandwidth > 0 && bytes / bandwidth > seconds(noticeable) &&
+        bytes > rate * seconds(length) / 2 && bytes < rate * kWeek)
+      return "But no run has written enough to reach " + wording::group(own.full_name()) +
+             " several times, and a disk needs " + wording::time(from_seconds(bytes / bandwidth)) +
+             " for that much. Lower it, or raise the assumption `soak_events`.";
+  }
+  return "";
 }
 
 void DiskPauses::on_name(record::NameId id, std::string_view name) {

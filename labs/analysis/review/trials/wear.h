@@ -38,4 +38,9 @@ class DiskPauses final : public record::Listener {
 // light, so this suits only rules about stored values.
 void run_week_of_jobs(Experiment& experiment, const Design& design);
 
+// A group may save up its writes until they have a size that the design has raised, and then stall for all of
+// them. Empty unless that is long enough to matter, and comes later than a run of that length but within a week.
+std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
+                                   core::Duration length);
+
 }  // namespace review
