@@ -387,7 +387,11 @@ Doubt gap_in_later_writes(Examination& examination) {
             measure_briefly(examination.runner(), *grown->design, usual.point.rate);
         !delivers(later))
       return {grown->gap, later.point.run};
+  for (const auto& [variant, gap] : examination.worst_cases())
+    if (variant != nullptr && !delivers(variant->usual())) return {gap, variant->usual().point.run};
+  const auto goes_on = [&](const Soak& soak) { return delivers(soak.load); };
   if (delivers(usual) && delivers(examination.peak()) &&
+      std::ranges::all_of(examination.soaks(), goes_on) &&
       diagnose_growth(examination.design(), usual).empty())
     return {};
   return {
