@@ -1,5 +1,6 @@
 #include "labs/analysis/review/incidents/fault_list.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
@@ -140,8 +141,8 @@ std::map<std::string, Nodes> zones_with_their_users(const world::World& world) {
   return zones;
 }
 
-// The victims are those that the users can no longer reach. Within one region, the users keep the last
-// node of each group and shard.
+// The victims are those that the users can no longer reach. A cut around a region does not split a group
+// within it, so the users are also left with the last node of each group and shard.
 std::vector<Fault> partition_faults(const world::World& world, const outcome::Outcome& calm) {
   const world::System& system = world.system();
   const auto is_user = [&](core::NodeId node) { return is_users(group_of(system, node)); };
@@ -153,7 +154,13 @@ std::vector<Fault> partition_faults(const world::World& world, const outcome::Ou
       few.push_back(node.id);
   }
   std::map<std::string, Nodes> sides = nodes_by_place(world, all, /*by_region=*/true);
-  if (sides.size() == 1) sides = {{"a minority", few}};
+  if (sides.size() == 1) sides.clear();
+  const auto is_in_one_region = [&](const std::string& group) {
+    return system.find(group)->shard_size() > 1 &&
+           nodes_by_place(world, nodes_of(system, group), /*by_region=*/true).size() == 1;
+  };
+  if (sides.empty() || std::ranges::any_of(groups_that_users_wait_for(system), is_in_one_region))
+    sides["a minority"] = few;
   sides.merge(zones_with_their_users(world));
   std::vector<Fault> faults;
   for (const auto& [place, nodes] : sides) {

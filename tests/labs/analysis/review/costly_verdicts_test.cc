@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"remote-backup-hides-the-minority", "survive", "cuts off a minority"},
     {"view-slows-with-age", "", "faults. But short runs seldom"},
     {"checkpoint-stalls-a-subscriber", "", "`db.storage.log_size`"},
     {"busy-shard-stands-for-the-others", "availability", "`checkout` requests"},
