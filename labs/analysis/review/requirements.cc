@@ -179,13 +179,15 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share,
   Requirements::Latency latency;
   std::optional<double> share;
   std::optional<core::Duration> limit;
-  bool has_noun = false;
+  bool has_noun = false, is_for_all = false;
   while (!limit || !phrase.begins_clause()) {
+    phrase.skip_words("must|should|are|is|be");
+    is_for_all |= phrase.take("all|always|every request|each request|every|each");
     phrase.skip_fillers();
     if (!phrase.has_next("sub-second") && phrase.take_limit()) continue;
     has_noun |= phrase.has_next("requests|calls|responses|users");
     if (phrase.take("api |latency|response time|responses|of the time|end to end|end-to-end|or "
-                    "less|in|of|for|at|all|the|requests|calls|users|=|@"))
+                    "less|in|of|for|at|the|requests|calls|users|=|@"))
       continue;
     if (phrase.take("and|/")) break;
     if (take_verb_of_latency(phrase,
@@ -199,6 +201,8 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share,
     else if (phrase.take(kWriteWords)) latency.of = Of::writes;
     else if (latency.endpoint = phrase.name(); latency.endpoint.empty()) break;
   }
+  if (is_for_all && !share)
+    phrase.refuse("no run can vouch for every request, so name a percentile up to p99.9");
   if (latency.of != Of::requests || !latency.endpoint.empty()) latency.share = earlier_share;
   if (share) latency.share = *share;
   has_share = share.has_value();
