@@ -530,6 +530,13 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
     return {
         "But requests can take too many paths to follow their data. Review fewer endpoints at a "
         "time."};
+  // The run that shows such a bug may be one in thousands.
+  for (const OwnSetting& own : own_settings(design.system))
+    if (bool is_on = false; own.declared->flaw && core::parse(own.value, is_on) && is_on &&
+                            topic != Topic::load && topic != Topic::latency &&
+                            topic != Topic::budget)
+      return {"But " + wording::group(own.full_name()) +
+              " is a known bug. Switch it off, or search for it with `fuzz`."};
   Doubt gap;
   if (topic == Topic::consistency || topic == Topic::rules) gap = gap_in_search(examination, topic);
   const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
