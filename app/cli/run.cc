@@ -18,6 +18,7 @@
 #include "app/cli/text/terminal_escape.h"
 #include "app/version.h"
 #include "labs/analysis/review/runs/kept_events.h"
+#include "labs/analysis/trials/trial_run.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/outcome/table_builder.h"
 #include "labs/engine/record/run_file.h"
@@ -312,7 +313,16 @@ int print_attempt(const guide::Challenge& challenge, std::uint64_t seed,
 }
 
 // Of the business rules, and of the checks for doubled effects, lost updates and dual writes.
-void print_alerts(const world::World& world, const review::KeptEvents& alerts) {
+void print_alerts(const world::World& world, const outcome::Account& account,
+                  const review::KeptEvents& alerts) {
+  for (const world::Rule& rule : world.system().rules)
+    if (rule.type == world::Rule::Type::max_lag)
+      if (const core::Duration lag =
+              check::longest_lags(account, core::kStart, world.now())[rule.subscriber];
+          lag > rule.lag)
+        std::cout << "\nalert: The rule \"" << escape_line(rule.text())
+                  << "\" is broken. A message has waited " << strings::format_duration(lag)
+                  << ".\n";
   for (const auto& check : world.effect_checks())
     if (const auto* const alert = alerts.find(record::EventKind::note, check->name()))
       std::cout << "\nalert at " << strings::format_seconds(alert->event.at.time_since_epoch())
@@ -392,7 +402,7 @@ int execute_lab(const RunArguments& given) {
   if (gateways) result.stopped = false;  // Ctrl+C is how such a run ends.
   std::cout << format_summary(facts) << (result.steps.empty() ? "" : "\n");
   print_steps(result);
-  print_alerts(world, alerts);
+  print_alerts(world, facts.account(), alerts);
   if (!result.violation.empty())
     std::cout << "\nviolation" << (result.violation_expected ? ", as the lab expects: " : ": ")
               << escape_text(result.violation) << "\n";

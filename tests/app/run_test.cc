@@ -88,6 +88,27 @@ TEST(Run, ABrokenInvariantIsReportedWithSeedLabAndVersion) {
   EXPECT_TRUE(has(ran.out, "broken-promise.md --seed ")) << ran.out;
 }
 
+TEST(Run, RaisesAnAlertIfASubscriberWasTooFarBehind) {
+  const auto output_with = [](const std::string& limit) {
+    const Folder folder;
+    const std::string design = folder.file(
+        "mail.md",
+        "# Mail\n\n```requirements\nload = '20/s'\nrules = 'mail is at most " + limit + R"( behind'
+```
+
+```system
+group = [
+  { name = "users", kind = "users", to = ["jobs"], settings.rate = 20 },
+  { name = "jobs", kind = "queue", to = ["mail"] },
+  { name = "mail", kind = "service", count = 1, settings = { workers = 1, time = "100ms" } }]
+```
+)");
+    return faultline({"run", design, "--for", "6s"}).out;
+  };
+  EXPECT_TRUE(has(output_with("1 s"), "alert: The rule \"mail is at most 1 s behind\" is broken."));
+  EXPECT_FALSE(has(output_with("20 s"), "alert"));
+}
+
 TEST(Run, RunsUntilTheRequestedTime) {
   const Ran ran = faultline({"run", kElections, "--for", "6500ms"});
   EXPECT_EQ(ran.code, 0);
