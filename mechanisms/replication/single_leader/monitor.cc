@@ -18,6 +18,11 @@ core::Contract MonitorSettings::contract(const core::GroupContext& group) const 
         std::ranges::any_of(store.offer.guarantees, [](const core::Guarantee& guarantee) {
           return guarantee.property == core::Property::durable && guarantee.holds;
         });
+    if (!active)
+      result.offer.guarantees.push_back({.endpoint = "failovers",
+                                         .property = core::Property::durable,
+                                         .holds = true,
+                                         .reason = "`" + group.name + "` promotes nobody"});
     if (!active || all_have_it || std::max<std::size_t>(quorum, 1) + 1 >= nodes) continue;
     result.offer.guarantees.push_back(
         {.endpoint = "failovers",

@@ -49,16 +49,17 @@ std::optional<BlindSpot> loss_by_caller(const world::System& system, const Hop& 
   return std::nullopt;
 }
 
-std::optional<BlindSpot> loss_by_companion(const world::System& system, const world::Group& group) {
+// What the companion that decides its failovers says about them. Null if it says nothing.
+const core::Guarantee* promise_of_companion(const world::System& system,
+                                            const world::Group& group) {
   for (const world::Group& companion : system.groups) {
     if (companion.kind->name != group.kind->descriptor.companion.kind ||
         std::ranges::count(companion.to, group.name) == 0)
       continue;
     for (const core::Guarantee& guarantee : companion.contract.offer.guarantees)
-      if (guarantee.property == core::Property::durable && !guarantee.holds)
-        return BlindSpot{companion.name, guarantee.reason, "Change that."};
+      if (guarantee.property == core::Property::durable) return &guarantee;
   }
-  return std::nullopt;
+  return nullptr;
 }
 
 bool is_sent_as_message(const DataUse& use) {
@@ -79,9 +80,12 @@ std::optional<BlindSpot> loss_of_original(const world::System& system, const Dat
 std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop& hop,
                                           Outage outage) {
   if (!fails_over(hop.callee)) return std::nullopt;
+  const core::Guarantee* const promise = promise_of_companion(system, *hop.callee);
+  if (promise != nullptr && promise->holds) return std::nullopt;
   std::optional<BlindSpot> loss = loss_by_own_settings(*hop.callee);
   if (!loss) loss = loss_by_caller(system, hop);
-  if (!loss && outage == Outage::any) loss = loss_by_companion(system, *hop.callee);
+  if (!loss && outage == Outage::any && promise != nullptr)
+    loss = BlindSpot{hop.callee->name, promise->reason, "Change that."};
   return loss;
 }
 

@@ -371,6 +371,20 @@ TEST(HiddenFlaw, ASaleOfNumberedSeatsIsJudgedWhileSomeAreFree) {
   }
 }
 
+TEST(HiddenFlaw, ASessionNeedsAFailoverThatKeepsItsWrites) {
+  const auto with = [](const std::string& mode, const std::string& monitor) {
+    return small_design("to.api.session = 'token'",
+                        "{ name = 'api', kind = 'replica', count = 3, settings.mode = '" + mode +
+                            "' }, { kind = 'monitor', to = ['api'], settings = { " + monitor +
+                            " } }",
+                        {{"consistency", "read your own writes"}});
+  };
+  EXPECT_TRUE(ends_as(Status::met, "", with("semi_sync", "quorum = 2")));
+  EXPECT_TRUE(ends_as(Status::met, "", with("async", "active = false")));
+  EXPECT_TRUE(ends_as(Status::missed, "mode=semi_sync", with("async", "quorum = 2")));
+  EXPECT_TRUE(program::has(summary_of(quick_review(with("semi_sync", ""))), "`quorum` is below 2"));
+}
+
 TEST(HiddenFlaw, AnErrorByChanceIsNoPartOfAnOutage) {
   EXPECT_TRUE(ends_as(
       Status::met, "resumes after 5.",
