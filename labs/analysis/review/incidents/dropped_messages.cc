@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -55,12 +56,6 @@ bool await_late_effects(Experiment& experiment, const Fault& fault, core::Time r
   if (wait > 0s) run_lightly_for(experiment, wait);
   for (const Period& timer : timers_of(experiment.system())) experiment.start_job(timer);
   return true;
-}
-
-// Also the subscribers of the brokers among them.
-void add_downstream(const world::System& system, const std::string& group, GroupNames& found) {
-  if (!found.insert(group).second) return;
-  for (const std::string& callee : system.find(group)->to) add_downstream(system, callee, found);
 }
 
 // A broker fills fastest at the peak, as far as that is affordable.

@@ -343,4 +343,10 @@ std::set<std::string> groups_that_users_wait_for(const world::System& system) {
   return groups;
 }
 
+void add_downstream(const world::System& system, const std::string& group,
+                    std::set<std::string>& found) {
+  if (!found.insert(group).second) return;
+  for (const std::string& callee : system.find(group)->to) add_downstream(system, callee, found);
+}
+
 }  // namespace review

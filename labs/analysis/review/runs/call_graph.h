@@ -57,5 +57,8 @@ HandlerNames handlers_only_behind(const world::System& system, const Starts& sta
 std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
                                     core::Duration least);
 std::set<std::string> groups_that_users_wait_for(const world::System& system);
+// That group, and all that its lines lead to. A line from a broker leads to a subscriber.
+void add_downstream(const world::System& system, const std::string& group,
+                    std::set<std::string>& found);
 
 }  // namespace review

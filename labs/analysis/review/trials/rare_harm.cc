@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/random_times.h"
 #include "labs/analysis/review/trials/rare_requests.h"
@@ -57,16 +58,19 @@ std::optional<LoadResult> send_now(Experiment experiment, const Design& design,
   return measure_since(experiment, design, start);
 }
 
-// How many attempts a request gets, with the retries of all connections on its way.
-double attempts_on_way(const world::System& system, const HandlerNames& way) {
-  const auto is_on_way = [&](const world::Group* group) {
-    return group == nullptr ||
-           std::ranges::count(way, group->name, &HandlerNames::value_type::first) > 0;
-  };
+// How often a request may draw the times of that group, by the retries of the connections that lead there.
+double attempts_at(const world::System& system, const HandlerNames& way, const std::string& group) {
   double attempts = 1;
-  for (const OwnSetting& setting : own_settings(system))
-    if (setting.turns_on_retries() && is_on_way(setting.group) && is_on_way(setting.callee))
-      attempts *= number_of(*setting.group, setting.name);
+  for (const OwnSetting& setting : own_settings(system)) {
+    if (!setting.turns_on_retries() ||
+        std::ranges::count(way, setting.group->name, &HandlerNames::value_type::first) == 0)
+      continue;
+    std::set<std::string> behind;
+    for (const std::string& callee : setting.group->to)
+      if (setting.callee == nullptr || setting.callee->name == callee)
+        add_downstream(system, callee, behind);
+    if (behind.contains(group)) attempts *= number_of(*setting.group, setting.name);
+  }
   return attempts;
 }
 
@@ -140,7 +144,7 @@ bool run_whole_job(Experiment& experiment, const Design& design, const Period& t
 }
 
 // A job that lasts for an hour fails a twenty-fourth of the requests that cannot wait for it. The other
-// trials have too few of these to meet one, so they are sent at even steps through all its phases.
+// trials have too few of these to meet one, so they are sent at many moments of all its phases.
 Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareEndpoint& endpoint,
                      const Period& timer) {
   constexpr double kMaxProbes = 50;
@@ -152,15 +156,18 @@ Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareE
   Experiment ahead = experiment;
   const bool has_ended = run_whole_job(ahead, design, timer);
   const core::Duration length = std::min(ahead.now() - experiment.now(), timer.length);
-  const double share = seconds(length) / seconds(timer.length);
-  const int probes = static_cast<int>(std::min(kMaxProbes, 2 * share / tolerated_share(design)));
+  const double least = tolerated_share(design) * seconds(timer.length) / 2,
+               most = std::max(least, seconds(length) / kMaxProbes);
   experiment.start_job(timer);
+  const core::Time began = experiment.now();
   double harmed = 0;
-  for (int i = 0; i < probes; ++i) {
-    experiment.run_for(length / probes / (i == 0 ? 2 : 1));
+  // Each probe stands for the step that it ends. The first steps are short, and double.
+  for (double step = least; experiment.now() + from_seconds(step) < began + length;
+       step = std::min(2 * step, most)) {
+    experiment.run_for(from_seconds(step));
     const std::optional<LoadResult> probe = send_now(experiment, design, endpoint);
     if (!probe || (probe->outcome.all.failed == 0 && !is_late(*probe, required))) continue;
-    harmed += share / probes;
+    harmed += step / seconds(timer.length);
     const bool fails = probe->outcome.all.failed > 0;
     if (harmed > (fails ? allowed_failures(required) : 1 - required.latency->share))
       return {"But the " + class_name(endpoint.name) + (fails ? " fail" : " are too slow") +
@@ -303,14 +310,20 @@ Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::D
        endpoints_below(*load.settled, 10 / allowed / seconds(length))) {
     const HandlerNames way = handlers_behind(load.system, requests_to(endpoint.name));
     // Each attempt draws its times anew, and all of them must be slow.
-    const double quantile = 1 - std::pow(allowed, 1 / attempts_on_way(design.system, way));
-    const RandomTimes all = longer_than(50ms, quantile, times_on_way(load.system, way));
+    const auto band_of = [&](const RandomTimes& times) {
+      double attempts = kCountless;
+      for (const RandomTime& random : times)
+        attempts = std::min(attempts, attempts_at(design.system, way, random.group));
+      const double quantile = 1 - std::pow(allowed, 1 / attempts);
+      return Band{quantile, quantile};
+    };
+    const RandomTimes all = longer_than(50ms, 1 - allowed, times_on_way(load.system, way));
     // Each time may pass a timeout of its own, and their sum may pass one that they share.
     std::vector<RandomTimes> suspects;
     for (const RandomTime& random : all) suspects.push_back({random});
     if (all.size() > 1) suspects.push_back(all);
     for (const RandomTimes& times : suspects) {
-      Experiment slow = with_draws(*load.settled, times, draws_within(times, {quantile, quantile}));
+      Experiment slow = with_draws(*load.settled, times, draws_within(times, band_of(times)));
       slow.give("load off");
       const std::optional<LoadResult> probe = send_now(slow, design, endpoint);
       if (probe && probe->outcome.all.failed > 0)
