@@ -37,7 +37,7 @@ BlindSpot explain_overtaking(const DataUse& use) {
 std::optional<BlindSpot> gap_in_stores(const AtomicSteps& steps) {
   for (const AtomicStep& step : steps) {
     const world::Group* const store = step.use.store;
-    if (store == nullptr) continue;
+    if (store == nullptr || step.is_of_handler()) continue;
     if (has_any_setting(*store, store->kind->descriptor.consistency.without_snapshots))
       return explain_overtaking(step.use);
     if (auto split = split_commit(*store)) return split;
