@@ -250,7 +250,8 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
-  for (const auto find : {stale_copy, store_without_sessions, unchanging_keys, loss_before_read})
+  for (const auto find :
+       {stale_copy, store_without_sessions, unchanging_keys, loss_before_read, stale_cache})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))

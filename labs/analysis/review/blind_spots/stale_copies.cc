@@ -94,6 +94,28 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
   return std::nullopt;
 }
 
+std::optional<BlindSpot> stale_cache(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    const world::Group* const cache =
+        read.action.via.empty() ? read.service : system.find(read.action.via);
+    if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
+        !is_cache(*cache) || (cache == read.service && cache->count == 1))
+      continue;
+    const auto changes_it = [&](const DataUse& write) {
+      return write.writes() && write.meets(read) && !write.has_new_keys() &&
+             write.function != core::Function::create;
+    };
+    if (std::ranges::any_of(uses, changes_it))
+      return BlindSpot{cache->name,
+                       wording::group(cache->name) + " keeps an old " + wording::group(read.key) +
+                           " if it misses an invalidation",
+                       "Read it from the store, or ask for eventual consistency."};
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required) {
   if (required != Consistency::monotonic_reads && required != Consistency::causal)
     return std::nullopt;

@@ -8,6 +8,9 @@ namespace review {
 // For a copy that a request makes, and that some write of its original can leave behind.
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required);
 
+// An invalidation can be lost, or go to a node that is not asked next. The old value then stays until it expires.
+std::optional<BlindSpot> stale_cache(const world::System& system, Consistency required);
+
 // Quorums that overlap show each acknowledged write. But a failed write may stay on one copy, which one read
 // meets and the next does not. Only a caller that remembers what it has seen can rule that out.
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required);

@@ -2,6 +2,7 @@
 
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/fuzz/system_target.h"
+#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/histories/registers.h"
 #include "labs/analysis/review/histories/scans.h"
@@ -347,6 +348,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
   const Search search{
       .system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
       .judge = judge,
+      .suspects_caches = stale_cache(design.system, *design.requirements.consistency).has_value(),
       .runs = runs,
       .shrinks = shrinks,
       .design = design};

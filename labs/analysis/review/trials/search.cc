@@ -20,6 +20,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
+
 core::Duration search_length(const world::System& system) {
   return std::clamp<core::Duration>(20 * longest_work(system), spans_regions(system) ? 16s : 5s,
                                     60s);
@@ -54,6 +56,27 @@ Episodes lose_leaders(const world::World& world) {
            {check::cut_from_peers_command(world, leaders), "heal",
             "the peers of " + who + " were out of reach"}},
           {length * 2 / 5, length, {"crash " + names, "restart " + names, who + " crashed"}}};
+}
+
+// Each cache beside its callers misses the invalidations of a moment, again and again. The users pause until those have timed
+// out, since a later write would make up for them.
+Episodes isolate_caches(const world::World& world) {
+  constexpr int kCuts = 8;
+  constexpr core::Duration kPause = 1500ms;
+  Nodes nodes;
+  for (const world::Group& group : world.system().groups)
+    if (group.contract.offer.is_side_cache)
+      std::ranges::copy(nodes_of(world.system(), group.name), std::back_inserter(nodes));
+  Episodes episodes;
+  for (int i = 0; i < kCuts && !nodes.empty(); ++i) {
+    const core::Duration at = i * kPause + (i + 1) * search_length(world.system()) / (kCuts + 1);
+    episodes.push_back({at,
+                        at + kPause,
+                        {check::cut_off_command(world, nodes), "heal", "the caches were cut off"}});
+    episodes.push_back(
+        {at + 50ms, at + 50ms + kPause, {"load off", kResumeUsers, "the users paused"}});
+  }
+  return episodes;
 }
 
 // Those of the users' keys that a handler, a route or another setting spells out, such as `k500`.
@@ -109,8 +132,6 @@ std::string shorten_ttls(world::System& system) {
                              strings::join_list(names) + ", in place of longer faults.";
 }
 
-constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
-
 // The faults that are in force at that moment last that much longer. The users sit out that time, which
 // keeps the history short.
 void add_lull(Episodes& episodes, core::Duration at, core::Duration length) {
@@ -160,7 +181,9 @@ std::string describe_faults(const Episodes& episodes, core::Duration skew, bool 
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
   world::System system = with_named_key(search.system(seed), search.design, seed);
-  const std::string shortened = seed % 3 == 0 && search.past == nullptr ? shorten_ttls(system) : "";
+  const std::string shortened =
+      seed % 3 == 0 && search.past == nullptr && search.aim != isolate_caches ? shorten_ttls(system)
+                                                                              : "";
   Experiment start = search.past != nullptr ? *search.past : Experiment(runner, system, seed);
   if (seed % 4 == 0) raise_small_chances(start, 0.03);
   const core::Duration skew =
@@ -180,13 +203,14 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     found.actions = experiment.action_counts();
     return found;
   };
-  Episodes episodes = search.aims_at_leaders
-                          ? lose_leaders(start.world())
+  Episodes episodes = search.aim != nullptr
+                          ? search.aim(start.world())
                           : draw_episodes(start.world(), seed, search.prefers_stores);
   if (search.reaction > 0s && !episodes.empty())
     await_reactions(episodes, search.reaction, search_length(start.system()));
   else if (const core::Duration patience = longest_patience(start.system());
-           patience > search_length(start.system()) / 5 && !episodes.empty() && seed % 3 != 0)
+           search.aim != isolate_caches && patience > search_length(start.system()) / 5 &&
+           !episodes.empty() && seed % 3 != 0)
     add_lull(episodes, early_in(episodes.front()), patience * 3 / 2);
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
@@ -221,6 +245,14 @@ Finding try_seeds(Runner& runner, const Search& search, Finding total) {
     }
   }
   return total;
+}
+
+Finding try_aim(Runner& runner, const Experiment& ready, Search search, Search::Aim aim,
+                std::size_t runs) {
+  if (aim(ready.world()).empty()) return {};
+  search.aim = aim;
+  search.runs = runs;
+  return try_seeds(runner, search, {});
 }
 
 }  // namespace
@@ -262,12 +294,11 @@ Finding run_search(Runner& runner, const Search& search) {
   Search patient = search;
   patient.reaction = reaction_time(ready, servers_of(ready.system()));
   patient.has_long_outages = false;
-  if (!lose_leaders(ready.world()).empty()) {
-    Search aimed = patient;
-    aimed.aims_at_leaders = true;
-    aimed.runs = 3;
-    if (Finding lost = try_seeds(runner, aimed, {}); lost.is_broken) return lost;
-  }
+  Finding aimed = try_aim(runner, ready, patient, lose_leaders, /*runs=*/3);
+  // A checker sees a stale read only if the same user has written the older value too, which takes some luck.
+  if (!aimed.is_broken && search.suspects_caches)
+    aimed = try_aim(runner, ready, search, isolate_caches, /*runs=*/30);
+  if (aimed.is_broken) return aimed;
   if (patient.reaction <= search_length(ready.system()) / 5) return brief;
   Finding all = try_seeds(runner, patient, brief);
   // Callers compare the runs with the number that they have asked for, and quote the reads of those runs.

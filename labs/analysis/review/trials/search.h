@@ -20,17 +20,21 @@ struct Finding {
 };
 
 struct Search {
+  using Aim = Episodes (*)(const world::World&);
+
   std::function<world::System(std::uint64_t seed)> system;
   // Gets a run that is ready, and must play() these episodes in it.
   std::function<Finding(Experiment&, const Episodes&)> judge;
   bool prefers_stores = true;     // As victims.
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
+  bool suspects_caches = false;   // Further runs cut them off.
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
   const Design& design;
   // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.
   core::Duration reaction{};
-  bool aims_at_leaders = false;  // In place of random faults. run_search() sets it too.
+  // In place of random faults, for the weak spots that kinds declare. run_search() sets it too.
+  Aim aim = nullptr;
   const Experiment* past =
       nullptr;  // If given, all runs go on from this one, instead of a new `system`.
 };

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"wide-cache-misses-an-invalidation", "consistency", "from `hot`"},
     {"raft-forgets-its-vote", "", "is a known bug"},
     {"checkpoint-breaks-the-tail", "", "`db.storage.log_size`"},
     {"slow-payment-is-no-write", "", "no step tells whether they write"},
