@@ -250,6 +250,27 @@ void add_pair_in_shard(const world::World& world, const Fault& single, std::vect
     pairs.push_back(pair);
 }
 
+// Such as the monitor that would replace it.
+void add_pairs_with_companions(const world::World& world, const std::vector<Fault>& singles,
+                               const Fault& single, std::vector<Fault>& pairs) {
+  const world::System& system = world.system();
+  const auto shard_of = [&](core::NodeId node) {
+    const world::Group& group = group_of(system, node);
+    return (node - nodes_of(system, group.name).front()) / group.shard_size();
+  };
+  const world::Group& group = *system.find(single.target);
+  for (const Fault& other : singles) {
+    const world::Group& companion = *system.find(other.target);
+    if (companion.kind->name != group.kind->descriptor.companion.kind ||
+        companion.cluster_count() == 1)
+      continue;
+    const auto own = std::ranges::find(other.alike, shard_of(single.victims[0]), shard_of);
+    if (own == other.alike.end()) continue;
+    const Fault pair = overlap(world, with_victim(world, other, *own), single);
+    if (std::ranges::count(pairs, pair.victims, &Fault::victims) == 0) pairs.push_back(pair);
+  }
+}
+
 }  // namespace
 
 std::vector<Fault> faults_of(const world::World& world, FaultType type,
@@ -303,6 +324,7 @@ std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
   const std::vector<Fault> singles = distinct_faults(world, FaultType::node_dies, calm);
   for (auto first = singles.begin(); first != singles.end(); ++first) {
     add_pair_in_shard(world, *first, faults);
+    add_pairs_with_companions(world, singles, *first, faults);
     if (!has_tied_callers(world.system(), *world.system().find(first->target))) continue;
     for (auto second = first + 1; second != singles.end(); ++second)
       if (second->target == first->target) faults.push_back(overlap(world, *first, *second));
