@@ -1,8 +1,8 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 
+#include "labs/analysis/review/blind_spots/alternatives.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/histories/ledger.h"
-#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -443,24 +443,6 @@ std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   return spots;
 }
 
-// One of them may be a standby, which no search reaches.
-std::optional<BlindSpot> choice_between_stores(const world::System& system, const DataUses& uses) {
-  const CallGraph graph = trace_calls(system);
-  for (const CallGraph::Visit& visit : graph.visits) {
-    std::set<std::set<std::string>> choices;
-    for (const CallGraph::Call& call : visit.calls)
-      if (const world::Group& callee = system.groups[graph.visits[call.visit].group];
-          call.is_awaited && call.share > 0 && call.share < 1 && callee.kind->calls_interfaces() &&
-          is_written(system, uses, callee))
-        choices.insert(stores_behind(system, callee));
-    if (const std::string& name = system.groups[visit.group].name; choices.size() > 1)
-      return BlindSpot{name,
-                       wording::group(name) + " can send the same request to different stores",
-                       "Let its callees share one store."};
-  }
-  return std::nullopt;
-}
-
 // The users' own gets and puts are checked as they are. But the last reads are made with empty caches, and a
 // search has too few keys to show what a timer leaves out.
 std::vector<BlindSpot> doubts_behind_store(const world::System& system, const DataUses& uses,
@@ -500,6 +482,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   const DataUses uses = handlers_uses(system);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::durable, spots);
+  if (const auto choice = choice_not_to_write(system)) spots.push_back(*choice);
   std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
@@ -522,7 +505,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required) {
   if (auto routed = routes_for_some_keys(system); !routed.empty()) return routed;
   const DataUses uses = handlers_uses(system);
-  if (const auto choice = choice_between_stores(system, uses)) return {*choice};
+  if (const auto choice = choice_between_stores(system)) return {*choice};
   if (!has_named_endpoints(system)) return doubts_behind_store(system, uses, required);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::linearizable, spots);

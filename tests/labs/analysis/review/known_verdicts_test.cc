@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"standby-reads-a-snapshot", "", "to different stores"},
     {"wide-cache-misses-an-invalidation", "consistency", "from `hot`"},
     {"raft-forgets-its-vote", "", "is a known bug"},
     {"checkpoint-breaks-the-tail", "", "`db.storage.log_size`"},
