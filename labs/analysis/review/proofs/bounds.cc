@@ -249,21 +249,32 @@ std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rul
   std::set<StoredKey> keys;
   for (const AtomicStep& step : steps)
     for (const Change* const change : changes_under(rule, step)) keys.insert(change->key);
-  std::map<std::string, std::pair<const AtomicStep*, double>> totals;  // By pattern, with a writer.
+  struct Count {
+    StoredKey key;
+    const AtomicStep* writer;
+    double most;
+  };
+  std::vector<Count> counts;
   for (const StoredKey& key : keys) {
     BoundProof proof(steps, rule, key);
     if (auto gap = proof.find_gap()) return gap;
     if (rule.type != world::Rule::Type::at_most || proof.extreme() <= 0 ||
         mentions(key.pattern, "{id}"))
       continue;
-    auto& [first, total] = totals.try_emplace(key.pattern, &proof.writer(), 0).first->second;
-    if (first == &proof.writer() || count_apart(*first, proof.writer())) total += proof.extreme();
+    std::map<std::string, double> elsewhere;  // By store.
+    for (const Count& other : counts)
+      if (other.key.store != key.store && can_be_same_key(other.key.pattern, key.pattern) &&
+          count_apart(*other.writer, proof.writer()))
+        elsewhere[other.key.store] = std::max(elsewhere[other.key.store], other.most);
+    double total = proof.extreme();
+    for (const auto& [store, most] : elsewhere) total += most;
     if (total > static_cast<double>(rule.amount))
       return spot_at(proof.writer().use,
                      "counts " + wording::group(key.pattern) + " in " + wording::group(key.store) +
-                         " apart from " + wording::group(first->use.store->name) +
+                         " apart from " + wording::group(elsewhere.begin()->first) +
                          ", and together they may reach " + std::to_string(std::llround(total)),
                      "Count it in one store, or give each its share.");
+    counts.push_back({key, &proof.writer(), proof.extreme()});
   }
   return std::nullopt;
 }
