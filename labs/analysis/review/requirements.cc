@@ -204,6 +204,8 @@ Requirements::Latency parse_latency_target(Phrase& phrase, double earlier_share,
   if (is_for_all && !share)
     phrase.refuse("no run can vouch for every request, so name a percentile up to p99.9");
   if (latency.of != Of::requests || !latency.endpoint.empty()) latency.share = earlier_share;
+  if (!share && latency.share < 0.9)
+    phrase.refuse("it is unclear whether that percentile is for all limits, so give each its own");
   if (share) latency.share = *share;
   has_share = share.has_value();
   latency.limit = limit ? *limit : phrase.duration();

@@ -185,6 +185,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "100/s, 80-95 % reads"},
       {"availability", "5 minutes of downtime a day"},
       {"availability", "99.5 % per day"},
+      {"latency", "median < 50 ms, checkout < 200 ms"},
       {"latency", "all requests under 200 ms"},
       {"latency", "every request under 200 ms"},
       {"latency", "must always be under 1 s"},
