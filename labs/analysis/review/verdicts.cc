@@ -250,8 +250,7 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
-  for (const auto find :
-       {stale_copy, store_without_sessions, unchanging_keys, loss_before_read, stale_cache})
+  for (const auto find : {stale_copy, store_without_sessions, unchanging_keys})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))
@@ -263,6 +262,9 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   if (const auto timeout = untried_timeout(design.system);
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
+  for (const auto find : {loss_before_read, stale_cache})
+    if (const auto spot = find(design.system, *design.requirements.consistency))
+      doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;
   if (const auto split = split_commit(design.system)) doubts.push_back(*split);
   for (const std::string& reason : doubts_about_linearizability(design.system))
