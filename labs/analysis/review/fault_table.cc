@@ -109,12 +109,25 @@ FaultResult result_of(const LoadResult& calm, const Trial& trial) {
   return result;
 }
 
+auto badness(const FaultResult& cell) {
+  return std::tuple(cell.harm, cell.recovery.value_or(core::Duration::max()),
+                    cell.recovery ? cell.detection : std::nullopt);
+}
+
+// A row for each pair of groups would be more than all the others together.
+void keep_worst_pair(const world::System& system, std::vector<FaultResult>& table) {
+  const auto is_pair = [&](const FaultResult& cell) {
+    return cell.type == FaultType::two_nodes_die && system.find(cell.target) == nullptr;
+  };
+  std::optional<FaultResult> worst;
+  for (const FaultResult& cell : table)
+    if (is_pair(cell) && (!worst || badness(cell) > badness(*worst))) worst = cell;
+  std::erase_if(table, is_pair);
+  if (worst) table.push_back(*std::move(worst));
+}
+
 // The table has one cell for each target and type of fault.
 void keep_worse(FaultResult result, std::vector<FaultResult>& table) {
-  const auto badness = [](const FaultResult& cell) {
-    return std::tuple(cell.harm, cell.recovery.value_or(core::Duration::max()),
-                      cell.recovery ? cell.detection : std::nullopt);
-  };
   const auto same = std::ranges::find_if(table, [&](const FaultResult& other) {
     return other.type == result.type && other.target == result.target;
   });
@@ -140,6 +153,7 @@ std::vector<FaultResult> fault_table(Examination& examination) {
       if (result.harm != Harm::none && std::ranges::none_of(table, is_as_bad))
         keep_worse(std::move(result), table);
     }
+  keep_worst_pair(examination.design().system, table);
   return table;
 }
 

@@ -56,12 +56,23 @@ TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
 }
 
 // Every request of the first second is served. A few seconds later, most of them time out.
-TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
+TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
   const Report report = quick_review(
-      small_design("request = { view = 99, pay = 1 }",
-                   api("on.view = 'work 1ms', on.pay = 'bank.charge'") +
-                       "{ name = 'bank', kind = 'service', count = 1, on.charge = 'work 1ms' }",
-                   {{"availability", "99.99 %"}}, {{"zone_failures", "0"}, {"region_failures", "0"}}));
+      small_design("",
+                   api("on.view = 'a.call; b.call'") +
+                       "{ name = 'a', kind = 'service', count = 2, on.call = 'work 1ms' }, "
+                       "{ name = 'b', kind = 'service', count = 2, on.call = 'work 1ms' }",
+                   {{"load", "10/s"}, {"survive", "two nodes"}}));
+  const auto is_pair = [](const FaultResult& cell) { return program::has(cell.target, " and "); };
+  EXPECT_EQ(std::ranges::count_if(report.faults, is_pair), 1) << summary_of(report);
+}
+
+TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
+  const Report report = quick_review(small_design(
+      "request = { view = 99, pay = 1 }",
+      api("on.view = 'work 1ms', on.pay = 'bank.charge'") +
+          "{ name = 'bank', kind = 'service', count = 1, on.charge = 'work 1ms' }",
+      {{"availability", "99.99 %"}}, {{"zone_failures", "0"}, {"region_failures", "0"}}));
   // `bank` is down for half an hour a month, in which a hundredth of the requests fail.
   EXPECT_LT(report.cost->outages.value(), report.cost->outage_hour / 20);
   EXPECT_GT(report.cost->outages.value(), report.cost->outage_hour / 200);
