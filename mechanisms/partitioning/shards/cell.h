@@ -60,5 +60,13 @@ inline Cell decode_cell(const std::string& text) {
   return core::decode<Cell>(
       core::BytesView(reinterpret_cast<const std::uint8_t*>(text.data()), text.size()));
 }
+// The cell's value, or an empty one. It leaves out the operations, which take far longer to decode.
+inline std::string decode_value(const std::string& text) {
+  core::Reader reader({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+  Cell cell;
+  reader.get(cell.version);
+  reader.get(cell.value);
+  return std::move(cell.value).value_or("");
+}
 
 }  // namespace sharding

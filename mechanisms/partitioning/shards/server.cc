@@ -403,7 +403,8 @@ void Server::apply_output(Step& step, StoreOutput& out) {
   ReadReplicaOutput copies;
   const auto report_rows = [&](std::span<const Row> rows) {
     for (const Row& row : rows)
-      step.report_stored(key_of(shard_state().known.order, row.point), row.value.value_or(""));
+      step.report_stored(key_of(shard_state().known.order, row.point),
+                         row.value ? decode_value(*row.value) : "");
   };
   const auto feed = [&](ShardId shard, std::span<const Row> rows) {
     report_rows(rows);

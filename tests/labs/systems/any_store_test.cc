@@ -1,5 +1,6 @@
 // Every kind of store behind users, services, proxies and caches, and every kind of lock.
 #include "labs/engine/catalog/kinds.h"
+#include "mechanisms/core/key_fact.h"
 #include "mechanisms/interfaces/store/perform.h"
 #include "tests/labs/systems/system_run.h"
 
@@ -105,6 +106,24 @@ TEST_P(AnyStore, ServesBehindAProxyAndACacheThatReadsThrough) {
                         group("edge", "cache", 1, R"(to = ["front"])") +
                         group("front", "proxy", 1, R"(to = ["db"])") + store(GetParam()))
                   .is_healthy());
+}
+
+// Business rules and the history of a key are read from these reports.
+TEST_P(AnyStore, ReportsAStoredValueAsItWasWritten) {
+  struct : record::Listener {
+    void on_name(record::NameId, std::string_view) override {}
+    void on_event(const record::Event& event, core::BytesView body) override {
+      if (event.kind != record::EventKind::fact) return;
+      if (const auto fact = core::decode<core::KeyFact>(body); fact.key == "seats")
+        values.insert(fact.value);
+    }
+    std::set<std::string> values;
+  } reports;
+  SystemRun run(users("rate = 0") + store(GetParam()));
+  run.world.add_listener(&reports);
+  run.run_for(3s);
+  perform_at_users(run, {Function::put, "seats", "12", ""});
+  EXPECT_EQ(reports.values, std::set<std::string>{"12"});
 }
 
 TEST_P(AnyStore, AnswersEachOperationThatItListsAsAMapWould) {
