@@ -30,7 +30,7 @@ inline constexpr core::Descriptor kShard{
     .key_metrics =
         {{{.name = "replica_lag_ms", .title = "Replication lag", .caption = "lag", .limit = 1000}}},
     .workers = {.count = "workers", .time = "time"},
-    .data = {.max_bytes = "memory"},
+    .data = {.write_ids = "max_write_ids", .max_bytes = "memory"},
     .sharding = {.holds_shards = true},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations,

@@ -51,6 +51,20 @@ TEST(RuleProof, TheUsersOwnTransfersNeedASoundStore) {
       program::has(outcome("protocol = 'three-phase', control = 'locking'"), "decide differently"));
 }
 
+TEST(RuleProof, AStoreThatForgetsWritesMayCountItsOwnRetry) {
+  const auto outcome = [](const std::string& kind, const std::string& settings) {
+    const Design design = small_design("",
+                                       api("on.pay = 'db.add charged'" + settings) +
+                                           "{ name = 'db', kind = '" + kind + "', count = 3 }",
+                                       {{"rules", "each pay adds 1 to charged"}});
+    const auto gap = gap_in_proof({&design.system}, design.requirements.rules.at(0));
+    return gap ? gap->clause : "proved";
+  };
+  EXPECT_EQ(outcome("ranges", ""), "proved");
+  EXPECT_TRUE(program::has(outcome("shard", ""), "is retried"));
+  EXPECT_EQ(outcome("shard", ", settings = { to.db.retry.attempts = 1 }"), "proved");
+}
+
 TEST(RuleProof, ABoundFollowsFromAnyStockThatPaysForIt) {
   const std::string take = "db.txn get k0 require 1 add k0 -1; ";
   expect_outcomes({
