@@ -147,8 +147,17 @@ std::string gap_in_stampedes(const LoadResult& load) {
   if (!load.slow_expiry) return "";
   return "But each time " +
          wording::group(load.slow_expiry->group + "." + load.slow_expiry->setting) +
-         " ends, many requests miss at once, and those may be too many. Let only one of them "
-         "fetch the value, or make a miss faster.";
+         " ends, many requests wait at once for what has expired, and those may be too many. "
+         "Raise that time, or make a renewal faster.";
+}
+
+std::string gap_in_periodic_failures(const LoadResult& load) {
+  double share = 0;
+  for (const auto& [period, failed] : load.periodic_failures) share += failed;
+  if (share < kMaxFailedShare) return "";
+  return "But about " + wording::percent(share) +
+         " of the requests fail in the long run, whenever a timer runs or something expires. Make "
+         "that rarer, or give the system more headroom.";
 }
 
 // An endpoint that touches no store counts as a read, but may stand for a write somewhere else.
@@ -238,6 +247,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (std::string gap = gap_in_sessions(design, load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
+  if (topic == Topic::load) return gap_in_periodic_failures(examination.usual());
   if (topic == Topic::latency) {
     std::string gap = gap_in_writes(design, load);
     if (gap.empty()) gap = gap_in_expiry(design, examination.usual());

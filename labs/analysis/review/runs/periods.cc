@@ -95,6 +95,19 @@ Period horizon_of(const world::System& system) {
   return horizons.empty() ? Period{} : std::ranges::max(horizons, {}, &Period::length);
 }
 
+std::vector<Period> distinct_lifetimes(const world::System& system) {
+  // A cached value is made by the first request, and a token when its node starts.
+  const std::vector<Period> of_caches = cache_lifetimes(system);
+  std::map<std::pair<core::Duration, bool>, Period> distinct;
+  for (const world::Group& group : system.groups)
+    for (const Period& lifetime : lifetimes_in(group))
+      distinct.emplace(std::pair(lifetime.length, std::ranges::count(of_caches, lifetime) > 0),
+                       lifetime);
+  std::vector<Period> lifetimes;
+  for (const auto& [which, lifetime] : distinct) lifetimes.push_back(lifetime);
+  return lifetimes;
+}
+
 std::vector<Period> cache_lifetimes(const world::System& system) {
   std::vector<Period> lifetimes;
   for (const world::Group& group : system.groups)

@@ -21,6 +21,8 @@ core::Duration common_period(const std::vector<Period>& timers, core::Duration l
 // By then every awaited timer has run, and every TTL, lease and credential has expired once. It is named after
 // the setting that adds most to it.
 Period horizon_of(const world::System& system);
+// One setting for each time after which something expires or recurs, the shortest first.
+std::vector<Period> distinct_lifetimes(const world::System& system);
 // The TTLs of caches, of routes and of the users' own copies, the shortest first.
 std::vector<Period> cache_lifetimes(const world::System& system);
 // The value that gives its setting another length. A route keeps all but the TTL of its cache.

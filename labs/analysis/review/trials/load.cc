@@ -100,17 +100,22 @@ void add_expiry_under_load(Experiment experiment, const Design& design, core::Du
   add_stretch(all, std::move(whole), design);
 }
 
-// When a popular value expires, all requests for it miss until the first has its answer. A light load has
-// too few of them to show that, so the full load meets the moment when the first cached values expire.
+// When a popular value expires, all requests for it miss until the first has its answer. Connections and
+// tokens that were made together are replaced together. A light load has too few requests to show that, so
+// the full load meets the moment when the first of them expire.
 void add_stampede(Experiment experiment, const Design& design, core::Time users_began,
                   const Period& ttl, LoadResult& all) {
   const core::Duration wait = ttl.length - (experiment.now() - users_began) % ttl.length;
-  const core::Duration lead = std::min(wait, design.assumptions.warm_up);
-  if (wait > lead) run_lightly_for(experiment, wait - lead);
+  // What a node gets when it starts is older than anything that the users have caused.
+  const bool is_of_cache = std::ranges::count(cache_lifetimes(all.system), ttl) > 0;
+  const core::Duration head_start = is_of_cache ? 0s : std::min(wait, users_began - core::kStart);
+  const core::Duration lead = std::min(wait - head_start, design.assumptions.warm_up);
+  if (wait > head_start + lead) run_lightly_for(experiment, wait - head_start - lead);
   experiment.run_for(lead);
   const core::Duration length =
       (spans_regions(all.system) ? 5s : 3s) + 3 * longest_work(all.system);
   const StretchStart start(experiment);
+  experiment.run_for(head_start);
   LoadResult window = measure_window(experiment, design, length);
   for (int more = 0; more < 3 && !is_good(window.point, design); ++more)
     window = measure_window(experiment, design, length);
@@ -121,6 +126,15 @@ void add_stampede(Experiment experiment, const Design& design, core::Time users_
   if (const double share = seconds(during.usage.length) / seconds(ttl.length);
       delays_too_many(design, experiment, all, during, 2 * share))
     all.slow_expiry = ttl;
+}
+
+// The steady state or the soak has met the shorter times.
+void add_stampedes(const Experiment& experiment, const Design& design, core::Time users_began,
+                   LoadResult& all) {
+  const core::Duration shortest = std::max<core::Duration>(all.usage.length, 10s);
+  for (const Period& ttl : distinct_lifetimes(all.system))
+    if (all.point.holds && ttl.length > shortest && ttl.length <= design.assumptions.longest_run)
+      add_stampede(experiment, design, users_began, ttl, all);
 }
 
 // Caches are colder under a light load. So this stretch tells only whether misses are too slow, and thus
@@ -420,10 +434,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
           : "";
   if (all.point.holds) add_rare_requests(experiment, design, all);
   add_job_backlogs(experiment, design, all);
-  for (const Period& ttl : cache_lifetimes(all.system))
-    if (all.point.holds && ttl.length > 2 * affordable_time(experiment) &&
-        ttl.length <= design.assumptions.longest_run)
-      add_stampede(experiment, design, began, ttl, all);
+  add_stampedes(experiment, design, began, all);
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;

@@ -29,7 +29,7 @@ struct LoadResult {
   std::vector<Period> jobs{};        // The timers that have done their work,
   std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
   bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
-  std::optional<Period> slow_expiry{};  // A TTL at whose end too many requests are slow.
+  std::optional<Period> slow_expiry{};  // A time at whose end too many requests are slow.
   std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".
   ActionCounts actions{};
   KeySkew key_skew{};

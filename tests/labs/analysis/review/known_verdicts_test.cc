@@ -304,7 +304,7 @@ const KnownDesign kKnownDesigns[] = {
     {"created-files-cross-regions", "", "Once all are"},
     {"only-hot-drafts-are-deleted", "load", "`memory`"},
     {"uneven-zones-fill-a-disk", "", "more than its share"},
-    {"stampede-delays-requests", "", "miss at once"},
+    {"stampede-delays-requests", "", "wait at once for what has expired"},
     {"stampede-delays-messages", "rules", "behind"},
     {"survivor-starts-a-storm", "", "chance alone"},
     {"sync-job-behind-read-and-write", "", "first keys that a scan finds"},
