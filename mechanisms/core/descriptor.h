@@ -75,6 +75,8 @@ struct DataSettings {
   std::string_view max_age{};              // Of the messages in a log; 0: it keeps them forever.
   std::string_view
       ignores_age{};  // A setting and the value that turns `max_age` off: `cleanup=compact`.
+  // Settings with their values, of which any one makes a broker drop messages when it is full.
+  std::string_view drops_when_full{};
   std::string_view history{};       // For how long it keeps the values that were overwritten.
   std::string_view tombstones{};    // For how long it remembers the keys that were deleted.
   std::string_view write_ids{};     // After so many writes to a key, a retry counts again.

@@ -19,6 +19,7 @@ inline constexpr core::Descriptor kTopicBroker{
                       .caption = "backlog",
                       .limit = 100}}},
     .workers = {.concurrency = "concurrency"},
+    .data = {.drops_when_full = "when_full=drop_oldest when_full=disconnect"},
     .provides = {core::Interface::topic},
     .operations = {core::Function::send},
     .costs = core::kBrokerCosts,

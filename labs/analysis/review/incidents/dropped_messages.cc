@@ -77,19 +77,26 @@ bool loses_effects_to_compaction(const Design& design, const world::Group& broke
 
 // Empty if the broker has room for the messages of that outage, even if all go to one partition.
 std::string excess_of_messages(const Design& design, const ActionCounts& actions,
-                               const std::string& broker, core::Duration outage) {
+                               const world::Group& broker, core::Duration outage) {
   constexpr double kBytesAroundMessage = 100;
   const world::System system = system_under_load(design, design.requirements.peak);
-  if (loses_effects_to_compaction(design, *design.system.find(broker)))
+  if (loses_effects_to_compaction(design, broker))
     return "may have compacted its log, which leaves only the last message of each key. Turn "
            "compaction off, or publish with the key `{id}`.";
+  if (has_any_setting(broker, broker.kind->descriptor.data.drops_when_full))
+    return "may have dropped messages, as it does when a backlog is full. Let it block its "
+           "publishers instead, or use a log.";
+  if (const std::optional<double> age = age_limit(broker); age && *age < seconds(outage))
+    return "may have dropped messages, since it keeps them only for " +
+           wording::time(from_seconds(*age)) + ". Let it keep them longer.";
   double bytes = 0;
   for (const Inflow& inflow : inflows_of(trace_data(system, actions)))
-    if (inflow.home().name == broker)
+    if (inflow.home().name == broker.name)
       bytes += inflow.gross_rate * (inflow.bytes + kBytesAroundMessage) * seconds(outage);
   for (const OwnSetting& room : own_settings(system, core::LateEffect::reserve))
-    if (const double limit = number_of(*room.group, room.name);
-        room.group->name == broker && room.declared->unit == "bytes" && limit > 0 && bytes > limit)
+    if (const double limit = number_of(*room.group, room.name); room.group->name == broker.name &&
+                                                                room.declared->unit == "bytes" &&
+                                                                limit > 0 && bytes > limit)
       return "has got up to " + strings::format_bytes(bytes) +
              " of messages, and may have dropped the oldest. Raise " +
              wording::group(room.full_name()) + ".";
@@ -105,7 +112,6 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                    repaired =
                        began +
                        (fault.type == FaultType::cut_off ? 1min : design.assumptions.repair_time);
-  const ActionCounts actions = experiment.action_counts();
   experiment.give(fault.command);
   const auto is_held_up = [&](const outcome::Subscription& messages) {
     return subscribers.contains(messages.subscriber) &&
@@ -136,7 +142,6 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                     experiment.evidence(fault.title, ended)};
   };
   // The run may have ended before the repair would.
-  std::optional<DroppedMessages> doubt;
   for (const outcome::Subscription& messages : experiment.account().subscriptions(began, ended)) {
     if (!is_held_up(messages)) continue;
     if (const std::optional<double> age = age_limit(*design.system.find(messages.broker));
@@ -145,10 +150,6 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                        "has dropped messages for " + wording::group(messages.subscriber) +
                            ", since it keeps them only for " + wording::time(from_seconds(*age)) +
                            ". Let it keep them longer.")}};
-    if (const std::string excess =
-            excess_of_messages(design, actions, messages.broker, repaired - began);
-        !excess.empty())
-      doubt = {dropped(messages, repaired, excess), /*is_certain=*/false};
   }
   experiment.give(fault.repair);
   experiment.run_for(1s);
@@ -158,7 +159,23 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
                        "has given up on " + strings::format_integer(messages.lost, "message") +
                            " for " + wording::group(messages.subscriber) +
                            ". Let it try more often, or keep more of them.")}};
-  return doubt;
+  return std::nullopt;
+}
+
+// A subscriber can also fall behind without any fault of its own. An outbox, a publisher that retries or an
+// earlier broker keeps the messages of an outage, and sends them all at once after the repair.
+std::optional<DroppedMessages> doubt_about_room(Experiment& warm, const Design& design,
+                                                const outcome::Subscription& messages) {
+  const core::Duration outage = design.assumptions.repair_time;
+  const std::string excess = excess_of_messages(design, warm.action_counts(),
+                                                *design.system.find(messages.broker), outage);
+  if (excess.empty()) return std::nullopt;
+  return {{.weakness = {Weakness::Type::lost_writes, messages.broker,
+                        "An outage of " + wording::time(outage) + " can leave " +
+                            wording::group(messages.subscriber) + " far behind. By then " +
+                            wording::group(messages.broker) + " " + excess,
+                        warm.evidence("Messages under load", warm.now())},
+           .is_certain = false}};
 }
 
 }  // namespace
@@ -204,7 +221,6 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
       std::ranges::any_of(calm.subscriptions, [&](const outcome::Subscription& messages) {
         return design.system.find(messages.broker)->contract.offer.has_one_topic;
       });
-  std::optional<DroppedMessages> worst;
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
          const auto busy = drops_during(warm, design, fault, subscribers, /*is_quiet=*/false);
          // In a long queue, each message gets few attempts. A short one uses them up far sooner.
@@ -212,8 +228,11 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
                     ? busy
                     : drops_during(warm, design, fault, subscribers, /*is_quiet=*/true);
        }))
-    if (found && (!worst || found->is_certain > worst->is_certain)) worst = found;
-  return worst;
+    if (found) return found;
+  for (const outcome::Subscription& messages : calm.subscriptions)
+    if (subscribers.contains(messages.subscriber))
+      if (auto doubt = doubt_about_room(warm, design, messages)) return doubt;
+  return std::nullopt;
 }
 
 }  // namespace review
