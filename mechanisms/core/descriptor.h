@@ -93,6 +93,7 @@ struct DataSettings {
 // values, of which any one is enough: `isolation=read-committed isolation=read-uncommitted`.
 struct ConsistencyModes {
   std::string_view without_snapshots{};  // What a transaction has read may change meanwhile.
+  std::string_view write_skew{};         // Only the keys that a transaction writes cannot.
   std::string_view split_commits{};      // Its nodes may decide one transaction differently.
   bool has_sessions = false;  // A caller can ask never to see less than it has seen before.
 };

@@ -5,6 +5,7 @@
 
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/isolation.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
@@ -262,7 +263,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   if (const auto timeout = untried_timeout(design.system);
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
-  for (const auto find : {loss_before_read, stale_cache})
+  for (const auto find : {loss_before_read, stale_cache, gap_in_isolation})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;

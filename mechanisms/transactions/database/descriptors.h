@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kDatabase{
     .workers = {.time = "time"},
     .data = {.accounts = "accounts", .balance = "balance"},
     .consistency = {.without_snapshots = "isolation=read-committed isolation=read-uncommitted",
+                    .write_skew = "isolation=snapshot",
                     .split_commits = "protocol=three-phase"},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations | core::Operations{core::Function::statements},

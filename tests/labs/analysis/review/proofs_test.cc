@@ -1,4 +1,5 @@
 // The proofs of business rules, on the patterns that people write and against an interpreter of their own.
+#include "labs/analysis/review/blind_spots/isolation.h"
 #include "labs/analysis/review/proofs/rule_proof.h"
 #include "mechanisms/core/rng.h"
 #include "tests/labs/analysis/review/designs.h"
@@ -63,6 +64,28 @@ TEST(RuleProof, AStoreThatForgetsWritesMayCountItsOwnRetry) {
   EXPECT_EQ(outcome("ranges", ""), "proved");
   EXPECT_TRUE(program::has(outcome("shard", ""), "is retried"));
   EXPECT_EQ(outcome("shard", ", settings = { to.db.retry.attempts = 1 }"), "proved");
+}
+
+TEST(Isolation, MustFitWhatTheHandlersDo) {
+  const auto is_sound = [](const std::string& isolation, const std::string& steps) {
+    const Design design = small_design(
+        "",
+        api("on.save = 'db.txn put a:{key} 1 put b:{key} 1', on.other = '" + steps + "'") +
+            "{ name = 'db', kind = 'database', settings.isolation = '" + isolation + "' }",
+        {});
+    return !gap_in_isolation(design.system, Consistency::serializable);
+  };
+  const std::string report = "db.txn get a:{key} get b:{key}",
+                    skew = "db.txn get a:{key} require 1 put b:{key} 0";
+  EXPECT_TRUE(is_sound("serializable", skew));
+  EXPECT_FALSE(is_sound("snapshot", skew));
+  EXPECT_TRUE(is_sound("snapshot", skew + " put a:{key} 1"));
+  EXPECT_TRUE(is_sound("snapshot", "db.txn get never-written require 1 put b:{key} 0"));
+  EXPECT_TRUE(is_sound("snapshot", report));
+  EXPECT_FALSE(is_sound("read-committed", report));
+  EXPECT_TRUE(is_sound("read-committed", "db.get a:{key}"));
+  EXPECT_FALSE(is_sound("serializable", "db.get a:{key}; db.get b:{key}"));
+  EXPECT_TRUE(is_sound("serializable", "db.get a:{key}; db.add views; db.create order:{id}"));
 }
 
 TEST(RuleProof, ABoundFollowsFromAnyStockThatPaysForIt) {

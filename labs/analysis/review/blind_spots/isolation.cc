@@ -1,0 +1,84 @@
+#include "labs/analysis/review/blind_spots/isolation.h"
+
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+bool depends_on_value(const DataUse& use) {
+  return use.reads() || use.function == core::Function::create ||
+         use.function == core::Function::cas;
+}
+
+// Its order among other requests makes a difference to one of them. Two that only add do not conflict.
+bool conflicts(const DataUses& uses, const DataUse& use) {
+  return !use.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& other) {
+    const bool are_private = use.has_new_keys() && other.has_new_keys();
+    return !are_private && other.meets(use) &&
+           ((depends_on_value(use) && other.writes()) || (use.writes() && depends_on_value(other)));
+  });
+}
+
+bool is_same_step(const DataUse& use, const DataUse& other) {
+  return use.request == other.request && use.path.back().id == other.path.back().id;
+}
+
+// One is a call, and the other is part of what serves that call.
+bool is_nested(const DataUse& use, const DataUse& other) {
+  return use.shared_hops(other) == std::min(use.path.size(), other.path.size());
+}
+
+// Under snapshot isolation, each anomaly has a transaction that writes, and that reads a key which it
+// leaves to others (Fekete et al., Making Snapshot Isolation Serializable, 2005).
+bool can_skew(const DataUses& uses, const DataUse& read) {
+  bool writes = false;
+  for (const DataUse& other : uses) {
+    if (!other.writes() || !is_same_step(read, other)) continue;
+    if (other.key == read.key && !read.searches()) return false;
+    writes = true;
+  }
+  return writes;
+}
+
+std::optional<BlindSpot> weak_transaction(const DataUses& uses, const DataUse& read) {
+  const core::ConsistencyModes& modes = read.store->kind->descriptor.consistency;
+  const bool has_no_snapshot = has_any_setting(*read.store, modes.without_snapshots);
+  if (!has_no_snapshot && !has_any_setting(*read.store, modes.write_skew)) return std::nullopt;
+  const bool does_more = std::ranges::any_of(
+      uses, [&](const DataUse& other) { return &other != &read && is_same_step(read, other); });
+  if (!(has_no_snapshot ? does_more : can_skew(uses, read))) return std::nullopt;
+  return spot_at(read,
+                 "relies on what a transaction has read from " + wording::group(read.key) +
+                     ", and " + wording::group(read.store->name) +
+                     " lets another one change that before the commit",
+                 "Make its isolation serializable.");
+}
+
+std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& first) {
+  for (const DataUse& second : uses)
+    if (second.request == first.request && second.timing == DataUse::Timing::awaited &&
+        second.key != first.key && !is_nested(first, second) && conflicts(uses, second))
+      return spot_at(first,
+                     "uses " + wording::group(first.key) + " and " + wording::group(second.key) +
+                         " in separate steps, and another request can come between them",
+                     "Use one transaction for both.");
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consistency required) {
+  if (required != Consistency::serializable) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    if (use.timing != DataUse::Timing::awaited ||
+        std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use))
+      continue;
+    if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;
+    if (auto spot = separate_steps(uses, use)) return spot;
+  }
+  return std::nullopt;
+}
+
+}  // namespace review
