@@ -250,7 +250,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"hour-of-replay", "", "after a longer repair"},
     {"timeout-is-below-the-deadline", "load latency availability survive", "goes to `fedex`"},
     {"broker-refuses-the-feed", "load", "relay drops them"},
-    {"clocks-are-cut-off", "", "takes all of `clock`"},
+    {"clocks-are-cut-off", "survive", "most of `db` is out of reach"},
     {"writes-follow-a-slow-query", "survive", " lost."},
     {"reset-leaves-out-the-last-key", "load", "is used up after"},
     {"last-accounts-are-missing", "rules", "k5000"},
