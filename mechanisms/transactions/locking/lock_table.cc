@@ -17,13 +17,16 @@ bool covers(LockMode granted, LockMode wanted) {
   return granted == wanted || granted == LockMode::write || (wanted == LockMode::intend_read);
 }
 
+bool conflicts(const LockTable::Request& held, const LockTable::Request& wanted) {
+  return held.id != wanted.id &&
+         !kTogether[static_cast<int>(held.mode)][static_cast<int>(wanted.mode)];
+}
+
 }  // namespace
 
 bool LockTable::is_compatible(const std::vector<Request>& others, const Request& wanted) {
-  return std::all_of(others.begin(), others.end(), [&](const Request& request) {
-    return request.id == wanted.id ||
-           kTogether[static_cast<int>(request.mode)][static_cast<int>(wanted.mode)];
-  });
+  return std::ranges::none_of(others,
+                              [&](const Request& other) { return conflicts(other, wanted); });
 }
 
 bool LockTable::lock(Id id, const std::string& resource, LockMode mode) {
@@ -81,35 +84,42 @@ std::vector<LockTable::Id> LockTable::waits_for(Id id, std::size_t most) const {
                                   [&](const Request& request) { return request.id == id; });
   std::set<Id> blockers;
   for (const Request& holder : queue.held)
-    if (!is_compatible({holder}, *place)) blockers.insert(holder.id);
+    if (conflicts(holder, *place)) blockers.insert(holder.id);
   if (fair_)
     for (auto before = queue.waiting.begin(); before != place && blockers.size() < most; ++before)
       blockers.insert(before->id);
   return {blockers.begin(), blockers.end()};
 }
 
+// A queue of n waiters has n * n / 2 edges, and all lead to its holders. So those ahead matter only
+// up to the first that conflicts with every holder, and each is looked at once in a trace.
 std::map<LockTable::Id, LockTable::Id> LockTable::trace_waits(Id id, std::uint64_t youngest) const {
+  struct Progress {
+    std::size_t visited = 0;   // From the front of the queue.
+    bool is_complete = false;  // One of those leads to every holder.
+  };
+  std::map<const Queue*, Progress> progress;
   std::map<Id, Id> came_from;
   std::vector<Id> next{id};
   for (std::size_t i = 0; i < next.size(); ++i) {
     const Id waiter = next[i];
     if (!is_waiting(waiter)) continue;
-    // A queue of n waiters has n * n / 2 edges, and all lead to its holders. So those ahead matter only up to the
-    // first that conflicts with every holder.
     const Queue& queue = queues_.at(waits_at_.at(waiter));
     const auto meets_all_holders = [&](const Request& wanted) {
-      return std::ranges::none_of(
-          queue.held, [&](const Request& holder) { return is_compatible({holder}, wanted); });
+      return std::ranges::all_of(queue.held,
+                                 [&](const Request& holder) { return conflicts(holder, wanted); });
     };
     const auto place = std::ranges::find(queue.waiting, waiter, &Request::id);
     std::set<Id> blockers;
     for (const Request& holder : queue.held)
-      if (!is_compatible({holder}, *place)) blockers.insert(holder.id);
-    bool is_complete = !fair_ || meets_all_holders(*place);
-    for (auto ahead = queue.waiting.begin(); ahead != place && !is_complete; ++ahead) {
-      blockers.insert(ahead->id);
-      is_complete = age(ahead->id) <= youngest && meets_all_holders(*ahead);
-    }
+      if (conflicts(holder, *place) && !came_from.contains(holder.id)) blockers.insert(holder.id);
+    auto& [visited, is_complete] = progress[&queue];
+    if (fair_ && !meets_all_holders(*place))
+      for (; !is_complete && queue.waiting.begin() + visited < place; ++visited) {
+        const Request& ahead = queue.waiting[visited];
+        blockers.insert(ahead.id);
+        is_complete = age(ahead.id) <= youngest && meets_all_holders(ahead);
+      }
     for (const Id other : blockers)
       if (age(other) <= youngest && came_from.emplace(other, waiter).second) next.push_back(other);
   }
