@@ -133,7 +133,9 @@ Table load_table(const Reviewed& reviewed) {
     const std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     const auto latency = [&](double ms) {
       // A run that fails ends early, before its timers and rare requests.
-      const std::string bound = point.holds || !std::isfinite(ms) ? "" : "at least ";
+      std::string bound;
+      if (std::isfinite(ms) && !point.holds) bound = "at least ";
+      else if (std::isfinite(ms) && point.is_rough) bound = "roughly ";
       return figure(is_unsettled ? "rising" : bound + wording::milliseconds(ms), point.run);
     };
     table.rows.push_back(

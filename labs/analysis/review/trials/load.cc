@@ -83,6 +83,7 @@ bool has_precise_tail(const LoadResult& load) {
 bool is_stable(const LoadResult& load, const Effort& effort) {
   using Direction = QueueTrend::Direction;
   if (!load.point.holds || !load.failures.is_certain) return false;
+  if (effort.shows_tail && load.point.is_rough) return false;
   if (!effort.is_precise) return load.queue.direction <= Direction::shrinking;
   return load.queue.direction == Direction::steady && load.tail.is_certain &&
          has_precise_tail(load);
@@ -324,6 +325,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
+  load.point.is_rough = load.point.utilization > 0.7 && !has_precise_tail(load);
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())
     load.point.behind = load.queue.subscription->subscriber;
@@ -454,7 +456,9 @@ std::vector<LoadPoint> measure_curve(Runner& runner, const Design& design,
                                      const std::vector<double>& rates) {
   return runner.map(rates, [&](double rate) {
     Experiment experiment(runner, design, rate);
-    return measure_with_timers(experiment, design, curve_effort(design)).point;
+    Effort effort = curve_effort(design);
+    effort.shows_tail = true;
+    return measure_with_timers(experiment, design, effort).point;
   });
 }
 

@@ -68,6 +68,7 @@ struct Effort {
   double requests = 0;        // In the first window.
   std::uint64_t events = 0;   // No further window begins after this many.
   bool is_precise = false;    // The tail must be known within about a tenth.
+  bool shows_tail = false;    // It should not be rough, as far as those events go.
   core::Duration shortest{};  // For the first window.
 };
 inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};

@@ -1,4 +1,5 @@
 // A missed requirement names the place where the time has gone, and not the caller that waits for it.
+#include "labs/analysis/review/trials/load.h"
 #include "labs/output/review/tables.h"
 #include "tests/labs/analysis/review/designs.h"
 
@@ -55,7 +56,6 @@ TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
   EXPECT_LT(survival.fix->dollars, 1);
 }
 
-// Every request of the first second is served. A few seconds later, most of them time out.
 TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
   const Report report = quick_review(
       small_design("",
@@ -65,6 +65,20 @@ TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
                    {{"load", "10/s"}, {"survive", "two nodes"}}));
   const auto is_pair = [](const FaultResult& cell) { return program::has(cell.target, " and "); };
   EXPECT_EQ(std::ranges::count_if(report.faults, is_pair), 1) << summary_of(report);
+}
+
+// In an M/M/1 queue, the time in the system is exponential with the mean 1 / (100/s - rate).
+TEST(LoadTable, HasTheRightTailNearTheKnee) {
+  const Design design = small_design(
+      "deadline = '20s', to.api.timeout = '20s'",
+      "{ name = 'api', kind = 'service', count = 1, on.view = 'work exponential(10ms)', "
+      "settings = { workers = 1, time = '0ms' } }",
+      {});
+  Runner runner{.go_on = [] { return true; }};
+  for (const LoadPoint& point : measure_curve(runner, design, {75, 82, 89})) {
+    const double expected_ms = 1000 * std::log(100) / (100 - point.rate);
+    EXPECT_NEAR(point.tail_ms, expected_ms, 0.15 * expected_ms) << point.rate;
+  }
 }
 
 TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
@@ -78,6 +92,7 @@ TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
   EXPECT_GT(report.cost->outages.value(), report.cost->outage_hour / 200);
 }
 
+// Every request of the first second is served. A few seconds later, most of them time out.
 TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   const Design design = small_design("", api("on.view = 'work 7ms'"), {{"load", "2,400/s"}});
   const reports::Row row =
