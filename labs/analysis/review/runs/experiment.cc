@@ -76,7 +76,11 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
   world_.hide_insides();  // Nobody looks at them, and they would take a third of the time.
   if (has_own_handlers(system)) world_.add_effect_check(ActionTally().clone());
   add_own_listeners();
-  if (start == Start::after_elections) run_for(std::chrono::seconds(spans_regions(system) ? 6 : 3));
+  if (start == Start::after_elections) await_elections();
+}
+
+void Experiment::await_elections() {
+  run_for(std::chrono::seconds(spans_regions(system()) ? 6 : 3));
 }
 
 Experiment::Experiment(Runner& runner, const Design& design, double rate)

@@ -61,6 +61,7 @@ class Experiment final : public check::TrialRun {
   Experiment(Runner& runner, const Design& design, double rate);
   Experiment(const Experiment& other);
 
+  void await_elections();
   void start_users();
   // If any timer is started early, this starts all of them, as midnight would.
   void start_rare_jobs();

@@ -156,11 +156,13 @@ void await_reactions(Episodes& episodes, core::Duration reaction, core::Duration
   add_lull(episodes, early_in(longest), reaction * 3 / 2);
 }
 
-// Neighbors are off in opposite directions.
+// Neighbors are off in opposite directions. Time servers stay right, so that their clients can correct that.
 void skew_clocks(Experiment& experiment, core::Duration error, std::uint64_t seed) {
   for (const core::NodeId node : servers_of(experiment.system()))
-    experiment.give("skew " + selector_of(experiment.world(), {node}) +
-                    ((node + seed) % 2 == 0 ? " +" : " -") + core::text(error));
+    if (!group_of(experiment.system(), node)
+             .kind->descriptor.provides.contains(core::Interface::clock))
+      experiment.give("skew " + selector_of(experiment.world(), {node}) +
+                      ((node + seed) % 2 == 0 ? " +" : " -") + core::text(error));
 }
 
 // Unless the run was shrunk, some of its faults may be harmless or come too late.
@@ -184,11 +186,14 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
   const std::string shortened =
       seed % 3 == 0 && search.past == nullptr && search.aim != isolate_caches ? shorten_ttls(system)
                                                                               : "";
-  Experiment start = search.past != nullptr ? *search.past : Experiment(runner, system, seed);
-  if (seed % 4 == 0) raise_small_chances(start, 0.03);
+  Experiment start = search.past != nullptr
+                         ? *search.past
+                         : Experiment(runner, system, seed, Experiment::Start::at_once);
   const core::Duration skew =
       seed % kRunsPerSkewedRun == 0 ? search.design.assumptions.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
+  if (search.past == nullptr) start.await_elections();
+  if (seed % 4 == 0) raise_small_chances(start, 0.03);
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = awaited_timers(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {
