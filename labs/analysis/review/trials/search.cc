@@ -227,6 +227,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
       if (smaller.is_broken) result = smaller;
       return smaller.is_broken;
     });
+  std::erase_if(episodes, [&](const check::Episode& episode) {
+    return !result.run.empty() && start.now() + episode.begins > result.run.focus;
+  });
   result.sentence += " " + describe_faults(episodes, skew, shrinks) + shortened;
   return result;
 }
