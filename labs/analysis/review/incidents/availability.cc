@@ -95,13 +95,14 @@ Impact aftermath_of(const Baseline& baseline, const Fault& fault) {
   return wait_out(experiment, baseline, experiment.now(), {});
 }
 
-// Enough requests to see three failures at the allowed rate, as far as that is affordable.
+// Enough requests to see three failures at the allowed rate, as far as that is affordable. If a few do
+// fail, it takes all that is affordable to tell how many.
 LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
   const std::optional<double> required = baseline.design.requirements.availability;
   if (!required) return usual;
   Experiment experiment = *baseline.warm;
-  const double length = std::min(
-      {3 / (1 - *required) / experiment.rarest_rate(), 100'000 / experiment.rate(), 1200.0});
+  const double longest = std::min(100'000 / experiment.rate(), 1200.0);
+  const double length = std::min(3 / (1 - *required) / experiment.rarest_rate(), longest);
   const auto has_enough = [&](const outcome::Endpoint& endpoint) {
     return static_cast<double>(endpoint.requests.ended()) >= length * experiment.rarest_rate();
   };
@@ -109,6 +110,9 @@ LoadResult measure_calm(const Baseline& baseline, const LoadResult& usual) {
                         std::ranges::all_of(usual.outcome.endpoints, has_enough);
   LoadResult calm =
       is_known ? usual : measure_window(experiment, baseline.design, from_seconds(length));
+  if (const std::uint64_t failed = calm.outcome.all.failed + usual.outcome.all.failed;
+      failed > 0 && failed < 100 && 2 * seconds(calm.usage.length) < longest)
+    calm = measure_window(experiment, baseline.design, from_seconds(longest));
   add_failures_of_misses(*baseline.warm, baseline.design, calm);
   calm.periodic_failures = usual.periodic_failures;
   calm.occasion = usual.occasion;  // It has more rare requests, which are judged by themselves.

@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"rate-limit-fails-a-few", "load availability", "The peaks of a week"},
     {"bank-on-spanner", "", ""},
     {"hot-row-in-three-regions", "load latency", "row lock"},
     {"name-is-claimed-twice", "", "Make its isolation serializable"},
