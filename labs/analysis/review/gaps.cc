@@ -524,8 +524,8 @@ std::string premise_of_peak(const Design& design) {
   };
   return design.requirements.peak > design.requirements.load &&
                  std::ranges::any_of(trace_data(design.system), adds_data)
-             ? " There is room for a week of new data, if the peaks of that week add up to " +
-                   wording::time(from_seconds(design.requirements.peak_seconds)) + "."
+             ? " There is room for a week of new rows." +
+                   premise_of_peak_length(design.requirements)
              : "";
 }
 
@@ -565,6 +565,11 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::rules && examination.usual().settled)
     gap = gap_in_cold_jobs(examination.usual(), design);
   return gap;
+}
+
+std::string premise_of_peak_length(const Requirements& required) {
+  return " The peaks of a week are taken to add up to " +
+         wording::time(from_seconds(required.peak_seconds)) + ".";
 }
 
 std::string premises_of_load(Examination& examination) {

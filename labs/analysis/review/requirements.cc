@@ -40,7 +40,9 @@ void parse_peak_time(Phrase& phrase, double times, Requirements& into) {
   const bool recurs =
       phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly");
   into.shortest_peak = std::min(into.shortest_peak, time);
-  into.peak_seconds += time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
+  const double weekly = time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
+  // `for 10 minutes` does not say how often.
+  into.peak_seconds += recurs ? weekly : std::max(weekly, kHourSeconds);
 }
 
 // `double` or `triple`. It is 0 if neither is next.
@@ -148,7 +150,8 @@ void parse_load(Phrase& phrase, Requirements& into) {
     if (phrase.take(kTimes)) parse_peak(phrase, number * into.load, true, into);
     else parse_peak(phrase, number * phrase.take_rate_unit().value_or(unit), is_peak, into);
   }
-  into.peak_seconds = std::clamp(into.peak_seconds, kHourSeconds, kWeekSeconds);
+  into.peak_seconds =
+      into.peak_seconds > 0 ? std::min(into.peak_seconds, kWeekSeconds) : kHourSeconds;
   if (into.load * 86400 < 99.5 || into.peak > 1e7)
     phrase.refuse("it must be from 100 a day to 10,000,000/s");
 }

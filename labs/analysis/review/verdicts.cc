@@ -244,6 +244,8 @@ Judgment judge_availability(Examination& examination) {
   if (status == Status::missed)
     result.verdict.sentence += " " + result.causes.front().weakness.sentence;
   else add_doubt(result.verdict, doubt_about_availability(examination, unended_outage));
+  if (!worst.empty() && worst.front().first.title == kPeakFailures)
+    result.verdict.sentence += premise_of_peak_length(examination.design().requirements);
   return result;
 }
 

@@ -289,7 +289,7 @@ TEST(DesignText, AnEditKeepsTheRest) {
 }
 
 TEST(Requirements, SayHowLongThePeakLasts) {
-  for (const auto& [peak, hours] : {std::pair{"50 at peak", 1},
+  for (const auto& [peak, hours] : {std::pair{"50 at peak", 1.0},
                                     {"3x for 5 min", 1},
                                     {"peaks of 50/s for 8 hours", 8},
                                     {"3x for 2 hours a day, 10 % writes", 14},
@@ -313,6 +313,8 @@ TEST(Requirements, SayHowLongThePeakLasts) {
                                     {"3x on weekday and Saturday evenings", 24},
                                     {"3x on Friday at breakfast and lunch", 4},
                                     {"3x on every Friday", 24},
+                                    {"3x for 15 minutes a week", 0.25},
+                                    {"3x for 15 minutes", 1},
                                     {"3x on Monday to Friday", 120},
                                     {"3x on Fri-Mon evenings", 16},
                                     {"3x on Friday, Saturday and Sunday", 72},
