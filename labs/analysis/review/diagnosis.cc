@@ -56,12 +56,23 @@ std::string awaited(const world::Group& group) {
   return (group.contract.offer.is_lock() ? "a lock at " : "") + wording::group(group.name);
 }
 
+// A request waits in a queue for the work of a timer, and more time is no cure for that.
+core::Duration longest_work_of_requests(world::System system) {
+  for (const Period& timer : timers_of(system))
+    for (world::Group& group : system.groups)
+      std::erase_if(group.settings, [&](const auto& setting) {
+        return group.name == timer.group && setting.first == timer.setting;
+      });
+  return longest_work(system);
+}
+
 // Empty unless requests time out that would only have taken a little longer.
 std::string describe_short_timeout(const LoadResult& load) {
   const outcome::Requests& worst = load.failures.requests;
   if (worst.failed == 0) return "";
   const world::Group& users = slowest_users(load);
-  const core::Duration work = longest_work(load.system), deadline = longest_deadline(load.system);
+  const core::Duration work = longest_work_of_requests(load.system),
+                       deadline = longest_deadline(load.system);
   const std::string_view setting = users.kind->descriptor.load.deadline;
   const bool is_deadline_near = !setting.empty() && 5 * work > deadline;
   std::string advice = ", so each connection on the way to it needs a longer `timeout`.";
@@ -120,6 +131,22 @@ std::string full_resource(const Busiest& busiest, const std::string& where) {
   return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
 }
 
+// Why a callee can be slow although it is not busy: it is a lock, or it is in another region.
+std::string describe_wait(const world::System& system, const world::Group& caller,
+                          const world::Group& callee) {
+  if (callee.contract.offer.is_lock())
+    return " Hold that lock for fewer steps, or take one lock for each key.";
+  const std::vector<core::Location> from = places_of(system, caller),
+                                    to = places_of(system, callee);
+  if (from.empty() || to.empty() ||
+      std::ranges::find_first_of(from, to, {}, &core::Location::region, &core::Location::region) !=
+          from.end())
+    return "";
+  return " Each call to it is a round trip from " +
+         std::string(core::title_of(from.front().region)) + " to " +
+         std::string(core::title_of(to.front().region)) + ".";
+}
+
 // By Little's law, its own work explains only so many busy workers. The others are held during a call.
 std::string describe_held_workers(const LoadResult& load) {
   world::Group group = *load.system.find(load.busiest.group);
@@ -138,7 +165,8 @@ std::string describe_held_workers(const LoadResult& load) {
   if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers ||
       hop.name == group.name)
     return "";
-  return " Most of those workers wait for " + awaited(hop) + ".";
+  return " Most of those workers wait for " + awaited(hop) + "." +
+         describe_wait(load.system, group, hop);
 }
 
 // Those that do not wait for any other group, so that they need more room whatever else is done.

@@ -56,6 +56,22 @@ TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {
   EXPECT_LT(survival.fix->dollars, 1);
 }
 
+TEST(NamedCause, IsTheDistanceToAStore) {
+  EXPECT_TRUE(ends_as(Status::missed, "a round trip from Frankfurt to Virginia",
+                      small_design("",
+                                   api("place = ['eu-central-1'], settings.workers = 4, on.view = "
+                                       "'db.get a; db.get b; db.get c; work 1ms'") +
+                                       "{ name = 'db', kind = 'database', place = ['us-east-1'] }",
+                                   {})));
+}
+
+TEST(NamedCause, IsATimerThatHoldsTheWorkersAndNotATimeout) {
+  const Report report = quick_review(small_design(
+      "", api("settings.workers = 1, on.view = 'work 2ms', on.every-60s = 'work 3s'"), {}));
+  EXPECT_TRUE(program::has(summary_of(report), "`api.on.every-60s`")) << summary_of(report);
+  EXPECT_FALSE(program::has(summary_of(report), "`timeout`")) << summary_of(report);
+}
+
 TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
   const Report report = quick_review(
       small_design("",
