@@ -110,7 +110,11 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
            : overload_at(examination, load)},
       figure,
       std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
-  if (!std::isinf(tail_ms)) missed.verdict.sentence = sentence + " " + missed.verdict.sentence;
+  if (std::isinf(tail_ms)) return missed;
+  std::string& cause = missed.verdict.sentence;
+  if (const std::string opening = load.occasion + ", "; cause.starts_with(opening))
+    cause = strings::capitalize(cause.substr(opening.size()));
+  cause = sentence + " " + cause;
   return missed;
 }
 
