@@ -91,6 +91,14 @@ bool is_mere_copy(const DataUses& uses, const DataUse& use) {
   });
 }
 
+// It writes the user's value, and no store gets that under any key.
+bool has_only_copy(const DataUses& uses, const DataUse& write) {
+  return mentions(write.value, "{value}") && std::ranges::none_of(uses, [&](const DataUse& other) {
+           return other.request == write.request && other.writes() && !other.is_volatile() &&
+                  mentions(other.value, "{value}");
+         });
+}
+
 // One request makes the same update in two places, and no transaction ties them together.
 bool has_twin(const DataUses& uses, const DataUse& one) {
   return std::ranges::any_of(uses, [&](const DataUse& other) {
@@ -317,7 +325,8 @@ std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& 
                  use.store == nullptr ? "keeps data only in its memory, which a crash empties"
                                       : "keeps data only in the cache " + store + ", under " +
                                             wording::group(use.key),
-                 "Write it to a store.", use.store == nullptr && is_read_again(uses, use));
+                 "Write it to a store.",
+                 (use.store == nullptr || has_only_copy(uses, use)) && is_read_again(uses, use));
 }
 
 // A store keeps only its own writes in order. The checker does not follow an order through a counter either.
