@@ -1,9 +1,19 @@
 #include "labs/analysis/review/runs/gauges.h"
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/engine/world/groups/groups.h"
 
 namespace review {
 namespace {
+
+constexpr std::chrono::milliseconds kSlice(200);
+
+// Such work piles up on purpose, until it is due.
+bool defers_work_beyond(const world::Group& group, core::Duration time) {
+  const world::System alone{.groups = {group}};
+  return std::ranges::any_of(own_settings(alone, core::LateEffect::deferral),
+                             [&](const OwnSetting& own) { return own.time() > time; });
+}
 
 // By the lowest value in each quarter, so that neither a burst nor a batch counts. It must rise about as
 // fast at the end as before.
@@ -38,7 +48,6 @@ void Gauges::on_name(record::NameId id, std::string_view name) {
 }
 
 void Gauges::on_event(const record::Event& event, core::BytesView) {
-  constexpr std::chrono::milliseconds kSlice(200);
   if (event.kind != record::EventKind::metric || names_[event.type].empty()) return;
   Series& series = series_[{event.type, event.node}];
   double& lowest =
@@ -59,6 +68,8 @@ std::vector<Gauges::Gauge> Gauges::rising() const {
 std::optional<Gauges::Gauge> Gauges::find_lagging_store() const {
   for (const auto& [which, series] : series_) {
     const world::Group& group = group_of(system_, which.second);
+    const auto watched = kSlice * (series.rbegin()->first - series.begin()->first);
+    if (defers_work_beyond(group, watched / 4)) continue;
     for (const core::KeyMetric& metric : group.kind->descriptor.key_metrics)
       if (holds_data(group) && metric.name == names_[which.first] && metric.limit > 0 &&
           rises_beyond(series, metric.limit))

@@ -72,6 +72,15 @@ TEST(NamedCause, IsATimerThatHoldsTheWorkersAndNotATimeout) {
   EXPECT_FALSE(program::has(summary_of(report), "`timeout`")) << summary_of(report);
 }
 
+TEST(NamedCause, IsNotWorkThatAStorePutsOffOnPurpose) {
+  const Report report = quick_review(small_design(
+      "",
+      api("on.save = 'db.put'") +
+          "{ name = 'db', kind = 'multi-leader', count = 3, settings.sync_every = '2m' }",
+      {}));
+  EXPECT_EQ(report.verdicts.back().status, Status::met) << summary_of(report);
+}
+
 TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
   const Report report = quick_review(
       small_design("",
